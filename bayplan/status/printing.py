@@ -59,7 +59,9 @@ def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     for part, cause in status["missing"].items():
         causes.setdefault(cause, []).append(_PART_TITLES.get(part, part))
     if unreachable := status.get("unreachablePods"):
-        causes[f"{name_some(unreachable)} cannot be reached"] = ["failing tasks"]
+        causes[
+            f"{name_some(unreachable)} cannot be reached, or you may use neither pods/proxy nor pods/portforward"
+        ] = ["failing tasks"]
     yield _section("Could not read", [(f"{', '.join(parts)}: {cause}",) for cause, parts in causes.items()], None)
 
 

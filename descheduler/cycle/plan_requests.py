@@ -8,12 +8,15 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.sharing import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements, without_destination
+from descheduler.plans.measurements import Confirmation
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
+from policies.eviction.rules.registry import rules_for
+from policies.eviction.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
 from policies.eviction.swaps import Swap, turn_at
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.values.evictions import Outcome
+from policies.values.evictions import Outcome, Victim
 
 
 class PlanRequester:
@@ -41,9 +44,14 @@ class PlanRequester:
         if observed and not (swaps or stuck or policy.plan.violations):
             return
         wanted = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
-        known, workloads = self._shared.end_cycle(replace(state, for_unlisted=False), loaded, at=at, wanted=wanted)
+        swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
+        known, workloads = self._shared.end_cycle(
+            replace(state, for_unlisted=False), loaded, at=at, wanted=wanted, confirmation=confirmation
+        )
         if swaps:
-            self._ask(swapping.swap_request(swaps, state, at=at), observed=observed)
+            valid_from = at if confirmation is None else confirmation.at
+            redated = replace(state, cluster=replace(state.cluster, now=state.cluster.now + valid_from - at))
+            self._ask(swapping.swap_request(swaps, redated, at=valid_from), observed=observed)
         if policy.plan.violations:
             self._violations[observed].ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if stuck:
@@ -52,6 +60,28 @@ class PlanRequester:
             if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
                 measured = collect_measurements(known, pods=use, workloads=workloads)
                 self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
+
+    def _confirm(
+        self, swaps: tuple[Swap, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> tuple[tuple[Swap, ...], Confirmation | None]:
+        """After a slow cycle, keep the swaps whose two nodes have not changed. They would expire before their plan."""
+        now = self._deps.clock.monotonic()
+        age = now - at
+        if not swaps or state.analysis is None or not state.policy.signals.stale_after / 2 < age <= OLDEST_CONFIRMED:
+            return swaps, None
+        nodes = {node for swap in swaps for node in swap.targets.values()}
+        present = self._signals.present_load(nodes, state, loaded, at=state.cluster.now + age)
+        if present is None:
+            return swaps, None
+        change = LoadSinceDecision(then=state.analysis, present=present, cluster=state.cluster)
+        rules = {rule.name: rule for rule in rules_for(state.policy, self._deps.rules)}
+
+        def is_unchanged(swap: Swap) -> bool:
+            move = Victim(candidate=swap.leaving, destination=swap.partner.node)
+            return change.check(move, rules[swap.leaving.rule]) is None
+
+        confirmed = tuple(filter(is_unchanged, swaps))
+        return confirmed, Confirmation(uids=frozenset(uid for swap in confirmed for uid in swap.targets), at=now)
 
     def _ask(self, request: PlanRequest, *, observed: bool) -> None:
         self._deps.ask(replace(request, observed=True) if observed else request)

@@ -31,6 +31,12 @@ class _Renewal:
     began: float
     ended: float
 
+    @property
+    def good_for(self) -> float:
+        """For how long after its end it needs no confirmation. A slow reading serves longer, as would the next."""
+        signals = self.state.policy.signals
+        return min(signals.stale_after, max(signals.step, self.ended - self.began))
+
     def serves(self, victim: Victim) -> bool:
         """Return False for a pod that had a record then: its load counted as gone, so no rule would propose it."""
         uid = victim.candidate.pod.uid
@@ -46,8 +52,8 @@ class Recheck:
     all signals, and the victim's rule must still propose it. `newest` reads the newest samples, which can call a move
     off after a wait.
 
-    What is read serves all victims for one `signals.step`. That counts from the end of the read: otherwise a slow
-    Prometheus would be asked again for every victim.
+    What is read serves all victims for at least one `signals.step`. That counts from the end of the read: otherwise a
+    slow Prometheus would be asked again for every victim.
     """
 
     deps: CycleDependencies
@@ -57,6 +63,7 @@ class Recheck:
     newest: Callable[[float], NewestSamples | None] | None = None
     present: Callable[[Collection[str], float], Saturation | None] | None = None
     victims: Sequence[Victim] = ()
+    first_renewal_took: float = field(default=0.0, init=False)
     _checked_uids: set[str] = field(default_factory=set, init=False)
     _renewal: _Renewal | None = field(default=None, init=False)
     _newest_samples: NewestSamples | None = field(default=None, init=False)
@@ -130,7 +137,7 @@ class Recheck:
         """Return the signals that were read last if the move's nodes confirm them, or else read all of them again."""
         known = self.state
         if self._renewal is not None and self._renewal.serves(victim):
-            if self._is_recent(self._renewal.ended):
+            if self._seconds_since(self._renewal.ended) < self._renewal.good_for:
                 return self._renewal.state
             known = self._renewal.state
             age = self._seconds_since(self._renewal.began)
@@ -141,6 +148,7 @@ class Recheck:
         began = self.deps.clock.monotonic()
         renewed = self.again(context.cluster, ledger)
         self._renewal = _Renewal(state=renewed, began=began, ended=self.deps.clock.monotonic())
+        self.first_renewal_took = self.first_renewal_took or self._renewal.ended - began
         return renewed
 
     def _read_present(self, victim: Victim) -> Saturation | None:

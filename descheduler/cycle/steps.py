@@ -385,6 +385,7 @@ class Cycle:
             victims=victims,
         )
         revalidate = self._signals.turn()(check)
+        options = replace(options, extra_time=lambda: check.first_renewal_took)
         return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
     def _gate_wait(self, state: CycleState) -> Callable[[], bool]:

@@ -101,8 +101,9 @@ class EvictionOptions:
     """The policy's settings for a batch of evictions. In observe mode `evictor` is a `RecordingEvictor`.
 
     `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
-    valid. A victim that has not been tried by then is refused. `waited_for` names the rails whose refusals are
-    temporary and are retried. `mover` starts surges, and `plan` names the plan that they belong to, if any.
+    valid. A victim that has not been tried by then is refused. `extra_time` adds the seconds that it took to renew the
+    decision. `waited_for` names the rails whose refusals are temporary and are retried.
+    `mover` starts surges, and `plan` names the plan that they belong to, if any.
     `announce` waits until the extender knows a new record, and returns whether that took time. `confirm` may still
     refuse a plain eviction because nothing would follow its record.
     """
@@ -117,6 +118,7 @@ class EvictionOptions:
     plan: str = ""
     announce: Callable[[EvictionRecord], bool] = lambda _: False
     confirm: Callable[[EvictionRecord], Refusal | None] = lambda _: None
+    extra_time: Callable[[], float] = lambda: 0.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -190,7 +192,7 @@ class _PendingEviction:
     def run(self, done: tuple[Victim, ...]) -> None:
         """Try once, then set the result or schedule a retry."""
         now = self._deps.clock.monotonic()
-        if self._began is None and now > self._good_until:
+        if self._began is None and now > self._good_until + self._options.extra_time():
             text = f"the decision is more than {self._options.good_for:.0f} s old; the next cycle will decide again"
             self.attempt = EvictionAttempt(victim=self._victim, refusal=Refusal(STALE, text, Scope.CLUSTER))
             return

@@ -287,13 +287,14 @@ class Signals(Section):
     stale_after: Seconds = Field(
         default=60.0,
         gt=0,
-        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. Must "
-        "be at least `step`. Default 1m, which tolerates three missed scrapes. With slower scrapes the default grows "
-        "with `$rateWindow`, unless `pinned` lists it.",
+        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. A "
+        "move that was decided longer ago is confirmed from its two nodes. Must be at least `step`. Default 1m, which "
+        "tolerates three missed scrapes. With slower scrapes the default grows with `$rateWindow`, and with "
+        "metrics-server to at least 90s, unless `pinned` lists it.",
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),
-        description="Settings that are not adapted when scrapes are more than 15 s apart. Unless listed here, a "
+        description="Settings that are not adapted to the source's scrape interval. Unless listed here, a "
         "setting at its default value grows with `$rateWindow`, even if set explicitly. Other values never change. "
         "Default none.",
     )

@@ -154,8 +154,10 @@ class PrometheusReader:
         self._busy_disks = BusyDisks()
 
     def keep_in(self, store: SignalStore) -> None:
-        """Keep scrape intervals and the workloads' history in a store, which is read when they are first needed."""
+        """Keep scrape intervals, the workloads' history and the nodes with busy disks in a store."""
         self._store = self._sampling.store = store
+        if io_moves_no_pod(self._policy):
+            self._busy_disks.keep_in(store)
 
     def latest(self, at: float) -> SignalHistory:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
@@ -500,6 +502,8 @@ class PrometheusReader:
 
     def _nodes_without_io(self, found: QueryRound) -> frozenset[str]:
         """Return the nodes that count as measured although their IO could not be read."""
+        if not io_moves_no_pod(self._policy):
+            return frozenset()
         nodes = self._inventory().nodes
         if (stalls := found.tables.get(IO_QUERIES[0])) is not None:
             self._busy_disks.note(stalls, self._policy, existing=nodes)

@@ -23,8 +23,8 @@ from sources.prometheus.responses import (
 from sources.signals.prometheus_reader import QuerySource
 
 _ANSWERS_PER_RETRY: Final = 10  # so retries add at most a tenth to the load
-_MOST_SAVED_RETRIES: Final = 10
-_PAUSES: Final = (0.05, 0.25)  # seconds before the second and the third attempt
+_MOST_SAVED_RETRIES: Final = 20  # enough for a whole round of queries to fail twice
+_PAUSES: Final = (0.5, 2.0)  # seconds before the second and the third attempt; a proxy reloads in less
 _PASSING_STATUSES: Final = frozenset(
     {
         HTTPStatus.TOO_MANY_REQUESTS,

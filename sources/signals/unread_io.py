@@ -15,8 +15,10 @@ from policies.model.policy import Policy
 from policies.scoring.resource_scores import Anchors, normalise
 from policies.values.signals import Floats
 from sources.signals.grids import SampleTable
+from sources.signals.stores import SignalStore
 
 IO_QUERIES: Final = (f"{IO}.node", f"{IO}.age")
+_STORED_AS: Final = "busy-disks"
 _NEAR: Final = 0.2  # of a score, below the one at which a node is refused
 
 
@@ -33,6 +35,12 @@ class BusyDisks:
 
     def __init__(self) -> None:
         self._nodes = frozenset[str]()
+        self._store: SignalStore | None = None
+
+    def keep_in(self, store: SignalStore) -> None:
+        """Go on with what an earlier process knew, and leave each change for the next."""
+        self._store = store
+        self._nodes = frozenset((store.load(_STORED_AS) or b"").decode(errors="replace").split())
 
     def note(self, stalls: SampleTable, policy: Policy, *, existing: Container[str]) -> None:
         """Take the newest values of some nodes."""
@@ -41,7 +49,10 @@ class BusyDisks:
         busy = compress(stalls.objects, (scores >= near_limit).tolist())
         calm = compress(stalls.objects, (scores < near_limit).tolist())
         still_busy = self._nodes.difference(calm) if self._nodes else ()
-        self._nodes = frozenset(node for node in (*still_busy, *busy) if node in existing)
+        nodes = frozenset(node for node in (*still_busy, *busy) if node in existing)
+        if nodes != self._nodes and self._store is not None:
+            self._store.save(_STORED_AS, " ".join(sorted(nodes)).encode())
+        self._nodes = nodes
 
     def others(self, nodes: Collection[str]) -> frozenset[str]:
         """Return those of `nodes` that were not busy."""

@@ -149,7 +149,7 @@ def test_status_says_which_pod_it_could_not_ask(tmp_path):
     status = site.status()
 
     assert (status["faults"], status["unreachablePods"]) == ([], ["broken"])
-    assert "  failing tasks: broken cannot be reached" in render(status)
+    assert "  failing tasks: broken cannot be reached, or you may use neither" in "\n".join(render(status))
 
 
 @pytest.mark.parametrize("path", ["/readyz", "/metrics"])

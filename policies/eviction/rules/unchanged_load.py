@@ -43,7 +43,7 @@ class LoadSinceDecision:
         source = victim.candidate.node
         if _relieves_node(rule):
             resource = MEMORY if isinstance(rule.settings, MemoryRule) else self.then.contention.contested_on(source)
-            if refusal := self._check_pods_stayed(source) or self._check_still_overloaded(source, resource or ""):
+            if refusal := self._check_still_overloaded(source, resource or ""):
                 return refusal
         if victim.destination is None:
             return None
@@ -51,14 +51,6 @@ class LoadSinceDecision:
         for resource in self.present.resources:
             if refusal := self._check_still_has_room(victim.destination, resource, allowed_rise=allowed_rise):
                 return refusal
-        return None
-
-    def _check_pods_stayed(self, node: str) -> Refusal | None:
-        """Refuse if another pod has begun to leave. That may be relief enough, and the node's rate shows it late."""
-        for earlier in self.then.bound_pods.on(node):
-            pod = self.cluster.pods.get(earlier.uid)
-            if pod is None or pod.ended or (pod.terminating and not earlier.terminating):
-                return _outdated(f"{earlier} has left {node}")
         return None
 
     def _check_still_overloaded(self, node: str, resource: str) -> Refusal | None:
@@ -70,7 +62,20 @@ class LoadSinceDecision:
         overload = max(0.0, self.then.contention.scores_on(node)[resource] - limit)
         if above(before - now, overload / 2):
             return _outdated(f"{node} has fallen from {format_share(before)} to {format_share(now)} of {resource}")
+        departed = self._departed_load(node, resource)
+        if above(max(0.0, before - now) + departed, overload / 2):
+            return _outdated(f"pods that used {format_share(departed)} of its {resource} have left {node}")
         return None
+
+    def _departed_load(self, node: str, resource: str) -> float:
+        """Return the measured load of the pods that have begun to leave a node. Its rate shows that only later."""
+        scores = self.then.pod_scores.get(resource, {})
+        departed = 0.0
+        for earlier in self.then.bound_pods.on(node):
+            pod = self.cluster.pods.get(earlier.uid)
+            if pod is None or pod.ended or (pod.terminating and not earlier.terminating):
+                departed += scores.get(str(earlier), 0.0)  # like the rules, which subtract only what they measured
+        return departed
 
     def _allowed_rise(self, victim: Victim) -> float:
         """Return how much busier the destination may have become."""

@@ -2,6 +2,7 @@
 
 import random
 import re
+import threading
 from collections import Counter
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
@@ -9,6 +10,7 @@ from functools import cached_property, partial
 
 import pytest
 
+from descheduler.cycle import rechecking
 from descheduler.cycle import signals as cycle_signals
 from descheduler.moves.rereading import ListedClusters
 from descheduler.reporting.decisions import DecisionKind
@@ -18,6 +20,7 @@ from sources.signals import opening, splitting
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory
 from sources.signals.retrying import RetryingSource
+from sources.signals.stores import ParentStore
 from tests.backfilled import prometheus_with
 from tests.builders import GIB, NOW
 from tests.descheduler.site import WIDE, Process, Site
@@ -106,6 +109,7 @@ class Trial:
         self.error_for = lambda _query: None
         self.seconds_per_round, self.clock_ahead = 0.0, 0.0
         self.queries, self.rounds = [], 0
+        self.waited = Counter()  # seconds before retries, by thread
         self._intercept(monkeypatch)
         self.process = Descheduler(self.site, "a")
 
@@ -130,7 +134,11 @@ class Trial:
             return ask_all(runner, queries, ask)
 
         monkeypatch.setattr(opening, "PrometheusSource", Source)
-        monkeypatch.setattr(opening, "RetryingSource", partial(RetryingSource, pause=lambda _: None))
+        monkeypatch.setattr(
+            opening,
+            "RetryingSource",
+            partial(RetryingSource, pause=lambda seconds: self.waited.update({threading.get_ident(): seconds})),
+        )
         monkeypatch.setattr(ThreadedQueryRunner, "ask", ask_slowly)
 
     def run(self, *, after=0.0):
@@ -186,6 +194,15 @@ def test_slow_answers_cost_no_move_and_no_second_reading(start, seconds):
     assert slow.rounds <= quick.rounds + 2  # the newest samples, and the present load
     assert slow.result.status.state == "acting"
     assert seconds == 3.0 or slow.result.duration > slow.site.policy.signals.stale_after
+
+
+def test_moves_that_two_nodes_cannot_confirm_share_one_second_reading(start, monkeypatch):
+    trial = start()
+    trial.seconds_per_round = 6.0
+    monkeypatch.setattr(rechecking, "can_confirm", lambda _: False)  # as for missed objectives
+
+    assert sorted(trial.run()) == HOT
+    assert trial.rounds <= 2 * 11 + 2
 
 
 def test_an_old_decision_moves_no_pod_off_a_node_that_has_cooled(start):
@@ -274,6 +291,22 @@ def test_a_node_whose_disks_were_busy_gets_no_pod_while_io_cannot_be_read(start)
     assert set(moves.values()).isdisjoint(STALLED)
 
 
+def test_a_single_run_knows_from_the_last_one_whose_disks_were_busy(start):
+    stored = {}
+    store = ParentStore(kept=stored, send=stored.update)
+    earlier = start("disks-busy")
+    earlier.process.reader.keep_in(store)
+    earlier.run()
+    trial = start("disks-busy")
+    trial.process.reader.keep_in(store)
+    trial.error_for = failing_for("node_pressure_io")
+
+    moves = trial.run()
+
+    assert sorted(moves) == HOT
+    assert set(moves.values()).isdisjoint(STALLED)
+
+
 @pytest.mark.expects_blind("busy")
 @pytest.mark.expects_blind("recent pod usage could not be read")
 @pytest.mark.parametrize(
@@ -323,6 +356,21 @@ def test_a_part_that_keeps_failing_costs_only_its_own_nodes(start, monkeypatch):
     assert sorted(trial.run()) == HOT
     assert trial.queries.count(failing[0]) == 3
     assert trial.result.status.state == "acting"
+
+
+def test_an_outage_of_two_seconds_costs_no_move(start):
+    trial = start()
+    first_failure = {}
+
+    def fail_for_two_seconds(query):
+        # The queries of a round run in threads of their own, so each keeps its own time.
+        waited = trial.waited[threading.get_ident()]
+        return BUSY if trial.rounds == 1 and waited - first_failure.setdefault(query, waited) < 2 else None
+
+    trial.error_for = fail_for_two_seconds
+
+    assert sorted(trial.run()) == HOT
+    assert first_failure
 
 
 # ---------------------------------------------------------------------- Bayplan's own delay

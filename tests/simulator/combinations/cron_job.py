@@ -22,6 +22,7 @@ class CronJob:
         self._on_result = on_result
         self._threads = CooperativeThreads(cluster.clock)
         self._runs = 0
+        self._is_running = False
         self._clock.call_after(SCHEDULE - self._clock.now() % SCHEDULE, self._start_run)
 
     def close(self):
@@ -30,6 +31,9 @@ class CronJob:
 
     def _start_run(self):
         self._clock.call_after(SCHEDULE, self._start_run)
+        if self._is_running:  # the chart's `concurrencyPolicy: Forbid`
+            return
+        self._is_running = True
         self._runs += 1
         self._threads.start(f"run-{self._runs}", self._run)
 
@@ -54,6 +58,7 @@ class CronJob:
 
         result = process.run_once()
 
+        self._is_running = False
         assert self._clock.now() - began < DEADLINE
         if not stop.is_set():
             self._on_result(result)

@@ -93,11 +93,11 @@ def test_two_failures_in_a_row_are_not_noticed_either(errors):
     assert retrying(failing_with(*errors)).instant("up", 0) == ANSWER
 
 
-def test_an_outage_gets_ten_retries_in_all():
+def test_an_outage_gets_twenty_retries_in_all():
     server = _Server(lambda: BUSY)
 
     assert count_answers(retrying(server), 1000) == 0
-    assert server.requests == 1010
+    assert server.requests == 1020
 
 
 def test_answers_earn_new_retries():
@@ -117,4 +117,4 @@ def test_retries_add_at_most_a_tenth_to_the_load(share_failing, least_answered):
     server = _Server(lambda: BUSY if dice.random() < share_failing else None)
 
     assert count_answers(retrying(server), 2000) >= least_answered
-    assert server.requests <= 2210
+    assert server.requests <= 2000 + 2000 // 10 + 20

@@ -14,13 +14,14 @@ from tests.goals import policy_with
 from tests.policies.eviction.rules.worlds import Given, steady
 
 RULES = {rule.name: rule for rule in rules_for(policy_with())}
-WEB, NEIGHBOUR = make_pod("web"), make_pod("neighbour")
+WEB, NEIGHBOUR, SMALL, UNMEASURED = PODS = [*map(make_pod, ("web", "neighbour", "small", "unmeasured"))]
 
 
-def refusal(*, source=1.2, destination=0.2, headroom=0.5, rule="expectedOverload", pods=(WEB, NEIGHBOUR), then=None):
+def refusal(*, source=1.2, destination=0.2, headroom=0.5, rule="expectedOverload", pods=PODS, then=None):
     """Check the move of `web` from n1 at 120% to n2 at 20%, under which n2 keeps `headroom`."""
     before = {"n1": steady(1.2), "n2": steady(0.2)}
-    decided = Given(scores={"cpu": before}, use={"cpu": {"web": 1.2}}, pods=[WEB, NEIGHBOUR]).world()
+    cores = {"web": 1.2, "neighbour": 0.6, "small": 0.2}
+    decided = Given(scores={"cpu": before}, use={"cpu": cores}, pods=PODS).world()
     victim = Victim(
         candidate=buoyancy.propose(decided)[0].candidates[0], destination="n2", destination_headroom=headroom
     )
@@ -39,8 +40,8 @@ def refusal(*, source=1.2, destination=0.2, headroom=0.5, rule="expectedOverload
         {"destination": 0.4},
         {"destination": 0.23, "headroom": 0.13},
         {"source": None, "rule": "nodeTaints"},
+        {"pods": [WEB, NEIGHBOUR]},
     ],
-    ids=str,
 )
 def test_a_move_goes_on_while_its_nodes_are_much_the_same(change):
     assert refusal(**change) is None
@@ -53,8 +54,9 @@ def test_a_move_goes_on_while_its_nodes_are_much_the_same(change):
         ({"destination": 0.41}, "n2 has risen from 20% to 41% of cpu"),
         ({"destination": 0.24, "headroom": 0.13}, "n2 has risen from 20% to 24% of cpu"),
         ({"destination": 0.26, "headroom": None, "rule": "nodeTaints"}, "n2 has risen from 20% to 26% of cpu"),
-        ({"pods": [WEB]}, "default/neighbour has left n1"),
-        ({"pods": [WEB, replace(NEIGHBOUR, terminating=True)]}, "default/neighbour has left n1"),
+        ({"pods": [WEB, SMALL]}, "pods that used 15% of its cpu have left n1"),
+        ({"pods": [WEB, NEIGHBOUR], "source": 1.14}, "pods that used 5% of its cpu have left n1"),
+        ({"pods": [WEB, replace(NEIGHBOUR, terminating=True)]}, "pods that used 20% of its cpu have left n1"),
     ],
 )
 def test_a_move_is_called_off_when_a_node_has_changed(change, words):
