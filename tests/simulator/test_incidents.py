@@ -1,12 +1,14 @@
 """Incidents fail the long runs and the experiments, and a start without history is none."""
 
 from collections import Counter
+from contextlib import closing
 from functools import partial
 from types import SimpleNamespace
 
 import pytest
 
-from controlplane.incidents.collecting import IncidentError
+from controlplane.incidents.collecting import IncidentError, report
+from controlplane.incidents.kinds import Incident, IncidentKind
 from descheduler.cycle import status
 from evaluation.behaviour import __main__ as behaviour
 from evaluation.crashes import __main__ as crashes
@@ -19,6 +21,7 @@ from evaluation.runner import run_piece
 from evaluation.seeds import play_seeds
 from evaluation.soak import __main__ as soak
 from evaluation.spread import __main__ as spread
+from evaluation.stage import Stage
 from tests.planted_incidents import crashing_cycles, play_with_crash_in_seed_2, run_services
 
 CRASH = "traceback: the cycle failed: RuntimeError: planted"
@@ -93,3 +96,19 @@ def test_an_experiment_with_an_incident_saves_no_figures(tmp_path):
         run_piece([experiment], tmp_path, seconds=1, say=print)
 
     assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.slow
+def test_lost_samples_explain_only_missing_samples_and_only_for_a_while():
+    def report_at(stage, second, cause):
+        stage.clock.advance(second - stage.clock.monotonic())
+        report(Incident(IncidentKind.BLIND, cause))
+
+    def run():
+        with closing(Stage(1)) as stage:
+            stage.lose_scrapes("n1", 120)
+            report_at(stage, 60, "half of the Ready nodes have fresh signals during the outage")
+            report_at(stage, 90, "pods could not be read")
+            report_at(stage, 400, "half of the Ready nodes have fresh signals long after it")
+
+    assert causes_during(run) == {"pods could not be read", "half of the Ready nodes have fresh signals long after it"}

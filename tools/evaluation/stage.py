@@ -5,11 +5,13 @@ It uses only the simulator and API objects, so that it works unchanged while the
 
 import math
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import ExitStack
 from typing import Any, Final
 
 import yaml
 
 from controlplane.incidents.collecting import excusing
+from controlplane.incidents.kinds import Expectation, IncidentKind
 from evaluation.crashes.processes import DEAD, EXPLAINED_BY_DEATH
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, deployment, node
@@ -39,6 +41,7 @@ FURTHER_RULES: Final[Raw] = {
     "podLifetime": {"olderThan": "720h"},
     "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
 }
+_UNTIL_MEASURED_AGAIN: Final = 240.0  # seconds: the presets' rate window, and their wait before a move
 _TICK: Final = 1.0  # a plan stops unless it sees the extender renew its Lease every few seconds
 
 
@@ -89,6 +92,7 @@ class Stage:
         self.server.replace_controllers(*standard_controllers(kubelets=kubelets), self.cluster.kube_scheduler)
         self.server.faults.add(self, user="descheduler*", times=math.inf)
         self._alive = ""
+        self._outages = ExitStack()
 
     def deploy(  # noqa: PLR0913  # all but two are optional keywords
         self,
@@ -219,6 +223,18 @@ class Stage:
             with excusing(*EXPLAINED_BY_DEATH):
                 killed.close()
 
+    def lose_scrapes(self, node: str, seconds: float) -> None:
+        """Take a node's samples away. That may make the descheduler blind, until it has the node's past again."""
+        self.cluster.lose_scrapes(node, seconds)
+        outage = self._outages.enter_context(ExitStack())
+        outage.enter_context(
+            excusing(
+                Expectation(IncidentKind.BLIND, "Ready nodes have fresh signals"),
+                Expectation(IncidentKind.BLIND, f"{node} is overloaded, but was not measured"),
+            )
+        )
+        self.clock.call_after(seconds + _UNTIL_MEASURED_AGAIN, outage.close)
+
     def meet(self, call: RecordedCall, serve: Serve, **_: Any) -> ApiResponse:  # noqa: ANN401  # the fault protocol
         """Serve a call of a descheduler, unless that process is dead."""
         if call.user != self._alive:
@@ -236,3 +252,4 @@ class Stage:
         """End both services."""
         self.kill_descheduler()
         self.cluster.close()
+        self._outages.close()

@@ -86,7 +86,7 @@ def disturb(stage: Stage, dice: random.Random, move: Raw, *, extender: bool) -> 
             stage.cluster.kill_extender()
             stage.clock.call_after(dice.choice((2, 30)), stage.cluster.restart_extender)
         case "scrapes":
-            stage.cluster.lose_scrapes(target, 120)
+            stage.lose_scrapes(target, 120)
         case "budget":
             stage.server.put(budget(app, namespace="shop", unavailable=0))
         case _:
@@ -184,7 +184,7 @@ def load(stage: Stage, dice: random.Random) -> None:
     nodes = add_nodes(stage, dice, dice.randint(3, 6))
     _overload(stage, dice, nodes)
     if dice.randrange(4) == 0:
-        stage.cluster.lose_scrapes(nodes[-1], 1000)
+        stage.lose_scrapes(nodes[-1], 1000)
     plain = _sometimes(dice, 0.3, {"rules": {"expectedOverload": {"enabled": False}}})
     _play(stage, dice, 200, plain, _sometimes(dice, 0.3, _UNLIMITED))
 
