@@ -26,7 +26,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import opted_in_namespaces
 from policies.scoring.contention import evaluations_over
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, ready_for
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
@@ -152,8 +152,21 @@ def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
         failed = (step for step in failed if not step.startswith("signal/slo/"))
     yield from (with_cause(f"{step}: {state.troubles[step]}", CauseKind.RUN_ERROR) for step in failed)
     if analysis is not None:
-        yield from filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis)))
+        yield from filter(None, (_unmeasured_nodes(analysis), soft_slo.blind_spot(analysis)))
         yield from _history_gaps(analysis)
+
+
+def _unmeasured_nodes(analysis: SignalAnalysis) -> Refusal | None:
+    """Return why too few nodes are measured, unless that is only because some have just joined.
+
+    Moves for load still wait for their first samples. But nothing is wrong, so the state is not `blind`.
+    """
+    refusal = buoyancy.blind_spot(analysis)
+    if refusal is None:
+        return None
+    cluster = analysis.cluster
+    new_nodes = {name for name, node in cluster.nodes.items() if ready_for(node, cluster.now) <= _FIRST_SAMPLES}
+    return refusal if buoyancy.blind_spot(analysis, ignoring=new_nodes) else None
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:

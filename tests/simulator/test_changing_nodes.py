@@ -11,7 +11,15 @@ N2 = node("n2", cores=8, gigabytes=32)
 
 
 @pytest.mark.parametrize(
-    "before", [[], [merged(N2, {"status": {"allocatable": {"memory": "0"}}})]], ids=["new", "changed"]
+    "before",
+    [
+        pytest.param([], id="new"),
+        pytest.param(
+            [merged(N2, {"status": {"allocatable": {"memory": "0"}}})],
+            id="changed",
+            marks=pytest.mark.expects_blind("only 50% of 2 Ready nodes"),  # a node without memory cannot be measured
+        ),
+    ],
 )
 def test_a_node_is_measured_and_takes_a_pod(before):
     with RecommendedShop(nodes=1) as shop:

@@ -6,7 +6,7 @@ them.
 """
 
 import math
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
@@ -89,19 +89,22 @@ def relieve(analysis: SignalAnalysis, node: str, resource: str, *, since: str, r
     return _proposal(analysis, _Trouble(node, resource, since, rise), {}, cheapest_first=True)
 
 
-def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
-    """Return why the buoyancy rule is unable to evaluate the cluster, or None if it is able to."""
+def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Refusal | None:
+    """Return why the buoyancy rule is unable to evaluate the cluster, or None if it is able to.
+
+    The nodes in `ignoring` do not count for the share of measured nodes.
+    """
     if not analysis.policy.signals.resources:
         return None
-    return _thin_coverage(analysis) if analysis.contention.remembers else _no_history(analysis)
+    return _thin_coverage(analysis, ignoring) if analysis.contention.remembers else _no_history(analysis)
 
 
-def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
+def _thin_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
     nodes, signals, judged = analysis.cluster.nodes, analysis.policy.signals, analysis.saturation.row
     excluded = excluded_nodes(nodes, analysis.policy)
     counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else judged
-    names = [name for name in counted if nodes[name].ready and not nodes[name].terminating]
+    names = [name for name in counted if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
     share, wanted = coverage(analysis.saturation, among=names), signals.min_coverage
     if not below(share, wanted):
         return None
