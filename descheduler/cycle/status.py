@@ -1,7 +1,6 @@
 """What a cycle says about the descheduler: its state, the cluster-wide rails that stop it, and its metrics."""
 
 import collections
-import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -26,7 +25,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import opted_in_namespaces
 from policies.scoring.contention import evaluations_over
-from policies.values.cluster import Cluster, ready_for
+from policies.values.cluster import ready_for
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
@@ -176,14 +175,10 @@ def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
         return
     wait = analysis.policy.buoyancy.deschedule_after
     # A node that has just joined or come back cannot have a past. It waits like any other.
-    settled = [name for name in contention.hot if _ready_for(analysis.cluster, name) > wait + _FIRST_SAMPLES]
+    nodes, now = analysis.cluster.nodes, analysis.cluster.now
+    settled = [name for name in contention.hot if ready_for(nodes[name], now) > wait + _FIRST_SAMPLES]
     if settled and not any(_has_past(analysis, name) for name in settled):
         yield f"no-history: {settled[0]} is overloaded, but was not measured throughout the last {wait:g} s"
-
-
-def _ready_for(cluster: Cluster, name: str) -> float:
-    since = cluster.nodes[name].ready_since
-    return math.inf if since is None else cluster.now - since
 
 
 def _has_past(analysis: SignalAnalysis, node: str) -> bool:
