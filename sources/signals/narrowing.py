@@ -149,7 +149,7 @@ class NarrowingReader(ScreeningReader):
         needed = {name: query for name, query in query_texts.items() if not is_optional(name)}
         recent = self._round(needed, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
-        undecided = scope.undecided(self._history(recent, workloads=False))
+        undecided = self._undecided(scope, recent)
         wanted = _by_query(undecided, recent.tables)
         for name, node in islice(_witnesses(recent), 1):
             wanted[name] = wanted.get(name, frozenset()) | {node}

@@ -14,7 +14,7 @@ from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.goals import Goals
 from policies.values.messages import RemarkCause, prefixed, with_cause
-from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
+from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, Undecided, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
 from sources.signals import background, queries
@@ -44,7 +44,7 @@ from sources.signals.queries import (
     recent_labels_query,
     selectors,
 )
-from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.reader import NO_SERIES, HistoryScope, Inventory, InventoryProvider, QueryErrorLog
 from sources.signals.resolvers import NameResolvers
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.signals.stores import SignalStore, origin_key
@@ -117,6 +117,12 @@ class QueryRound:
         self.tables[name] = table.only(set(table.objects).difference(objects))
         self.errors[name] = error
         self.incomplete.discard(name)
+
+    def unread(self, resource: str, nodes: Collection[str]) -> set[str]:
+        """Return those of some nodes that a failed query for a resource has left unmeasured."""
+        names = (f"{resource}.{field}" for field in NODE_FIELDS)
+        failed = [self.tables.get(name) for name in names if self.errors.get(name, NO_SERIES) != NO_SERIES]
+        return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
 
     def only_complete(self) -> "QueryRound":
         """Return the results without the tables that lack a part."""
@@ -293,6 +299,16 @@ class PrometheusReader:
     def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
         """Return a function that runs a query for at least these nodes."""
         return ask
+
+    def _undecided(self, scope: HistoryScope, newest: QueryRound) -> Undecided:
+        """Return the objects whose past is needed.
+
+        A node that a failed query has left unmeasured gives and gets no pod, whatever its past. Asking for it would
+        only burden a server that is struggling already.
+        """
+        undecided = scope.undecided(self._history(newest, workloads=False))
+        by_resource = {name: nodes - newest.unread(name, nodes) for name, nodes in undecided.resources.items()}
+        return replace(undecided, resources=by_resource)
 
     def _read_latest(self, texts: dict[str, str], at: float) -> QueryRound:
         return self._instant(texts, at)

@@ -37,7 +37,7 @@ class _Survey:
     """One resource's values of all nodes at `at`.
 
     `flagged` were near a threshold then, or have been named by a screen since. They stay watched for another survey:
-    not every screen shows a load that falls and comes back.
+    not every screen shows a load that falls and comes back. A survey that `lacks_part` serves only one step.
     """
 
     at: float = -math.inf
@@ -46,6 +46,7 @@ class _Survey:
     uids: Mapping[str, str] = field(default_factory=dict)
     flagged: set[str] = field(default_factory=set)
     watched: set[str] = field(default_factory=set)
+    lacks_part: bool = False
 
     def flag(self, nodes: Collection[str]) -> None:
         self.flagged.update(nodes)
@@ -111,7 +112,7 @@ class ScreeningReader(PrometheusReader):
         newest = self._read_newest(of_nodes, times.item(-1), also=also)
         if not newest.tables:  # do not wait for the source a second time
             return replace(newest, texts=texts, errors=dict.fromkeys(texts, min(newest.errors.values())), times=times)
-        undecided = scope.undecided(self._history(newest, workloads=False)).resources
+        undecided = self._undecided(scope, newest).resources
         found = self._with_past(newest, undecided, times)
         for name in filter(queries.is_optional, texts):
             self._add_optional(found, name, texts[name], undecided)
@@ -142,7 +143,7 @@ class ScreeningReader(PrometheusReader):
             survey.watched.update((also or {}).get(resource, ()))
             if survey.uids and survey.uids != uids:
                 survey.flag([name for name, _ in uids.items() - survey.uids.items()])
-        due = [one for one in own if own[one] != surveys[one].texts or signals.is_survey_due(at, last=surveys[one].at)]
+        due = [one for one in own if self._is_due(surveys[one], own[one], at)]
         paced = {one: some for one, some in own.items() if not self._are_many(surveys[one].watched)}
         ages = {one: at - surveys[one].at for one in paced if one not in due}
         screens = {screen: one for one, age in ages.items() for screen in screens_of(signals, one, survey_age=age)}
@@ -159,6 +160,7 @@ class ScreeningReader(PrometheusReader):
                     uids=uids,
                     flagged=flagged,
                     watched=flagged.union(surveys[resource].flagged, (also or {}).get(resource, ())),
+                    lacks_part=not found.incomplete.isdisjoint(own[resource]),
                 )
         for resource in own.keys() - {*paced, *due}:  # read exactly, so no screen was needed
             if own[resource].keys() <= found.tables.keys():
@@ -167,6 +169,9 @@ class ScreeningReader(PrometheusReader):
         inexact = (name for some in paced.values() for name in some if name not in exact)
         self._add_watched(found, [name for name in inexact if name in found.tables])
         return found
+
+    def _is_due(self, survey: _Survey, texts: Mapping[str, str], at: float) -> bool:
+        return survey.lacks_part or texts != survey.texts or self._policy.signals.is_survey_due(at, last=survey.at)
 
     def _ask_widely(
         self, texts: dict[str, str], at: float, *, paced: Mapping[str, Collection[str]], screens: Mapping[Screen, str]
@@ -219,7 +224,8 @@ class ScreeningReader(PrometheusReader):
         calm = set(compress(nodes, scores < 1 - max(buoyancy.filter_below, buoyancy.clear_above) - _NEAR))
         if (pressure := history.resources[resource].pressure) is not None:
             calm.intersection_update(compress(pressure.objects, pressure.states[:, -1] == Freshness.FRESH))
-        return set(nodes) - calm
+        # Watching all nodes of a failed part would cost more than the next survey.
+        return set(nodes) - calm - found.unread(resource, nodes)
 
     def _add_watched(self, found: QueryRound, names: Iterable[str]) -> None:
         """Replace the surveys' values of the watched nodes by exact ones."""
@@ -235,8 +241,8 @@ class ScreeningReader(PrometheusReader):
             table = found.tables[name].with_rows(exact.tables.get(name), wanted[name])
             found.tables[name] = table
             found.carried[name] = at - survey.at, wanted[name]
-            found.errors.pop(name, None)
-            found.incomplete.discard(name)  # the nodes that a survey lacks are among the watched ones
+            if name not in found.incomplete:
+                found.errors.pop(name, None)
             if nodes and not table.objects and table.trouble is None:
                 found.errors[name] = NO_SERIES
 

@@ -356,6 +356,8 @@ def test_a_part_that_keeps_failing_costs_only_its_own_nodes(start, monkeypatch):
     assert sorted(trial.run()) == HOT
     assert trial.queries.count(failing[0]) == 3
     assert trial.result.status.state == "acting"
+    assert "cpu.node" in trial.result.status.cause
+    assert not [query for query in trial.queries if "calm-01" in query]  # neither their present nor their past
 
 
 def test_an_outage_of_two_seconds_costs_no_move(start):

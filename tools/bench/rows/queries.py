@@ -34,6 +34,7 @@ _TIMEOUT: Final = 5  # the preset's
 _SCHEDULE: Final = 120  # the CronJob's
 _DEADLINE: Final = 300  # also the CronJob's
 _SETTLING: Final = 120  # seconds until a standby rests
+_FIRST_MOVES_WITHIN: Final = 480  # all three services start at once, and each reads every pod's series
 _LONG_AGO: Final = 600
 _RETRY: Final = 65  # a failed query for the history is repeated after a minute
 _LEASE: Final = "scheduler"
@@ -52,6 +53,7 @@ class _Load:
     once: float = 0.0
     series: int = 0
     loop_moves: int = 0
+    first_moves_after: float | None = None
     job_moves: list[int] = field(default_factory=list)
     failed_runs: int = 0
 
@@ -89,7 +91,8 @@ def _results(load: _Load) -> Iterator[BenchResult]:
     seen = f"{max(one.seconds for one in load.queries):.1f} s; {failed} of {len(load.queries):,} failed"
     seen += f", and {load.failed_runs} of the CronJob's runs" if load.failed_runs else ""
     yield result("slowest of the queries", seen, target="none fails", met=not failed and not load.failed_runs)
-    yield result("moves that the loop found meanwhile", str(load.loop_moves), target="> 0", met=load.loop_moves > 0)
+    first = "" if load.first_moves_after is None else f"; the first {load.first_moves_after:.0f} s after its start"
+    yield result("moves of the loop", f"{load.loop_moves}{first}", target="> 0", met=load.loop_moves > 0)
     by_run = " and ".join(map(str, load.job_moves))
     yield result("moves of the CronJob's two runs", by_run, target="> 0", met=all(load.job_moves))
 
@@ -124,7 +127,8 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
             ServiceProcess(launch("extender", "extender")),
             ServiceProcess(launch("descheduler", "loop")) as loop,
         ):
-            _settle(load.queries if day else ())
+            load.first_moves_after = _await_moves(loop.program.log)
+            _settle(load.queries if day else (), already_waited=load.first_moves_after or _SETTLING)
             load.began, before = time.time(), setup.processor_time(pid)
             time.sleep(seconds)
             load.cores = (setup.processor_time(pid) - before) / seconds
@@ -152,9 +156,19 @@ def _run_job(launch: Launch, load: _Load) -> None:
     load.job_moves.append(sum(decision["decision"] == DecisionKind.OBSERVED for decision in decisions))
 
 
-def _settle(queries: Sequence[CountedQuery]) -> None:
+def _await_moves(log: Path) -> float | None:
+    """Return the seconds until the loop's first cycle with moves has ended, or None if that takes too long."""
+    began = time.monotonic()
+    while time.monotonic() - began < _FIRST_MOVES_WITHIN:
+        if moving_cycles(log.read_text()):
+            return time.monotonic() - began
+        time.sleep(1)
+    return None
+
+
+def _settle(queries: Sequence[CountedQuery], *, already_waited: float) -> None:
     """Wait until the standby rests, and at most as long again until the day's history has been read."""
-    time.sleep(_SETTLING)
+    time.sleep(max(0.0, _SETTLING - already_waited))
     for _ in range(_SETTLING):
         if not any(one.about < one.began - _LONG_AGO and one.began > time.time() - _RETRY for one in queries):
             return
