@@ -99,7 +99,8 @@ class Recheck:
         return self._newest_samples.first_refusal([victim.candidate])
 
     def _check_on_fresh_cluster(self, victim: Victim, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
-        deps, decided = self.deps, self.state
+        deps = self.deps
+        decided = self.state
         context = deps.contexts.reread(victim, ledger, decided.policy, decided.load, observing=decided.observing)
         if isinstance(context, Refusal):
             return context

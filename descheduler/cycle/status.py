@@ -73,7 +73,7 @@ def status_of(
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
     acting = _describe_acting(state.policy) + pace + _describe_borne_failures(state.history)
-    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: acting}
+    texts = {key: str(cause) for key, cause in causes.items()} or {State.ACTING: acting}
     return _with_stopped_namespaces(Status(_with_lag(texts, context), kinds, pause.checksum if pause else ""), context)
 
 
@@ -175,8 +175,8 @@ def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
         return
     wait = analysis.policy.buoyancy.deschedule_after
     # A node that has just joined or come back cannot have a past. It waits like any other.
-    nodes, now = analysis.cluster.nodes, analysis.cluster.now
-    settled = [name for name in contention.hot if ready_for(nodes[name], now) > wait + _FIRST_SAMPLES]
+    cluster = analysis.cluster
+    settled = [name for name in contention.hot if ready_for(cluster.nodes[name], cluster.now) > wait + _FIRST_SAMPLES]
     if settled and not any(_has_past(analysis, name) for name in settled):
         yield f"no-history: {settled[0]} is overloaded, but was not measured throughout the last {wait:g} s"
 

@@ -410,7 +410,8 @@ class DecisionLogger:
     def _log_state(self, status: Status, result: CycleResult) -> None:
         """Log a new state. One that is normal just after the start becomes a warning only if it lasts."""
         if result.policy_hash != self._policy_hash:  # a new source of load begins without a history
-            self._policy_hash, self._warm_at = result.policy_hash, result.at + self._warm_up
+            self._policy_hash = result.policy_hash
+            self._warm_at = result.at + self._warm_up
         waits = status.state is State.BLIND or status.kind is CauseKind.NO_EXTENDER
         starting = waits and not result.troubles and result.at < self._warm_at
         level = logging.INFO if status.state.healthy or starting else logging.WARNING

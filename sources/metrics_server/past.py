@@ -40,7 +40,8 @@ class UsagePast:
 
     def forget_samples(self) -> None:
         """Begin anew, but keep the workloads' history."""
-        self.nodes, self.pods = NodeSamples(), PodSamples()
+        self.nodes = NodeSamples()
+        self.pods = PodSamples()
         self.totals: dict[str, float] = {}
         self.replicas: dict[str, int] = {}
         self.system_memory: dict[str, float] = {}

@@ -63,7 +63,8 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     pods_per_node = len(given.cluster.pods) / max(1, len(given.cluster.nodes))
     model = cure_model(risk_model(given.policy.buoyancy), price=settings.price, pods_per_node=pods_per_node)
     gain = CureGain(CPU, model, pressure=pressure_by_node(seen, CPU), trials=trials)
-    use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen)
+    use = cpu_use(seen.contention.saturation)
+    blind = buoyancy.blind_spot(seen)
     for node in _examined(by_node, now=seen.cluster.now):
         # Without the load that has left, since its effect on latency shows later.
         present = [replace(one, use=use[node]) for one in by_node[node] if node in use]

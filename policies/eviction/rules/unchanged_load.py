@@ -55,7 +55,8 @@ class LoadSinceDecision:
 
     def _check_still_overloaded(self, node: str, resource: str) -> Refusal | None:
         """Refuse once half of a node's overload is gone: the pod that was chosen may be the one that calmed down."""
-        before, now = _score(self.then.saturation, node, resource), _score(self.present, node, resource)
+        before = _score(self.then.saturation, node, resource)
+        now = _score(self.present, node, resource)
         if math.isnan(before) or math.isnan(now):
             return _unreadable(node, resource)
         limit = 1.0 - self.then.policy.buoyancy.deschedule_below
@@ -90,7 +91,8 @@ class LoadSinceDecision:
     def _check_still_has_room(self, node: str, resource: str, *, allowed_rise: float) -> Refusal | None:
         if _is_measured(self.then.saturation, node, resource) and not _is_measured(self.present, node, resource):
             return _unreadable(node, resource)
-        before, now = _score(self.then.saturation, node, resource), _score(self.present, node, resource)
+        before = _score(self.then.saturation, node, resource)
+        now = _score(self.present, node, resource)
         limit = 1.0 - self.then.policy.buoyancy.filter_below
         if math.isnan(before) and above(now, limit):
             return _outdated(f"{node} has been measured at {format_share(now)} of {resource}")
