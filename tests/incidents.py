@@ -20,6 +20,10 @@ _SHIPPED_FRAME = re.compile(rf'File "{_CHECKOUT}/(descheduler|extender|sources|w
 _LONGEST_SUGGESTION = 70
 
 
+class BlindProcessError(IncidentError):
+    """A real process was `blind`, and had no other incident. On a busy machine, its source may just have been late."""
+
+
 def pytest_configure(config):
     for kind in IncidentKind:
         meaning = "a service may have this incident, if its cause contains one of the texts"
@@ -67,7 +71,8 @@ def _check(item, phases):
         incidents = [one for one in incidents if not (one.kind is IncidentKind.BLIND and one.has_ended)]
     incidents = unexpected(incidents, _expectations(item))
     if incidents:
-        raise IncidentError(_failure_message(incidents))
+        may_be_late = all(incident.kind is IncidentKind.BLIND and incident.log for incident in incidents)
+        raise (BlindProcessError if may_be_late else IncidentError)(_failure_message(incidents))
 
 
 def _expectations(item):

@@ -1,8 +1,8 @@
 """`python -m tests.retrying PYTEST_ARGUMENTS`: run pytest, and retry once the tests in which only a wait timed out.
 
-Real processes on a shared machine can be late. Any other failure, in any phase of any test, ends the run without a
-retry, unless it only says that the late test is unfinished. The module is also the pytest plugin that tells these
-apart; it reports through a file.
+Real processes on a shared machine can be late, and a late Prometheus makes a descheduler `blind`. So that counts as a
+timeout too. Any other failure, in any phase of any test, ends the run without a retry, unless it only says that the
+late test is unfinished. The module is also the pytest plugin that tells these apart; it reports through a file.
 """
 
 import json
@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from controlplane.waiting import UnfinishedError, WaitTimeoutError
+from tests.incidents import BlindProcessError
 
 
 @dataclass
@@ -37,7 +38,7 @@ def is_timeout(error):
     if isinstance(error, BaseExceptionGroup):
         own = all(map(is_timeout, error.exceptions))
     else:
-        own = isinstance(error, WaitTimeoutError)
+        own = isinstance(error, WaitTimeoutError | BlindProcessError)
     return own and all(is_timeout(earlier) for earlier in (error.__cause__, error.__context__) if earlier)
 
 
@@ -62,7 +63,7 @@ def pytest_collection_modifyitems(config, items):
 def pytest_runtest_makereport(call):
     report = yield
     if call.excinfo and is_timeout(call.excinfo.value):
-        report.timed_out = str(call.excinfo.value).partition("; last seen")[0]
+        report.timed_out = str(call.excinfo.value).partition("; last seen")[0].partition("\n\n")[0].replace("\n", " ")
     report.unfinished = bool(call.excinfo and call.excinfo.errisinstance(UnfinishedError))
     return report
 

@@ -17,6 +17,7 @@ from controlplane.observer import Observer
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from tests.e2e.components import component
 from tests.e2e.descheduling import PAST
+from tests.e2e.missing_samples import expected_causes
 from tests.e2e.older_installations import OneOlderInstallation
 from tests.e2e.placing import Placing
 from tests.e2e.planning import Planning, planning
@@ -48,6 +49,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items[:] = [item for item in items if HERE not in item.path.parents]
     for item in ours:
         item.add_marker("e2e")
+        if causes := expected_causes(item.path.stem):
+            item.add_marker(pytest.mark.expects_blind(*causes))
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(TEST_SECONDS))
     if "e2e" in config.option.markexpr:

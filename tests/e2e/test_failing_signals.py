@@ -167,7 +167,6 @@ HOT, CALM = NodeUse(cpu=0.95, cpu_pressure=0.4), NodeUse(cpu=0.2)
 
 
 @pytest.mark.timeout(240)
-@pytest.mark.expects_blind("Ready nodes have fresh signals")  # the services start before any node has figures
 def test_nodes_whose_figures_fail_are_unknown_and_only_the_well_measured_one_is_relieved(rig: Rig) -> None:
     # Two of eleven fail: with more, too little of the cluster is known to evict anybody.
     good, nan, silent, *calm = rig.scene.nodes(11)
@@ -229,7 +228,6 @@ def raw_headroom(rig: Rig, node: str) -> float:
 
 @pytest.mark.timeout(240)
 @pytest.mark.expects_blind("many-to-many", "cannot be reached")
-@pytest.mark.expects_blind("Ready nodes have fresh signals")  # the services start before any node has figures
 def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -> None:
     hot, *calm = rig.scene.nodes(4)
     pod = rig.put("taker", hot)

@@ -7,7 +7,7 @@ import threading
 from contextlib import closing, contextmanager
 from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
-from typing import Any, cast
+from types import SimpleNamespace
 
 import pytest
 from prometheus_client import CollectorRegistry
@@ -18,6 +18,7 @@ from descheduler.process.probes import ProbeCallbacks, ProbeServer
 from extender.admin import AdminServer, create_admin_app
 from launching.services import BAYPLAN
 from sources.listening import listen
+from sources.runtime import Health
 from tests.e2e.isolated import POD_IP, add_address, own_network
 from tests.sources.http_fake import TLS
 
@@ -80,7 +81,7 @@ def descheduler():
 
 
 def extender():
-    app = create_admin_app(cast("Any", None), CollectorRegistry(), dict, private_diagnostics=True)
+    app = create_admin_app(SimpleNamespace(health=Health()), CollectorRegistry(), dict, private_diagnostics=True)
     return AdminServer(app, host=WILDCARDS[0], port=0)
 
 

@@ -12,6 +12,7 @@ TRACEBACK_HEAD: Final = "Traceback (most recent call last):"
 
 _TEXT_ENTRY: Final = re.compile(r"\d{4}-\d\d-\d\dT\S+Z (?P<level>[A-Z]+) +(?P<logger>\S+): (?P<message>.*)")
 _BLIND: Final = "state: blind"
+_PRINTED_CAUSE: Final = "a single run lacked signals, and printed the cause with its result"
 _ERROR_LEVELS: Final = frozenset({"error", "critical"})
 
 
@@ -27,7 +28,7 @@ class _Entry:
 
 def incidents_in(text: str) -> Iterator[Incident]:
     """Yield the incidents in some whole lines of a log."""
-    last_warning = ""
+    last_warning = _PRINTED_CAUSE
     for entry in _entries(text):
         if entry.message.startswith(_BLIND):
             # A single run may name the cause only in the warning before this line.
@@ -35,7 +36,7 @@ def incidents_in(text: str) -> Iterator[Incident]:
             # The descheduler logs this at the level INFO while it warms up, and repeats it as a warning if it lasts.
             if not is_normal_blindness(cause, warming_up=entry.level == "info"):
                 yield Incident(IncidentKind.BLIND, cause)
-        elif entry.level == "warning":
+        elif entry.level == "warning" and not entry.message.startswith("policy: "):
             last_warning = entry.message
 
         if any(TRACEBACK_HEAD in line for line in entry.following):
