@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from controlplane.incidents.collecting import Collector, IncidentError, describe, report
+from controlplane.incidents.collecting import BlindProcessError, Collector, IncidentError, describe, report
 from controlplane.incidents.kinds import Expectation, IncidentKind, unexpected
 from controlplane.incidents.log_lines import TRACEBACK_HEAD, incidents_in
 from evaluation.incidents import watching
@@ -18,10 +18,6 @@ _COLLECTOR = pytest.StashKey[Collector]()
 _CHECKOUT = re.escape(str(Path(__file__).parents[1]))
 _SHIPPED_FRAME = re.compile(rf'File "{_CHECKOUT}/(descheduler|extender|sources|webhook)/')
 _LONGEST_SUGGESTION = 70
-
-
-class BlindProcessError(IncidentError):
-    """A real process was `blind`, and had no other incident. On a busy machine, its source may just have been late."""
 
 
 def pytest_configure(config):

@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 
+from controlplane.incidents.collecting import BlindProcessError
 from controlplane.waiting import UnfinishedError, WaitTimeoutError
-from tests.incidents import BlindProcessError
 
 
 @dataclass

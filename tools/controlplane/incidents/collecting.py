@@ -16,6 +16,10 @@ class IncidentError(AssertionError):
     """A service had an incident that nobody expected."""
 
 
+class BlindProcessError(IncidentError):
+    """A real process was `blind`, and had no other incident. On a busy machine, its source may just have been late."""
+
+
 class Collector:
     """The incidents that were reported during a `collecting` block. Repeats count once."""
 
