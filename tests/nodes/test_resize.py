@@ -3,12 +3,15 @@
 import json
 import time
 
+import pytest
+
 from controlplane.programs.prometheus import PrometheusProcess
 from tests.e2e.components import component
 from tests.e2e.tied import recommended_v2
 from tests.nodes.sites import wait, watched
 
 
+@pytest.mark.expects_blind("gave no series")  # its Prometheus is empty
 def test_a_neighbour_moves_and_the_kubelet_grants_the_resize(start_cluster, record_property):
     cluster = start_cluster(2, scheduler=None)
     with (
