@@ -245,7 +245,7 @@ class InstallationReader:
     def pages_of(self, service: str, path: str) -> dict[str, Mapping[str, Any]]:
         """Return an admin page of a service's running pods by name. It is empty for a pod that does not answer."""
         pods = find_replicas(self.api, self.namespace, service=service)
-        return read_readiness(self.get_page, [one for one in pods if one.phase == "Running"], path)
+        return read_readiness(self.get_page, [pod for pod in pods if pod.phase == "Running"], path)
 
     def mounted(self, container: InstalledContainer, path: str) -> MountedFile | None:
         """Return a container's file, or None if it does not come from a ConfigMap."""

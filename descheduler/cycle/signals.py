@@ -241,14 +241,14 @@ class CycleSignals:
         """Return the newest samples, which are read on demand; None if the source has none behind its values."""
         if state.analysis is None:
             return None
-        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=self._index(state.cluster)[1]))
+        reader = self._reader_for_nodes(state.cluster, loaded)
         return NewestSamples(state.analysis, reader, at) if isinstance(reader, NewestSampleReader) else None
 
     def present_load(
         self, nodes: Collection[str], state: CycleState, loaded: LoadedPolicy, *, at: float
     ) -> Saturation | None:
         """Return the scores of a few nodes at `at`; None if the source can read all of them just as quickly."""
-        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=self._index(state.cluster)[1]))
+        reader = self._reader_for_nodes(state.cluster, loaded)
         if not isinstance(reader, PresentLoadReader):
             return None
         with self._timed("signals"):
@@ -431,6 +431,11 @@ class CycleSignals:
                 server_time=self._server_time,
             )
             return self._open_reader(loaded, inventory)
+
+    def _reader_for_nodes(self, cluster: Cluster, loaded: LoadedPolicy) -> SignalReader:
+        """Return the policy's signal reader for a second look at some nodes."""
+        _, pod_names = self._index(cluster)
+        return self._open_reader(loaded, Inventory(nodes=cluster.nodes, pods=pod_names))
 
     def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Container[str] | None]:
         """Return the bound pods and the names of all live ones, which are kept until a pod changes."""

@@ -62,7 +62,7 @@ class PacedGoalReader:
         missing = (compress(one.workload.pods.values(), self._missing(one, self._averaged)) for one in found.values())
         self.nodes_with_misses = {pod.node for pods in missing for pod in pods if pod.node}
         readings = {name: one.reading for name, one in found.items()}
-        readings |= {name: self._carried(one, goals[name], times) for name, one in calm.items()}
+        readings |= {name: self._carried(last_read, goals[name], times) for name, last_read in calm.items()}
         return {name: readings[name] for name in goals if name in readings}
 
     def _continued(self, known: Mapping[str, _Known], goals: Goals, times: Floats) -> dict[str, _Known]:

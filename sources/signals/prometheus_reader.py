@@ -118,10 +118,14 @@ class QueryRound:
         self.errors[name] = error
         self.incomplete.discard(name)
 
+    def has_failed(self, name: str) -> bool:
+        """Return whether a query got no whole answer. One without series is a fault of the set-up, and no failure."""
+        return self.errors.get(name, NO_SERIES) != NO_SERIES
+
     def unread(self, resource: str, nodes: Collection[str]) -> set[str]:
         """Return those of some nodes that a failed query for a resource has left unmeasured."""
         names = (f"{resource}.{field}" for field in NODE_FIELDS)
-        failed = [self.tables.get(name) for name in names if self.errors.get(name, NO_SERIES) != NO_SERIES]
+        failed = [self.tables.get(name) for name in names if self.has_failed(name)]
         return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
 
     def only_complete(self) -> "QueryRound":
@@ -157,12 +161,13 @@ class PrometheusReader:
         self._node_names = NodeNameResolver({}, ())
         self._caches: dict[str, HistoryCache] = {}
         self._store: SignalStore | None = None
+        self._io_moves_no_pod = io_moves_no_pod(policy)
         self._busy_disks = BusyDisks()
 
     def keep_in(self, store: SignalStore) -> None:
         """Keep scrape intervals, the workloads' history and the nodes with busy disks in a store."""
         self._store = self._sampling.store = store
-        if io_moves_no_pod(self._policy):
+        if self._io_moves_no_pod:
             self._busy_disks.keep_in(store)
 
     def latest(self, at: float) -> SignalHistory:
@@ -217,7 +222,8 @@ class PrometheusReader:
 
         A pause of this process since `at` looks the same. So the API server is asked for its time before that is said.
         """
-        dated, ask_server_time = self._source.dated, self._inventory().server_time
+        dated = self._source.dated
+        ask_server_time = self._inventory().server_time
         suspicion = clock_skew(dated, at=at, began=began)
         if suspicion is None or ask_server_time is None or (server_time := ask_server_time()) is None:
             return suspicion
@@ -511,14 +517,13 @@ class PrometheusReader:
     def _failed_io_queries(self, found: QueryRound) -> list[str]:
         """Return the queries for IO that got no answer while other resources were read, if IO moves no pod."""
         has_others = any(_is_of_nodes(name) and name not in IO_QUERIES for name in found.tables)
-        if not (has_others and io_moves_no_pod(self._policy)):
+        if not (has_others and self._io_moves_no_pod):
             return []
-        # An answer without series is a fault of the set-up, which no retry mends.
-        return [name for name in IO_QUERIES if found.errors.get(name, NO_SERIES) != NO_SERIES]
+        return [name for name in IO_QUERIES if found.has_failed(name)]
 
     def _nodes_without_io(self, found: QueryRound) -> frozenset[str]:
         """Return the nodes that count as measured although their IO could not be read."""
-        if not io_moves_no_pod(self._policy):
+        if not self._io_moves_no_pod:
             return frozenset()
         nodes = self._inventory().nodes
         if (stalls := found.tables.get(IO_QUERIES[0])) is not None:

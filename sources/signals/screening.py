@@ -143,7 +143,7 @@ class ScreeningReader(PrometheusReader):
             survey.watched.update((also or {}).get(resource, ()))
             if survey.uids and survey.uids != uids:
                 survey.flag([name for name, _ in uids.items() - survey.uids.items()])
-        due = [one for one in own if self._is_due(surveys[one], own[one], at)]
+        due = [resource for resource in own if self._is_due(surveys[resource], own[resource], at)]
         paced = {one: some for one, some in own.items() if not self._are_many(surveys[one].watched)}
         ages = {one: at - surveys[one].at for one in paced if one not in due}
         screens = {screen: one for one, age in ages.items() for screen in screens_of(signals, one, survey_age=age)}

@@ -3,8 +3,7 @@
 import errno
 import socket
 import ssl
-import threading
-from contextlib import closing, contextmanager
+from contextlib import closing
 from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
 from types import SimpleNamespace
@@ -19,6 +18,7 @@ from extender.admin import AdminServer, create_admin_app
 from launching.services import BAYPLAN
 from sources.listening import listen
 from sources.runtime import Health
+from tests.admin_servers import running
 from tests.e2e.isolated import POD_IP, add_address, own_network
 from tests.sources.http_fake import TLS
 
@@ -83,18 +83,6 @@ def descheduler():
 def extender():
     app = create_admin_app(SimpleNamespace(health=Health()), CollectorRegistry(), dict, private_diagnostics=True)
     return AdminServer(app, host=WILDCARDS[0], port=0)
-
-
-@contextmanager
-def running(server):
-    stop = threading.Event()
-    thread = threading.Thread(target=server.run, args=[stop])
-    thread.start()
-    try:
-        yield server.port
-    finally:
-        stop.set()
-        thread.join()
 
 
 @pytest.mark.parametrize("make", [descheduler, extender])

@@ -1,7 +1,6 @@
 """A descheduler with a fault planted in its cycles, its plans or its probes."""
 
-import threading
-from contextlib import closing, contextmanager
+from contextlib import closing
 from itertools import cycle
 from types import SimpleNamespace
 
@@ -17,6 +16,7 @@ from simulator.clock import SteppingEvent
 from sources.kube.api import Unreachable
 from sources.liveness import Liveness
 from sources.runtime import supervise
+from tests.admin_servers import running
 from tests.crashing import PRIVATE_POD, probe
 from tests.descheduler.cycles import hot
 from tests.descheduler.site import OWN
@@ -44,17 +44,8 @@ def process(site):
     return Process(config)
 
 
-@contextmanager
 def serving(**callbacks):
-    server = ProbeServer(ProbeCallbacks(**callbacks), host="127.0.0.1", port=0, private_diagnostics=True)
-    stop = threading.Event()
-    thread = threading.Thread(target=server.run, args=[stop])
-    thread.start()
-    try:
-        yield server.port
-    finally:
-        stop.set()
-        thread.join()
+    return running(ProbeServer(ProbeCallbacks(**callbacks), host="127.0.0.1", port=0, private_diagnostics=True))
 
 
 def run_cycles(runner, outcomes, *, count):
