@@ -40,7 +40,8 @@ class PreemptSize:
 def preempt_bodies(sizes: ClusterSize, offer: PreemptSize, *, count: int, seed: int) -> list[dict[str, Any]]:
     """Return `count` preempt bodies, each for a different pod.
 
-    All candidates cost the same, which forces the extender to compute the gain of each.
+    All candidates cost the same, which forces the extender to compute the gain of each. The victims are each node's
+    last pods, because the stand-in deletes pods from the first upwards.
     """
     chance = random.Random(seed)  # noqa: S311  # a repeatable load, no secret
     return [
@@ -50,7 +51,8 @@ def preempt_bodies(sizes: ClusterSize, offer: PreemptSize, *, count: int, seed: 
             "NodeNameToMetaVictims": {
                 population.node_name(node): {
                     "Pods": [
-                        {"UID": population.uid(node + turn * sizes.nodes)} for turn in range(1, offer.victims + 1)
+                        {"UID": population.uid(sizes.pods - turn * sizes.nodes + node)}
+                        for turn in range(1, offer.victims + 1)
                     ],
                     "NumPDBViolations": 0,
                 }

@@ -13,7 +13,7 @@ from typing import ClassVar, Final
 import orjson
 
 from bench import population
-from bench.loads.kube import KubeHandler, Make, StubCluster, events, page
+from bench.loads.kube import KubeHandler, Make, StubCluster, events
 from bench.loads.serving import serve
 from bench.population import ClusterSize
 from controlplane.objects import Object
@@ -93,7 +93,7 @@ class DrainsHandler(KubeHandler):
         elif "watch" in self.query and name in watches:
             self.lines(watches[name]())
         elif "limit" in self.query and name in _LISTS:
-            self.answer(page(*_LISTS[name], start=int(self.query.get("continue", 0)), size=int(self.query["limit"])))
+            self.answer_page(*_LISTS[name])
         else:
             super().respond()
 
@@ -112,7 +112,7 @@ class DrainsHandler(KubeHandler):
                 yield orjson.dumps({"type": "BOOKMARK", "object": {}})
 
     def _pod_events(self) -> Iterator[bytes]:
-        stream = events(self.world.pod_event, first=int(self.query["resourceVersion"]), rate=self.world.rate)
+        stream = events(self.world.pod_event, since_version=int(self.query["resourceVersion"]), rate=self.world.rate)
         while not self._expired.is_set():
             yield next(stream)
         self._expired.clear()
@@ -122,4 +122,5 @@ class DrainsHandler(KubeHandler):
 if __name__ == "__main__":
     _parser = argparse.ArgumentParser(description=__doc__)
     _parser.add_argument("--port", type=int, required=True)
+    DrainsHandler.world.encode_pods()
     serve(DrainsHandler, _parser.parse_args().port)

@@ -17,7 +17,8 @@ from typing import ClassVar, Final
 import orjson
 
 from bench import population
-from bench.loads.kube import KubeHandler, Make, StubCluster, page
+from bench.loads.kube import KubeHandler, Make, StubCluster, version_after
+from bench.loads.lists import FIRST_VERSION
 from bench.loads.serving import serve
 from bench.loads.traits import holding_record, old_records, with_traits
 from bench.population import ClusterSize
@@ -91,12 +92,26 @@ def policy(prometheus: str, preset: str = "recommended-v2") -> Object:
 class Fleet(StubCluster):
     """A cluster whose pods stay, and keep reporting their status."""
 
-    _restarts: ClassVar[dict[int, int]] = {}  # by pod, so that a list agrees with the watch
+    def __init__(self, population: ClusterSize, *, rate: float) -> None:
+        super().__init__(population, rate=rate)
+        # By pod, so that a list agrees with the watch.
+        self._restarts: dict[int, int] = {}
+        self._versions: dict[int, int] = {}
+        self._newest_version = FIRST_VERSION
+
+    def pods_version(self) -> int:
+        """Return the version of the last change."""
+        return self._newest_version
+
+    def pods_at(self, version: int) -> range:  # noqa: ARG002  # no pod comes or goes
+        """Return the numbers of all pods."""
+        return range(self.population.pods)
 
     def running(self, number: int) -> Object:
         """Return a pod."""
         pod = super().running(number)
         pod["metadata"]["name"] = pod_name(number, self.population)
+        pod["metadata"]["resourceVersion"] = str(self._versions.get(number, FIRST_VERSION))
         pod["spec"]["nodeName"] = population.node_name(node_of(number))
         pod["status"]["containerStatuses"][0]["restartCount"] = self._restarts.get(number, 0)
         return with_traits(pod, number % self.population.workloads)
@@ -104,7 +119,12 @@ class Fleet(StubCluster):
     def pod_event(self, number: int) -> Object:
         """Return a change that decisions can see: a pod's container has restarted."""
         pod = number * 7 % self.population.pods
-        self._restarts[pod] = self._restarts.get(pod, 0) + 1
+        version = version_after(number)
+        if version > self._versions.get(pod, FIRST_VERSION):  # a second watch repeats the event
+            self._restarts[pod] = self._restarts.get(pod, 0) + 1
+            self._versions[pod] = version
+            self._newest_version = max(self._newest_version, version)
+            self._encoded_pods.pop(pod, None)
         return {"type": "MODIFIED", "object": self.running(pod)}
 
 
@@ -147,11 +167,10 @@ class FleetHandler(KubeHandler):
         elif self.command == "POST":
             self.answer(orjson.loads(self.body) | {"status": {"allowed": True}}, status=HTTPStatus.CREATED)
         elif selector := self.query.get("fieldSelector") or self.query.get("labelSelector"):
-            self.answer({"metadata": {"resourceVersion": "0"}, "items": self._selected(name, selector)})
+            version = self.world.pods_version() if name == "pods" else FIRST_VERSION
+            self.answer_list(self._selected(name, selector), version=version)
         elif self.place in lists:
-            self.answer(
-                page(*lists[self.place], start=int(self.query.get("continue", 0)), size=int(self.query["limit"]))
-            )
+            self.answer_page(*lists[self.place])
         elif self.place.startswith("/api/v1/namespaces/") and "/pods/" in self.place:
             number = sum(_SUFFIX.index(letter) * len(_SUFFIX) ** place for place, letter in enumerate(name[-5:]))
             self.answer(self.world.running(number))
@@ -185,7 +204,7 @@ class FleetHandler(KubeHandler):
         elif not name:
             skipped = {*re.findall(r"\d+", self.query.get("labelSelector", "").partition(" notin ")[2])}
             items = [one for one in kept.values() if one["metadata"].get("labels", {}).get(PERIOD_LABEL) not in skipped]
-            self.answer({"metadata": {"resourceVersion": "0"}, "items": items})
+            self.answer_list(items)
             return
         elif name not in kept:
             missing = {"kind": "Status", "reason": "NotFound", "code": 404, "message": f'"{name}" not found'}
@@ -213,4 +232,5 @@ if __name__ == "__main__":
     _sizes = sizes_of(_given.nodes)
     FleetHandler.world = Fleet(_sizes, rate=_sizes.pods * _EVENTS_PER_POD)
     FleetHandler.fill_ledger(old_records(_given.records, _sizes, now=time.time()))
+    FleetHandler.world.encode_pods()
     serve(FleetHandler, _given.port)

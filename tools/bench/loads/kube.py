@@ -3,12 +3,16 @@
 Lists are paginated. The pod watch sends `rate` events per second, in groups of five: a new pod is created, bound and
 Ready, then an old pod terminates and is deleted. Nodes report their status every five minutes, as kubelets do. FILE
 holds an active plan and its slot, which is renewed every two seconds. Writes are accepted and discarded.
+
+The pods are encoded before the server listens, so that a client's first list does not wait for that. A later list has
+the pods that the watch has reported since, and unchanged pods keep their resource version.
 """
 
 import argparse
 import copy
+import math
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
@@ -17,6 +21,7 @@ from typing import Final
 import orjson
 
 from bench import population
+from bench.loads.lists import FIRST_VERSION, encoded, list_body
 from bench.loads.serving import Handler, serve
 from bench.population import ClusterSize
 from controlplane.objects import Object
@@ -25,13 +30,14 @@ _BOOKMARK_EVERY: Final = 60.0
 _NODE_REPORTS_EVERY: Final = 300.0
 _RENEWED_EVERY: Final = 2.0
 _LIFE: Final = 5  # events of one pod made and one pod gone
+_READY_STEP: Final = 2  # the event by which the new pod is Ready
 _DAY: Final = 86_400.0
 _SLOTS: Final = "planslots"
 Make = Callable[[int], Object]
 
 
 class StubCluster:
-    """The stub's objects and watch events; event numbers serve as resource versions."""
+    """The stub's objects and watch events. Each event raises the resource version by one."""
 
     def __init__(self, population: ClusterSize, *, rate: float, active: Object | None = None) -> None:
         self.population = population
@@ -39,6 +45,30 @@ class StubCluster:
         self.began = time.time()
         self._active = active
         self.lists: dict[str, list[Object]] = {}
+        self._encoded_pods: dict[int, bytes] = {}
+        self._pod_events_sent = 0
+
+    def encode_pods(self) -> None:
+        """Do the work of the first list of pods in advance."""
+        for number in range(self.population.pods):
+            self.encoded_pod(number)
+
+    def encoded_pod(self, number: int) -> bytes:
+        """Return a running pod as a list has it."""
+        if number not in self._encoded_pods:
+            turn = number - self.population.pods
+            version = FIRST_VERSION if turn < 0 else version_after(turn * _LIFE + _READY_STEP)
+            self._encoded_pods[number] = encoded(self.running(number), version=version)
+        return self._encoded_pods[number]
+
+    def pods_version(self) -> int:
+        """Return the version for a list of pods that begins now. At that version no pod is starting or ending."""
+        return FIRST_VERSION + math.ceil(self._pod_events_sent / _LIFE) * _LIFE
+
+    def pods_at(self, version: int) -> range:
+        """Return the numbers of the pods that exist at a list's version."""
+        replaced = (version - FIRST_VERSION) // _LIFE
+        return range(replaced, replaced + self.population.pods)
 
     def running(self, number: int) -> Object:
         """Return a pod of the initial population."""
@@ -46,14 +76,17 @@ class StubCluster:
 
     def pod_event(self, number: int) -> Object:
         """Return the event of this number as of now."""
+        self._pod_events_sent = max(self._pod_events_sent, number + 1)
         turn, step = divmod(number, _LIFE)
         now, new = time.time(), self.population.pods + turn
         if step == 0:
             return _event("ADDED", population.pending_pod(new, self.population, now=now))
         if step == 1:
             return _event("MODIFIED", population.bound_pod(new, self.population, now=now, created=now))
-        if step == 2:  # noqa: PLR2004  # the third event of a life
-            return _event("MODIFIED", population.running_pod(new, self.population, now=now, created=now))
+        if step == _READY_STEP:
+            pod = population.running_pod(new, self.population, now=now, created=now)
+            self._encoded_pods[new] = encoded(pod, version=version_after(number))
+            return _event("MODIFIED", pod)
         old = self.running(turn)
         old["metadata"]["deletionTimestamp"] = population.stamp(now + 30)
         return _event("DELETED" if step == _LIFE - 1 else "MODIFIED", old)
@@ -81,14 +114,21 @@ def _event(kind: str, body: Object) -> Object:
     return {"type": kind, "object": body}
 
 
-def events(make: Make, *, first: int, rate: float) -> Iterator[bytes]:
-    """Yield events at a steady rate, as JSON."""
-    began, number = time.monotonic(), first
+def version_after(event: int) -> int:
+    """Return the resource version that the event of this number gives its object."""
+    return FIRST_VERSION + event + 1
+
+
+def events(make: Make, *, since_version: int, rate: float) -> Iterator[bytes]:
+    """Yield the events after a resource version at a steady rate, as JSON."""
+    began = time.monotonic()
+    first = max(0, since_version - FIRST_VERSION)
+    number = first
     while True:
         time.sleep(max(0.0, began + (number - first) / rate - time.monotonic()))
         event = make(number)
+        event["object"]["metadata"]["resourceVersion"] = str(version_after(number))
         number += 1
-        event["object"]["metadata"]["resourceVersion"] = str(number)
         yield orjson.dumps(event)
 
 
@@ -96,7 +136,7 @@ def bookmarks() -> Iterator[bytes]:
     """Yield the bookmarks of an idle watch."""
     while True:
         time.sleep(_BOOKMARK_EVERY)
-        yield orjson.dumps(_event("BOOKMARK", {"metadata": {"resourceVersion": "0"}}))
+        yield orjson.dumps(_event("BOOKMARK", {"metadata": {"resourceVersion": str(FIRST_VERSION)}}))
 
 
 class KubeHandler(Handler):
@@ -116,22 +156,45 @@ class KubeHandler(Handler):
         if plans:
             rate = 1 / _RENEWED_EVERY if kind == _SLOTS else 0.0
             made[self.place] = (plans.__getitem__, self.world.renewal, 1, rate)
-        one, event, count, rate = made.get(self.place, (population.node, population.node, 0, 0.0))
+        make, event, count, rate = made.get(self.place, (population.node, population.node, 0, 0.0))
         if "/proxy/" in self.place:
             self.answer(_proxied(self.path))
         elif self.place in self.world.lists:
-            self.answer({"metadata": {}, "items": _selected(self.world.lists[self.place], self.query)})
+            self.answer_list(_selected(self.world.lists[self.place], self.query))
         elif "watch" in self.query:
-            first = int(self.query.get("resourceVersion") or 0)
-            self.lines(events(event, first=first, rate=rate) if rate else bookmarks())
+            version = int(self.query.get("resourceVersion") or 0)
+            self.lines(events(event, since_version=version, rate=rate) if rate else bookmarks())
         elif kind in {"pods", "nodes"} and "fieldSelector" in self.query:
-            self.answer({"metadata": {}, "items": _selected(self.world.lists.get(kind, []), self.query)})
+            self.answer_list(_selected(self.world.lists.get(kind, []), self.query))
         elif found := [pod for pod in self.world.lists.get("pods", ()) if pod["metadata"]["name"] == kind]:
             self.answer(found[0])
+        elif "limit" in self.query and self.place == "/api/v1/pods":
+            self._answer_page_of_pods()
         elif "limit" in self.query:
-            self.answer(page(one, count, start=int(self.query.get("continue", 0)), size=int(self.query["limit"])))
+            self.answer_page(make, count)
         else:
             self.answer({"metadata": {"name": self.place.rpartition("/")[2], "uid": "bench"}})
+
+    def answer_list(self, objects: Iterable[Object], *, version: int = FIRST_VERSION) -> None:
+        """Send a whole list."""
+        self.answer(list_body(self.place, map(encoded, objects), version=version))
+
+    def answer_page(self, make: Make, count: int) -> None:
+        """Send the requested page of a list of `count` objects, as they were before the first event."""
+        start = int(self.query.get("continue", 0))
+        end = min(count, start + int(self.query["limit"]))
+        items = (encoded(make(number)) for number in range(start, end))
+        self.answer(list_body(self.place, items, next_page=str(end) if end < count else ""))
+
+    def _answer_page_of_pods(self) -> None:
+        """Send the requested page. The token for the next one holds the list's version and the position in it."""
+        token = self.query.get("continue") or f"{self.world.pods_version()}-0"
+        version, start = map(int, token.split("-"))
+        numbers = self.world.pods_at(version)
+        end = start + int(self.query["limit"])
+        next_page = f"{version}-{end}" if end < len(numbers) else ""
+        items = map(self.world.encoded_pod, numbers[start:end])
+        self.answer(list_body(self.place, items, version=version, next_page=next_page))
 
 
 def _proxied(path: str) -> bytes:
@@ -145,18 +208,6 @@ def _proxied(path: str) -> bytes:
 def _selected(objects: list[Object], query: dict[str, str]) -> list[Object]:
     field, _, name = query.get("fieldSelector", "").partition("=")
     return [one for one in objects if field != "metadata.name" or one["metadata"]["name"] == name]
-
-
-def page(one: Make, count: int, *, start: int, size: int) -> bytes:
-    """Return one page of a list at the version before the first event."""
-    end = min(count, start + size)
-    metadata = {"resourceVersion": "0", "continue": str(end) if end < count else ""}
-    return orjson.dumps({"metadata": metadata, "items": [_listed(one(number)) for number in range(start, end)]})
-
-
-def _listed(body: Object) -> Object:
-    body["metadata"]["resourceVersion"] = "0"
-    return body
 
 
 def main() -> None:
@@ -175,6 +226,7 @@ def main() -> None:
     KubeHandler.world = StubCluster(sizes, rate=given.rate, active=active)
     if given.lists is not None:
         KubeHandler.world.lists = orjson.loads(given.lists.read_bytes())
+    KubeHandler.world.encode_pods()
     serve(KubeHandler, given.port)
 
 

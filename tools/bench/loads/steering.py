@@ -7,7 +7,7 @@ from typing import ClassVar, Final
 import orjson
 
 from bench import population
-from bench.loads.kube import KubeHandler, StubCluster, page
+from bench.loads.kube import KubeHandler, StubCluster
 from bench.loads.serving import serve
 from bench.population import ClusterSize
 from controlplane.objects import Object
@@ -67,9 +67,7 @@ class SteeringHandler(KubeHandler):
         """Serve the records, and keep the claims."""
         name = self.place.rpartition("/")[2]
         if name == "evictionrecords" and "limit" in self.query:
-            self.answer(
-                page(_record, _RECORDS, start=int(self.query.get("continue", 0)), size=int(self.query["limit"]))
-            )
+            self.answer_page(_record, _RECORDS)
         elif name == "bayplan-claims":
             self._claims.update(orjson.loads(self.body)["metadata"] if self.body else {})
             self.answer({"metadata": self._claims})
