@@ -21,6 +21,10 @@ TWINE_VERSION := 7.0.0
 ZIZMOR_VERSION := 1.32.0
 TOOL := $(UV) tool run --quiet --python $(PYTHON)
 NEWEST_PYTHON ?= build/python/bin/python3
+# Benchmarks run on a Python that was built with profile-guided optimisation (PGO), as the images' Python is.
+BENCH_PYTHON ?= build/bench-python/bin/python3
+BENCH := build/bench
+HAS_PGO := -c 'import sys, sysconfig; sys.exit("--enable-optimizations" not in (sysconfig.get_config_var("CONFIG_ARGS") or ""))'
 BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
@@ -315,8 +319,8 @@ e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel
 ##@ make measure SUITE=NAME
 
 .PHONY: bench
-bench: $(INSTALLED) chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
-	$(BIN)/python -m bench $(ROW)
+bench: $(BENCH)/.installed chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair; compare a row with BESIDE=COMMIT
+	$(BENCH)/bin/python -m bench $(ROW) $(if $(BESIDE),--beside='$(BESIDE)') $(if $(NODES),--nodes='$(NODES)')
 
 .PHONY: evaluate
 evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time, then their tests (ARGS=--help)
@@ -437,6 +441,18 @@ $(KUBEADM):
 build/python/bin/python3:
 	micromamba create -q -y -p $(CURDIR)/build/python --override-channels -c conda-forge python=3.14
 
+# The machine's own if it has PGO, otherwise conda-forge's.
+build/bench-python/bin/python3:
+	@if $(PYTHON) $(HAS_PGO); then \
+		mkdir -p $(@D) && ln -sf "$$($(PYTHON) -c 'import sys; print(sys.executable)')" $@; \
+	elif command -v micromamba >/dev/null; then \
+		echo "installing a Python with PGO from conda-forge into build/bench-python"; \
+		micromamba create -q -y -p $(CURDIR)/build/bench-python --override-channels -c conda-forge python=3.11; \
+	else \
+		echo "Benchmarks need a Python built with PGO (--enable-optimizations), and $(PYTHON) does not report that." >&2; \
+		echo "Install micromamba, and make will fetch one. Or name one, such as that of 'uv python install 3.11':" >&2; \
+		echo "    make bench BENCH_PYTHON=/path/to/python3" >&2; exit 1; fi
+
 $(ACTIONLINT):
 	micromamba create -q -y -p $(CURDIR)/build/actionlint --override-channels -c conda-forge actionlint=$(ACTIONLINT_VERSION) shellcheck
 
@@ -453,6 +469,14 @@ $(DEMO)/.installed: pyproject.toml uv.lock $(UV)
 	@echo "installing what the demonstration needs into $(DEMO)"
 	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=$(DEMO) \
 		$(UV) sync --quiet --frozen --no-dev --extra optimiser --python $(PYTHON)
+	touch $@
+
+# With bytecode, so that no measured start has to compile its imports.
+$(BENCH)/.installed: pyproject.toml uv.lock $(UV) $(BENCH_PYTHON)
+	@$(BENCH_PYTHON) $(HAS_PGO) || { echo "BENCH_PYTHON: expected a Python built with PGO (--enable-optimizations), got $(BENCH_PYTHON)" >&2; exit 1; }
+	@echo "installing the locked packages into $(BENCH)"
+	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=$(BENCH) \
+		$(UV) sync --quiet --frozen --all-extras --compile-bytecode --python $(BENCH_PYTHON)
 	touch $@
 
 # No --python-downloads: the interpreter is the machine's own.

@@ -5,11 +5,9 @@ from pathlib import Path
 from typing import Final
 
 ROOT: Final = Path(__file__).parents[2]
+SHIPPED: Final = ("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook")
 # What can change a figure: the shipped code, its dependencies and the benchmarks, but not their pages.
-_MEASURED: Final = (
-    *("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook"),
-    *("uv.lock", "tools/bench", ":!*.md", ":!*.csv"),
-)
+_MEASURED: Final = (*SHIPPED, "uv.lock", "tools/bench", ":!*.md", ":!*.csv")
 
 
 def measured_commit() -> str | None:
@@ -20,6 +18,11 @@ def measured_commit() -> str | None:
 def describe_commit() -> str:
     """Return the measured commit as a suite's page names it."""
     return measured_commit() or "uncommitted code"
+
+
+def resolve(name: str) -> str | None:
+    """Return the short hash of a branch, tag or hash, or None if this checkout has no such commit."""
+    return _git("rev-parse", "--verify", "--short=8", "--end-of-options", f"{name}^{{commit}}")
 
 
 def is_current(commit: str) -> bool:

@@ -1,11 +1,12 @@
 """Keeps each row's last measurement in `docs/benchmarks.json`, and generates `docs/benchmarks.md` from that file."""
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Final
 
+from bench.pairs.comparing import COLUMNS
 from bench.results import BenchResult, format_facts, markdown
 
 PAGE: Final = Path(__file__).parents[2] / "docs" / "benchmarks.md"
@@ -15,10 +16,18 @@ _TEMPLATE: Final = Path(__file__).with_name("page.md")
 
 @dataclass(frozen=True, slots=True)
 class BenchRun:
-    """The conditions and results of one row. `facts` has at least its `commit`, `machine` and `versions`."""
+    """The conditions and results of one row. `facts` has at least its `commit`, `machine` and `versions`.
+
+    A pair also has `beside`, the other commit, and `policy`.
+    """
 
     facts: Mapping[str, str]
     results: Sequence[BenchResult]
+
+    @property
+    def is_pair(self) -> bool:
+        """Whether it compares two commits."""
+        return "beside" in self.facts
 
 
 def read() -> dict[str, BenchRun]:
@@ -28,9 +37,10 @@ def read() -> dict[str, BenchRun]:
 
 
 def publish(measured: Mapping[str, BenchRun], *, order: Sequence[str]) -> None:
-    """Replace the runs of some rows, and write the page with the rows in this order."""
+    """Replace the runs of some rows, and write the page with the rows in this order. Pairs come last."""
     known = read() | dict(measured)
     runs = {row: known[row] for row in order if row in known}
+    runs |= {name: run for name, run in sorted(known.items()) if run.is_pair}
     stored = {row: asdict(run) for row, run in runs.items()}
     DATA.write_text(json.dumps(stored, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
     PAGE.write_text(page(runs), encoding="utf-8")
@@ -38,9 +48,28 @@ def publish(measured: Mapping[str, BenchRun], *, order: Sequence[str]) -> None:
 
 def page(runs: Mapping[str, BenchRun]) -> str:
     """Return the page."""
-    lines = ([*one.cells, run.facts["commit"]] for run in runs.values() for one in run.results if one.cells)
+    alone = [run for run in runs.values() if not run.is_pair]
+    lines = ([*result.cells, run.facts["commit"]] for run in alone for result in run.results if result.cells)
     facts = {
-        name: "; ".join(dict.fromkeys(run.facts[name] for run in runs.values())) for name in ("machine", "versions")
+        "machine": "; ".join(dict.fromkeys(run.facts["machine"] for run in runs.values())),
+        "versions": _versions(runs.values()),
     }
-    table = markdown(["measurement", "figure", "commit"], lines)
-    return _TEMPLATE.read_text(encoding="utf-8").format(table=table, facts=format_facts(facts))
+    return _TEMPLATE.read_text(encoding="utf-8").format(
+        table=markdown(["measurement", "figure", "commit"], lines),
+        pairs="".join(_pair(run) for run in runs.values() if run.is_pair),
+        facts=format_facts(facts),
+    )
+
+
+def _versions(runs: Iterable[BenchRun]) -> str:
+    """Return each set of versions with its commits, so that a reader can tell which figures had PGO."""
+    commits: dict[str, set[str]] = {}
+    for run in runs:
+        commits.setdefault(run.facts["versions"], set()).add(run.facts["commit"])
+    return "; ".join(f"{versions} ({', '.join(sorted(used))})" for versions, used in commits.items())
+
+
+def _pair(run: BenchRun) -> str:
+    facts = run.facts
+    title = f"**`{run.results[0].row}`**: {facts['commit']} (new) and {facts['beside']} (old), with {facts['policy']}."
+    return f"\n{title}\n\n{markdown(COLUMNS, (result.cells for result in run.results))}"

@@ -27,10 +27,11 @@ def machine_facts() -> dict[str, str]:
     """Return machine and versions in words."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
     packages = ", ".join(f"{name} {version(name)}" for name in _PACKAGES)
-    build = " with PGO" if "--enable-optimizations" in (sysconfig.get_config_var("CONFIG_ARGS") or "") else ""
+    has_pgo = "--enable-optimizations" in (sysconfig.get_config_var("CONFIG_ARGS") or "")
+    build = "with PGO" if has_pgo else "without PGO"
     return {
         "machine": f"{_processor()}, {os.cpu_count()} CPUs, {memory:.0f} GiB, Linux {platform.release()}",
-        "versions": f"Python {platform.python_version()}{build}, {packages}",
+        "versions": f"Python {platform.python_version()} {build}, {packages}",
     }
 
 

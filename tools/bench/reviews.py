@@ -3,13 +3,15 @@
 import asyncio
 import ssl
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import Final, Self
 
 import aiohttp
 import orjson
 
+from bench.pairs.side import Side
 from bench.results import BenchResult, DurationSample
 from controlplane.objects import Object
 from controlplane.processes import RunSandbox
@@ -51,7 +53,12 @@ class ReviewCaller:
         with COLLECTOR.paused():
             return asyncio.run(self._send(list(calls)))
 
-    async def _send(self, calls: Sequence[Call]) -> Timed:
+    def send_until(self, calls: Iterable[Call], done: Callable[[], bool]) -> Timed:
+        """Send calls in the same way, but only until something is done."""
+        with COLLECTOR.paused():
+            return asyncio.run(self._send(takewhile(lambda _: not done(), calls)))
+
+    async def _send(self, calls: Iterable[Call]) -> Timed:
         async def call_one(call: Call, due: float) -> tuple[str, float]:
             async with session.post(self._url, data=call.body, ssl=self._trust) as response:
                 body = await response.read()
@@ -81,6 +88,13 @@ def latency_result(row: str, what: str, timed: Timed, *, target: float | None) -
         remarks="; ".join([f"{len(timed)} calls", *(f"{kind} {one.brief}" for kind, one in kinds.items())]),
         cells=(what, whole.brief),
     )
+
+
+def report_latency(side: Side, what: str, timed: Timed) -> None:
+    """Report the latency of all calls to a pair."""
+    latencies = DurationSample([seconds for _, seconds in timed])
+    side.report(f"{what}, p50, ms", latencies.at(50) * 1e3)
+    side.report(f"{what}, p99, ms", latencies.at(99) * 1e3)
 
 
 def cost_result(row: str, what: str, *, resident: int, peak: int, cores: float) -> BenchResult:

@@ -1,32 +1,29 @@
-"""Builds and launches the processes of a benchmark, and reads their memory use (Linux only) and metrics."""
+"""Builds and launches the processes of a benchmark, and reads their metrics."""
 
 import math
-import os
-import re
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Final
 
 import orjson
 import yaml
 
+from bench.metering import MIB, CommandRun, MeteredService, run_command
+from bench.pairs.side import Side
 from controlplane import build, waiting
 from controlplane.processes import Command, Program, RunSandbox
-from launching.services import BAYPLAN, DIRECT, AdminClient, Kind, Launch, ServiceProcess
+from launching.services import DIRECT, AdminClient, Kind, Launch
 
 GO_MODULE: Final = Path(__file__).with_name("go")
 _PROGRAMS: Final = ("calls", "echo")
 
 _GUNICORN: Final = Path(sys.executable).with_name("gunicorn")
 AS_IN_IMAGES: Final = {"MALLOC_ARENA_MAX": "2"}
-_READY_TIMEOUT: Final = 180.0
-
-_PSS: Final = re.compile(r"^Pss:\s+(\d+) kB", re.MULTILINE)
-_PEAK: Final = re.compile(r"^VmHWM:\s+(\d+) kB", re.MULTILINE)
+_READY_TIMEOUT: Final = 420.0  # two extenders list 150,000 pods on one core
 
 _Key = tuple[str, frozenset[tuple[str, str]]]
 _BOUND: Final = "le"
@@ -74,11 +71,12 @@ def _build(wanted: Path, *, go: Path) -> None:
 
 @dataclass(frozen=True, slots=True)
 class BenchEnvironment:
-    """Creates a benchmark's processes from a sandbox, the Go binaries and a random seed."""
+    """Creates a benchmark's processes from a sandbox, the Go binaries, a random seed and the version under test."""
 
     run: RunSandbox
     go: GoPrograms
     seed: int
+    side: Side = field(default_factory=Side)
 
     def url(self, name: str) -> str:
         """Return where the program of this name listens."""
@@ -99,7 +97,9 @@ class BenchEnvironment:
         """Return a stub server from `bench.loads`."""
         port = str(self.run.port(name))
         return self.program(
-            name, [sys.executable, "-P", "-m", f"bench.loads.{name}", "--port", port, *arguments], ready=ready
+            name,
+            [self.side.stand_in_python, "-P", "-m", f"bench.loads.{name}", "--port", port, *arguments],
+            ready=ready,
         )
 
     def prometheus(self, plan: dict[str, Any]) -> Program:
@@ -118,18 +118,37 @@ class BenchEnvironment:
         bind = f"--bind=127.0.0.1:{self.run.port('flask')}"
         return self.program("flask", [_GUNICORN, *options, bind, "bench.echoing:create_app()"], ready="/healthz")
 
-    def extender(self, policy: str, kubeconfig: Path, *options: str, name: str = "bayplan") -> ServiceProcess:
+    def extender(self, policy: str, kubeconfig: Path, *options: str, name: str = "bayplan") -> MeteredService:
         """Return the extender; `url(name)` is where kube-scheduler calls it."""
-        return ServiceProcess(self._launch("extender", policy, kubeconfig, *options, name=name))
+        label = "extender" if name == "bayplan" else f"{name} extender"
+        return self.service(self._launch("extender", policy, kubeconfig, *options, name=name), label=label)
 
-    def descheduler(self, policy: str, kubeconfig: Path, *, interval: str, command: str = BAYPLAN) -> ServiceProcess:
+    def descheduler(self, policy: str, kubeconfig: Path, *, interval: str) -> MeteredService:
         """Return the descheduler as a loop."""
         launch = self._launch("descheduler", policy, kubeconfig, f"--interval={interval}", name="descheduler")
-        return ServiceProcess(replace(launch, launcher=(command,)))
+        return self.service(launch, label="descheduler")
 
-    def webhook(self, policy: str, kubeconfig: Path, *options: str, kind: Kind = "webhook") -> ServiceProcess:
+    def webhook(self, policy: str, kubeconfig: Path, *options: str, kind: Kind = "webhook") -> MeteredService:
         """Return a replica of an admission webhook."""
-        return ServiceProcess(self._launch(kind, policy, kubeconfig, *options, name="webhook"))
+        return self.service(self._launch(kind, policy, kubeconfig, *options, name="webhook"), label="webhook")
+
+    def service(self, launch: Launch, *, label: str) -> MeteredService:
+        """Return a service of the version under test. A pair shows its costs under `label`."""
+        launch = replace(launch, launcher=self.side.launcher, within=_READY_TIMEOUT)
+        return MeteredService(launch, self.side, label=label)
+
+    def command(self, *arguments: str, label: str) -> CommandRun:
+        """Run a `bayplan` command of the version under test. A pair shows its costs under `label`."""
+        self.side.meet(label)
+        run = run_command([*self.side.launcher, *arguments], environment={**DIRECT, **AS_IN_IMAGES})
+        self.side.report(f"{label}, s", run.processor)
+        self.side.report(f"{label}, peak memory, MiB", run.peak_bytes / MIB)
+        return run
+
+    def single_run(self, policy: str, kubeconfig: Path, *, label: str) -> CommandRun:
+        """Run the descheduler once, as the CronJob does. It prints its decisions as JSON."""
+        options = f"--policy={self.run.write('once.yaml', policy)}", f"--kubeconfig={kubeconfig}"
+        return self.command("descheduler", "run", "--once", "--output=json", "--log-level=error", *options, label=label)
 
     def _launch(self, kind: Kind, policy: str, kubeconfig: Path, *options: str, name: str) -> Launch:
         return Launch(
@@ -140,7 +159,6 @@ class BenchEnvironment:
             kubeconfig=kubeconfig,
             options=options,
             environment=AS_IN_IMAGES,
-            within=_READY_TIMEOUT,
         )
 
     def plain_kubeconfig(self, server: str) -> Path:
@@ -154,39 +172,6 @@ class BenchEnvironment:
             "current-context": "bench",
         }
         return self.run.write("bench.kubeconfig", yaml.safe_dump(content))
-
-
-def process_tree(pid: int) -> Iterator[int]:
-    """Yield the PIDs of a process and all its descendants."""
-    yield pid
-    for task in Path(f"/proc/{pid}/task").iterdir():
-        try:
-            children = (task / "children").read_text().split()
-        except (FileNotFoundError, ProcessLookupError):
-            continue  # the thread has ended
-        for child in children:
-            yield from process_tree(int(child))
-
-
-def tree_resident_bytes(pid: int) -> int:
-    """Return the resident bytes of a process with its children; pages that they share count once."""
-    return sum(_kilobytes(_PSS, Path(f"/proc/{one}/smaps_rollup")) for one in process_tree(pid)) * 1024
-
-
-def tree_peak_bytes(pid: int) -> int:
-    """Return the sum of the peak resident bytes in a process tree, an upper bound on its joint peak."""
-    return sum(_kilobytes(_PEAK, Path(f"/proc/{one}/status")) for one in process_tree(pid)) * 1024
-
-
-def processor_time(pid: int) -> float:
-    """Return the processor seconds that a process has used so far."""
-    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
-
-
-def _kilobytes(pattern: re.Pattern[str], file: Path) -> int:
-    found = pattern.search(file.read_text())
-    return 0 if found is None else int(found[1])
 
 
 @dataclass(frozen=True, slots=True)

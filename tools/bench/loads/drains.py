@@ -1,6 +1,7 @@
 """The mock API server with workloads, PDBs and EvictionHolds: `python -m bench.loads.drains --port P`.
 
 Holds are stored and watched. A POST to `/expire` ends the pod watch with 410, so that its client lists all pods again.
+A GET of `/listed` then answers as soon as that client has finished the list and watches again.
 """
 
 import argparse
@@ -23,7 +24,7 @@ SIZES: Final = ClusterSize(nodes=5_000, pods=150_000, workloads=5_000)
 DETACHED: Final = range(146_800, 147_050)  # as many as surge at once; a fifth are of the large workload
 LARGE: Final = range(147_000, 150_000)  # they belong to workload 0
 UNREADY: Final = range(140_000, 145_000)
-SERVING: Final = range(100_000, 140_000)
+SERVING: Final = range(40_000, 140_000)
 _MORE_PDBS: Final = 2_000  # in the namespace of the large workload
 _REPLICAS: Final = SIZES.pods // SIZES.workloads
 _QUIET_FOR: Final = 30.0
@@ -80,13 +81,18 @@ class DrainsHandler(KubeHandler):
     _holds: ClassVar[dict[str, Object]] = {}
     _changes: ClassVar[SimpleQueue[bytes]] = SimpleQueue()
     _expired = threading.Event()
+    _watching = threading.Event()
 
     def respond(self) -> None:
         """Serve what the webhook needs beyond nodes and pods."""
         name = self.place.rpartition("/")[2]
         watches = {"evictionholds": self._hold_events, "pods": self._pod_events}
         if name == "expire":
+            self._watching.clear()
             self._expired.set()
+            self.answer({})
+        elif name == "listed":
+            self._watching.wait()
             self.answer({})
         elif self.command != "GET":
             self._store(name, orjson.loads(self.body))
@@ -113,6 +119,7 @@ class DrainsHandler(KubeHandler):
 
     def _pod_events(self) -> Iterator[bytes]:
         stream = events(self.world.pod_event, since_version=int(self.query["resourceVersion"]), rate=self.world.rate)
+        self._watching.set()
         while not self._expired.is_set():
             yield next(stream)
         self._expired.clear()

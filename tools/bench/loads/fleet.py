@@ -16,7 +16,7 @@ from typing import ClassVar, Final
 
 import orjson
 
-from bench import population
+from bench import metering, population
 from bench.loads.kube import KubeHandler, Make, StubCluster, version_after
 from bench.loads.lists import FIRST_VERSION
 from bench.loads.serving import serve
@@ -29,6 +29,7 @@ PODS_PER_NODE: Final = 30
 CORES: Final = 32
 HOT_EVERY: Final = 50
 HOLD: Final = "/hold"  # a request here uses up the limit of every hot node, for its window from now
+MOVES: Final = "/moves"  # `bench.moves` is the client
 _GIB: Final = 2**30
 STEADY_VALUES: Final = {  # by query
     "cpu.history": 0.4,
@@ -107,6 +108,18 @@ class Fleet(StubCluster):
         """Return the numbers of all pods."""
         return range(self.population.pods)
 
+    def pod_number(self, name: str) -> int:
+        """Return the number of the pod that has this name."""
+        return sum(_SUFFIX.index(letter) * len(_SUFFIX) ** place for place, letter in enumerate(name[-5:]))
+
+    def pods_on(self, node: int) -> Iterable[int]:
+        """Return the numbers of a node's pods."""
+        return pods_on(node)
+
+    def controllers(self, workload: int) -> tuple[Object, Object]:
+        """Return a workload's Deployment and ReplicaSet."""
+        return population.stored_controllers(workload, self.population.pods // self.population.workloads)
+
     def running(self, number: int) -> Object:
         """Return a pod."""
         pod = super().running(number)
@@ -131,6 +144,9 @@ class Fleet(StubCluster):
 class FleetHandler(KubeHandler):
     """Serves the descheduler."""
 
+    world: Fleet
+    _timed_pid: ClassVar[int | None] = None
+    _moves: ClassVar[list[Object]] = []
     _objects: ClassVar[defaultdict[str, dict[str, Object]]] = defaultdict(dict)
     _versions = itertools.count(1)
     _lock = threading.Lock()
@@ -148,7 +164,7 @@ class FleetHandler(KubeHandler):
         name, sizes = self.place.rpartition("/")[2], self.world.population
 
         def controller(which: int) -> Make:
-            return lambda number: _controllers(number)[which]
+            return lambda number: self.world.controllers(number)[which]
 
         lists: dict[str, tuple[Make, int]] = {
             "/api/v1/namespaces": (_namespace, population.NAMESPACES),
@@ -161,6 +177,9 @@ class FleetHandler(KubeHandler):
             with self._lock:
                 self.fill_ledger(holding_record(node, now=time.time()) for node in range(sizes.nodes) if is_hot(node))
             self.answer({})
+        elif self.place == MOVES:
+            with self._lock:
+                self._answer_about_moves()
         elif self.place.startswith(_STORED):
             with self._lock:
                 self._store()
@@ -172,8 +191,7 @@ class FleetHandler(KubeHandler):
         elif self.place in lists:
             self.answer_page(*lists[self.place])
         elif self.place.startswith("/api/v1/namespaces/") and "/pods/" in self.place:
-            number = sum(_SUFFIX.index(letter) * len(_SUFFIX) ** place for place, letter in enumerate(name[-5:]))
-            self.answer(self.world.running(number))
+            self.answer(self.world.running(self.world.pod_number(name)))
         else:
             super().respond()
 
@@ -184,9 +202,26 @@ class FleetHandler(KubeHandler):
             return []
         number = int(found[1])
         if kind == "pods":
-            numbers = pods_on(number) if "nodeName" in selector else range(number, sizes.pods, sizes.workloads)
+            numbers = (
+                self.world.pods_on(number) if "nodeName" in selector else range(number, sizes.pods, sizes.workloads)
+            )
             return [*map(self.world.running, numbers)]
-        return [population.node(number) if kind == "nodes" else _controllers(number)[kind == "replicasets"]]
+        return [self.world.node(number) if kind == "nodes" else self.world.controllers(number)[kind == "replicasets"]]
+
+    def _answer_about_moves(self) -> None:
+        """A PUT names the process to time. A POST takes the moves so far."""
+        if self.command == "PUT":
+            FleetHandler._timed_pid = orjson.loads(self.body)["pid"]
+            self.answer({})
+        else:
+            self.answer({"moves": self._moves})
+            self._moves.clear()
+
+    def _note_move(self, spec: Object) -> None:
+        processor = None
+        if self._timed_pid is not None:
+            processor = metering.exact_processor_time(self._timed_pid)
+        self._moves.append({"pod": spec["pod"]["name"], "destination": spec.get("destination"), "processor": processor})
 
     def _store(self) -> None:
         parts = self.place.split("/")[6:]
@@ -196,6 +231,8 @@ class FleetHandler(KubeHandler):
             name = body["metadata"]["name"]
             body["metadata"] |= {"uid": name, "creationTimestamp": population.stamp(time.time())}
             kept[name] = body
+            if parts == ["evictionrecords"]:
+                self._note_move(body["spec"])
         elif not name and self.command == "DELETE":  # a benchmark wants the same moves again
             for observed in [one for one in kept if one.startswith(OBSERVED_PREFIX)]:
                 del kept[observed]
@@ -217,10 +254,6 @@ class FleetHandler(KubeHandler):
 
 def _namespace(number: int) -> Object:
     return {"metadata": {"name": population.namespace(number)}}
-
-
-def _controllers(number: int) -> tuple[Object, Object]:
-    return population.stored_controllers(number, PODS_PER_NODE)
 
 
 if __name__ == "__main__":

@@ -42,6 +42,7 @@ class StubCluster:
     def __init__(self, population: ClusterSize, *, rate: float, active: Object | None = None) -> None:
         self.population = population
         self.rate = rate
+        self.node_rate = population.nodes / _NODE_REPORTS_EVERY
         self.began = time.time()
         self._active = active
         self.lists: dict[str, list[Object]] = {}
@@ -149,7 +150,7 @@ class KubeHandler(Handler):
         sizes = self.world.population
         made: dict[str, tuple[Make, Make, int, float]] = {
             "/api/v1/pods": (self.world.running, self.world.pod_event, sizes.pods, self.world.rate),
-            "/api/v1/nodes": (self.world.node, self.world.node_event, sizes.nodes, sizes.nodes / _NODE_REPORTS_EVERY),
+            "/api/v1/nodes": (self.world.node, self.world.node_event, sizes.nodes, self.world.node_rate),
         }
         kind = self.place.rpartition("/")[2]
         plans = self.world.plans(kind)

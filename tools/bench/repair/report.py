@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from bench import commits, peer, policies, results, setup
+from bench import commits, metering, peer, policies, results, setup
 from bench.repair import cluster
 from bench.repair.layout import PODS_PER_NODE, Workload, draw_layout
 from controlplane import build
@@ -149,8 +149,8 @@ def _measure(plane: ControlPlane, contender: Contender, *, nodes: int, minutes: 
                 unserved_seconds=unserved,
                 seconds=since - began,
                 seconds_for_most=most - began,
-                processor_seconds=setup.processor_time(program.pid),
-                peak_bytes=setup.tree_peak_bytes(program.pid),
+                processor_seconds=metering.processor_time(program.pid),
+                peak_bytes=metering.tree_peak_bytes(program.pid),
                 churn_evictions=_count_evictions(plane) - evictions,
             )
 

@@ -6,22 +6,20 @@ series only in the last eight hours, where all overload lies. A real Prometheus 
 
 import os
 import subprocess
-import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import orjson
 
 from bench import population
+from bench.metering import MIB, CommandRun, processor_time
 from bench.population import ClusterSize
 from bench.results import BenchResult
-from bench.setup import BenchEnvironment, processor_time
+from bench.setup import BenchEnvironment
 from controlplane.objects import Object
-from controlplane.processes import ProgramError
 from controlplane.programs.prometheus import PrometheusProcess, find_installed
-from launching.services import BAYPLAN, DIRECT
 
 _SIZE: Final = ClusterSize(nodes=200, pods=5_000, workloads=997)
 _TENFOLD: Final = ClusterSize(nodes=2_000, pods=50_000, workloads=9_973)
@@ -38,32 +36,36 @@ _BUSY_PODS: Final = 2  # of a hot node; spread over all its pods, the overload w
 _CORES: Final = 32
 
 
-@dataclass(frozen=True, slots=True)
-class _Run:
-    """What one run of the command answered and took."""
-
-    answer: dict[str, Any]
-    seconds: float
-    processor: float
-    peak_bytes: int
-
-
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Yield a result for each size. The target is met only if every hot node is found and a gain is estimated."""
+    """Yield a result for each size. The target is met only if every hot node is found and a gain is estimated.
+
+    With another number of nodes, only the file is assessed.
+    """
+    size = _TENFOLD
+    if nodes := stage.side.nodes:
+        size = ClusterSize(nodes=nodes, pods=nodes * _SIZE.pods // _SIZE.nodes, workloads=5 * nodes - 3)
+    else:
+        yield _measure_with_prometheus(stage)
+    yield _result(_assess(stage, size), size, "present use from a file")
+
+
+def _measure_with_prometheus(stage: BenchEnvironment) -> BenchResult:
     _backfill(stage)
     with PrometheusProcess(stage.run, []) as prometheus:
         before = processor_time(prometheus.program.pid)
-        run = _assess(stage, _save(stage, _SIZE, metrics=False), f"--prometheus-url={prometheus.url}")
+        run = _assess(stage, _SIZE, prometheus=prometheus.url)
         server = processor_time(prometheus.program.pid) - before
     within = run.seconds <= _TARGET and run.peak_bytes <= _TARGET_BYTES
-    yield _result(run, _SIZE, "7 days in Prometheus", within=within, more=f", and {server:.1f} s of Prometheus")
-    yield _result(_assess(stage, _save(stage, _TENFOLD, metrics=True)), _TENFOLD, "present use from a file")
+    result = _result(run, _SIZE, "7 days in Prometheus", within=within)
+    return replace(result, remarks=f"{server:.1f} s of Prometheus' processor time")
 
 
-def _result(run: _Run, size: ClusterSize, source: str, *, within: bool | None = None, more: str = "") -> BenchResult:
-    estimate = run.answer["estimate"]
-    complete = len(run.answer["overloaded"]) == size.nodes // _HOT_EVERY and bool(estimate and estimate["moves"])
-    seen = f"{run.seconds:.1f} s, {run.peak_bytes / 2**20:,.0f} MiB" if complete else "an incomplete answer"
+def _result(run: CommandRun, size: ClusterSize, source: str, *, within: bool | None = None) -> BenchResult:
+    answer = orjson.loads(run.output)
+    estimate = answer["estimate"]
+    complete = len(answer["overloaded"]) == size.nodes // _HOT_EVERY and bool(estimate and estimate["moves"])
+    costs = f"{run.seconds:.1f} s, processor {run.processor:.1f} s, {run.peak_bytes / MIB:,.0f} MiB"
+    seen = costs if complete else "an incomplete answer"
     what = f"`bayplan assess`, {size.nodes:,} nodes and {size.pods:,} pods, {source}"
     return BenchResult(
         row="assess",
@@ -71,25 +73,28 @@ def _result(run: _Run, size: ClusterSize, source: str, *, within: bool | None = 
         target="" if within is None else f"≤ {_TARGET:g} s, ≤ 1 GiB",
         seen=seen,
         met=within and complete,
-        remarks=f"{run.processor:.1f} s of processor time{more}",
         cells=(what, seen),
     )
 
 
-def _assess(stage: BenchEnvironment, file: Path, *options: str) -> _Run:
-    answer, began = file.with_suffix(".answer"), time.monotonic()
-    command = [str(BAYPLAN), "assess", str(file), "-ojson", f"--html={stage.run.folder / file.stem}.html", *options]
-    command.append("--whole")  # the cluster has no system pods
-    with answer.open("wb") as output, subprocess.Popen(command, stdout=output, env={**os.environ, **DIRECT}) as process:
-        _, status, usage = os.wait4(process.pid, 0)
-    if status:
-        raise ProgramError(f"bayplan assess exited with {os.waitstatus_to_exitcode(status)}")
-    seconds = time.monotonic() - began
-    return _Run(orjson.loads(answer.read_bytes()), seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024)
+def _assess(stage: BenchEnvironment, size: ClusterSize, *, prometheus: str | None = None) -> CommandRun:
+    """Assess a saved cluster. Without a Prometheus, the file has the present use too."""
+    file = _save(stage, size, metrics=prometheus is None)
+    options = ["-ojson", f"--html={file.with_suffix('.html')}"]
+    if prometheus is not None:
+        options.append(f"--prometheus-url={prometheus}")
+    # The cluster has no system pods. Versions before this flag took every file for a whole cluster.
+    if b"--whole" in subprocess.check_output([stage.side.bayplan, "assess", "--help"]):
+        options.append("--whole")
+    label = f"assess, {size.pods:,} pods, {'a file' if prometheus is None else 'Prometheus'}"
+    run = stage.command("assess", str(file), *options, label=label)
+    overloaded = orjson.loads(run.output)["overloaded"]
+    stage.side.report_decisions(f"{label}: overloaded nodes", (entry["node"] for entry in overloaded))
+    return run
 
 
 def _save(stage: BenchEnvironment, size: ClusterSize, *, metrics: bool) -> Path:
-    """Write the cluster as kubectl would, an object at a time: a child's peak memory starts at its parent's."""
+    """Write the cluster as kubectl would."""
     file = stage.run.folder / f"cluster-{size.nodes}.json"
     with file.open("wb") as output:
         output.write(b'{"apiVersion": "v1", "kind": "List", "items": [')

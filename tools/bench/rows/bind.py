@@ -13,7 +13,7 @@ from typing import Any, Final
 
 import yaml
 
-from bench import placing, population, setup
+from bench import metering, placing, population, setup
 from bench.placing import CALM_EVERY
 from bench.population import BulkCreator, ClusterSize
 from bench.results import BenchResult
@@ -194,14 +194,14 @@ class _Turns:
         """Let a new scheduler bind all pods, and delete them again."""
         plane, moves = self.plane, [*map(_move, _MOVED)]
         # What a start costs without pods is subtracted.
-        start = setup.processor_time(plane.start_scheduler(population.SCHEDULER, _STOCK.configuration("")).pid)
+        start = metering.processor_time(plane.start_scheduler(population.SCHEDULER, _STOCK.configuration("")).pid)
         plane.stop_scheduler(population.SCHEDULER)
         self.crowd.each(moves, lambda api, move: api.create(RECORDS, encode_record(move, OWN)))
         self.crowd.pods(map(self._pod, range(SIZES.pods)))
         with self._extender(side.extender) as url, Observer(plane.admin, "/api/v1/pods") as observer:
             scheduler = plane.start_scheduler(population.SCHEDULER, side.configuration(url))
             wait_until(lambda: len(_bound(observer)) == SIZES.pods, "all binds", timeout=_BOUND_WITHIN, interval=0.5)
-            seconds = setup.processor_time(scheduler.pid) - start
+            seconds = metering.processor_time(scheduler.pid) - start
             plane.stop_scheduler(population.SCHEDULER)
         paths = {RECORDS, *(f"/api/v1/namespaces/{population.namespace(one)}/pods" for one in self.owners)}
         self.crowd.each(paths, lambda api, path: api.delete(path, gracePeriodSeconds="0"))

@@ -5,9 +5,9 @@ room on all nodes in vain; those of the others are chosen in the first cycles an
 pods of these nodes also request 78% of their CPUs, so that the peer has the same nodes to relieve.
 """
 
+import base64
 import random
 import re
-import sys
 import time
 import warnings
 from collections.abc import Callable, Generator, Iterator, Mapping
@@ -18,12 +18,13 @@ from pathlib import Path
 from statistics import fmean, median
 from typing import Final
 
+import orjson
 import requests
 import yaml
 from prometheus_client.parser import text_string_to_metric_families
 from urllib3.exceptions import InsecureRequestWarning
 
-from bench import peer, policies, population, setup
+from bench import metering, peer, policies, population, setup
 from bench.loads import fleet, traits
 from bench.policies import StubSeries
 from bench.population import BulkCreator, ClusterSize
@@ -33,7 +34,8 @@ from bench.startup import processor_seconds
 from controlplane import build
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, Object
-from controlplane.processes import Command
+from controlplane.processes import Command, Program
+from controlplane.programs.kubernetes import etcd_endpoint
 from controlplane.waiting import wait_until
 from launching import cluster_objects
 from launching.services import DIRECT, ServiceProcess
@@ -118,12 +120,21 @@ class Contest:
     measured: bool = True
     as_installed: bool = False
 
+    @property
+    def interval(self) -> float:
+        """The seconds between the cycles of Bayplan's loop."""
+        return STEP if self.as_installed else _INTERVAL
+
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str], sizes: ClusterSize = SIZES) -> Iterator[BenchResult]:
     """Yield the lines of the row."""
-    contest = Contest(sizes=sizes, shape=node_shape, pod=_pod_with_traits, peer_policy=_PEER_POLICY, as_installed=True)
-    ours, theirs = yield from run_contest(stage, contest, row="cycle")
+    ours, theirs = yield from run_contest(stage, installed_contest(sizes), row="cycle")
     yield from _results(ours, theirs)
+
+
+def installed_contest(sizes: ClusterSize = SIZES) -> Contest:
+    """Return the cluster and the policies of the row `cycle`."""
+    return Contest(sizes=sizes, shape=node_shape, pod=_pod_with_traits, peer_policy=_PEER_POLICY, as_installed=True)
 
 
 def run_contest(
@@ -144,7 +155,7 @@ def run_contest(
         _fill(plane, crowd, contest)
         settled = time.monotonic() + _SETTLED
         if contest.as_installed:
-            _fill_ledger(crowd, contest.sizes)
+            _fill_ledger(plane, crowd, contest.sizes)
         time.sleep(max(0.0, settled - time.monotonic()))
         return _take_turns(stage, plane, contest, binary)
 
@@ -152,26 +163,20 @@ def run_contest(
 def _take_turns(
     stage: BenchEnvironment, plane: ControlPlane, contest: Contest, binary: Path | None
 ) -> tuple[Costs, Costs]:
-    ours, theirs, policy, kubeconfig = Costs(), Costs(), _policy(stage, contest), plane.admin_kubeconfig
-    once = [str(Path(sys.executable).with_name("bayplan")), "descheduler", "run", "--once", "--log-level=error"]
-    once += [f"--policy={stage.run.write('once.yaml', policy)}", f"--kubeconfig={kubeconfig}"]
+    ours, theirs, policy, kubeconfig = Costs(), Costs(), policy_for(stage, contest), plane.admin_kubeconfig
     command = binary and peer.command(binary, stage.run, policy=contest.peer_policy, kubeconfig=kubeconfig)
     records = records_path(cluster_objects.OWN)
-    with stage.prometheus(
-        policies.stub_answers(
-            policy, _measured(contest), _draw_in_bytes if contest.as_installed else _draw, seed=stage.seed
-        )
-    ):
+    with prometheus_for(stage, contest):
         for _ in range(_RUNS):
             plane.admin.delete(f"{records}?labelSelector=!{_EARLIER}")  # so that every run chooses victims
-            ours.runs.append(processor_seconds(once))
+            ours.runs.append(stage.single_run(policy, kubeconfig, label="a single run").processor)
             ours.chosen.append(
                 {one["spec"]["pod"]["name"] for one in plane.admin.items(records, labelSelector=f"!{_EARLIER}")}
             )
             if command:
                 _peer_run(stage, command, theirs)
         for _ in range(1 if contest.as_installed else _TURNS):
-            measure_loop(stage, policy, kubeconfig, ours, interval=STEP if contest.as_installed else _INTERVAL)
+            measure_loop(stage, policy, kubeconfig, ours, interval=contest.interval)
             if command:
                 _peer_loop(stage, command, theirs)
     return ours, theirs
@@ -189,13 +194,30 @@ def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
     plane.programs["kwok"].stop()  # pods stay Running, and this frees CPU for the descheduler
 
 
-def _fill_ledger(crowd: BulkCreator, sizes: ClusterSize) -> None:
-    """A real server dates every record now. These are therefore refused attempts, which use up no limit."""
+def _fill_ledger(plane: ControlPlane, crowd: BulkCreator, sizes: ClusterSize) -> None:
+    """Store the records of moves from 46 to 2 hours ago."""
     records = [*traits.old_records(traits.FULL_LEDGER, sizes, now=time.time())]
-    for one in records:
-        one["metadata"]["labels"][_EARLIER] = "true"
-        one["status"] = {"state": "Refused"}
-    crowd.each(records, lambda api, one: api.create(records_path(cluster_objects.OWN), one))
+    for record in records:
+        record["metadata"]["labels"][_EARLIER] = "true"
+    crowd.each(records, lambda api, record: api.create(records_path(cluster_objects.OWN), record))
+    _back_date_records(etcd_endpoint(plane.run))
+
+
+def _back_date_records(etcd: str) -> None:
+    """Date each record at its move. The API server dates an object at its creation, so this writes to etcd."""
+
+    def in_base64(raw: bytes) -> str:
+        return base64.b64encode(raw).decode()
+
+    folder = b"/registry/bayplan.dev/evictionrecords"
+    whole_folder = {"key": in_base64(folder + b"/"), "range_end": in_base64(folder + b"0")}  # "0" follows "/"
+    with requests.Session() as session:
+        session.trust_env = False
+        for entry in session.post(f"{etcd}/v3/kv/range", json=whole_folder, timeout=60).json()["kvs"]:
+            record = orjson.loads(base64.b64decode(entry["value"]))
+            record["metadata"]["creationTimestamp"] = population.stamp(record["status"]["endedAt"])
+            changed = {"key": entry["key"], "value": in_base64(orjson.dumps(record))}
+            session.post(f"{etcd}/v3/kv/put", json=changed, timeout=60).raise_for_status()
 
 
 def _pod_with_traits(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
@@ -220,10 +242,18 @@ def loaded_pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> O
     return pod
 
 
-def _policy(stage: BenchEnvironment, contest: Contest) -> str:
+def prometheus_for(stage: BenchEnvironment, contest: Contest) -> Program:
+    """Return the stub Prometheus with the load of a contest's cluster."""
+    draw = _draw_in_bytes if contest.as_installed else _draw
+    answers = policies.stub_answers(policy_for(stage, contest), _measured(contest), draw, seed=stage.seed)
+    return stage.prometheus(answers)
+
+
+def policy_for(stage: BenchEnvironment, contest: Contest) -> str:
+    """Return Bayplan's policy in a contest."""
     eviction = {"minPodAge": "0s", **contest.eviction}
     if contest.as_installed:
-        return yaml.safe_dump(fleet.policy(stage.url("prometheus")) | {"eviction": eviction})
+        return yaml.safe_dump(fleet.policy(stage.url("prometheus"), stage.side.preset) | {"eviction": eviction})
     if not contest.measured:
         return policies.unmeasured_policy(rules=dict(contest.rules), eviction=eviction)
     objective = {
@@ -337,13 +367,13 @@ def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs:
         last = read()[0]
         time.sleep(interval * 0.8)  # then poll: a reading just after a cycle has all of it, and none of the next
         wait_until(partial(has_passed, last), "the next cycle", timeout=900, interval=interval / 10)
-        readings.append((*read(), setup.processor_time(pid)))
+        readings.append((*read(), metering.processor_time(pid)))
     for (before, earlier, used_before), (count, steps, used) in pairwise(readings):
         cycles = count - before
         costs.steps.append({step: (seconds - earlier[step]) / cycles for step, seconds in steps.items()})
         costs.processor.append((used - used_before) / cycles)
-    costs.resident.append(setup.tree_resident_bytes(pid) / _MIB)
-    costs.peak.append(setup.tree_peak_bytes(pid) / _MIB)
+    costs.resident.append(metering.tree_resident_bytes(pid) / _MIB)
+    costs.peak.append(metering.tree_peak_bytes(pid) / _MIB)
 
 
 def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
@@ -356,6 +386,9 @@ def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
         remarks=f"mean of {len(ours.cycles)} cycles; {ours.by_step}",
         cells=("descheduler cycle", f"{fmean(ours.cycles):.2f} s"),
     )
+    what = "descheduler cycle, processor time"
+    seen = f"{fmean(ours.processor):.2f} s"
+    yield BenchResult(row="cycle", what=what, target="", seen=seen, met=None, cells=(what, seen))
     yield BenchResult(
         row="cycle",
         what="descheduler, resident memory meanwhile",

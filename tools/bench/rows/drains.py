@@ -3,18 +3,24 @@
 import itertools
 import random
 from collections.abc import Iterator
-from contextlib import closing
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
 from http.client import HTTPConnection
 from typing import Final
 
-from bench import population, setup
+from bench import metering, population
 from bench.loads.drains import DETACHED, LARGE, SERVING, UNREADY, DrainsHandler
+from bench.metering import MeteredService
 from bench.results import BenchResult
-from bench.reviews import RATE, Call, ReviewCaller, cost_result, latency_result
+from bench.reviews import RATE, Call, ReviewCaller, Timed, cost_result, latency_result, report_latency
 from bench.setup import BenchEnvironment
 from controlplane import objects
 
-_SECONDS, _LISTING_SECONDS = 60, 10
+_SECONDS: Final = 60
+_SECONDS_IN_PAIR: Final = 10
+_LONGEST_CALLING: Final = 120  # seconds; there are pods for 200 s of first requests
+_LONGEST_LIST: Final = 600
+_MAX_LISTING_P99: Final = 0.2
 _MAX_P99: Final = 0.02
 _FIRST, _RETRY, _LARGE_RETRY, _PASS = "first requests", "retries", "retries among 3,000 replicas", "passes"
 # No leader runs, who would give the holds their long deadline.
@@ -35,24 +41,70 @@ _ANSWERS: Final = {
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the latency in a steady state and during a new list of all pods, and the memory."""
-    caller, mix = ReviewCaller(stage.run, "/evictions"), _mixed_calls(stage.seed)
+    mix = _mixed_calls(stage.seed)
+    with _running_webhook(stage) as (webhook, caller):
+        before = webhook.processor_time()
+        steady = caller.send(itertools.islice(mix, RATE * _SECONDS))
+        cores = (webhook.processor_time() - before) / _SECONDS
+        resident = metering.tree_resident_bytes(webhook.program.pid)
+        listing = _calls_during_new_list(stage, caller, mix)
+        peak = metering.tree_peak_bytes(webhook.program.pid)
+    yield latency_result("drains", "eviction webhook, 100 calls a second", steady, target=_MAX_P99)
+    yield latency_result("drains", "eviction webhook, while it lists all pods again", listing, target=_MAX_LISTING_P99)
+    yield cost_result("drains", "eviction webhook, memory and CPU", resident=resident, peak=peak, cores=cores)
+
+
+def measure_side(stage: BenchEnvironment, _wanted: frozenset[str]) -> None:
+    """Report the cost of a new list of all pods and of a call to a pair, and the latency during such a list."""
+    side = stage.side
+    mix = _mixed_calls(stage.seed)
+    with _running_webhook(stage) as (webhook, caller):
+        side.meet("a new list")
+        before = webhook.processor_time()
+        _list_again(stage)
+        side.report("a new list of 150,000 pods, s", webhook.processor_time() - before)
+
+        side.meet("steady calls")
+        before = webhook.processor_time()
+        steady = caller.send(itertools.islice(mix, RATE * _SECONDS_IN_PAIR))
+        side.report(
+            "a call, with its share of the watches, ms", (webhook.processor_time() - before) / len(steady) * 1e3
+        )
+        # `send` fails on any answer but the expected one, so both versions gave the same.
+        side.report_decisions("expected answers", (f"{number}: {kind}" for number, (kind, _) in enumerate(steady)))
+
+        with side.in_turn("calls during a new list"):
+            listing = _calls_during_new_list(stage, caller, mix)
+        report_latency(side, "a call during a new list", listing)
+
+
+@contextmanager
+def _running_webhook(stage: BenchEnvironment) -> Iterator[tuple[MeteredService, ReviewCaller]]:
+    """Run a replica that already holds the evictions of the detached pods."""
+    caller = ReviewCaller(stage.run, "/evictions")
     with (
         stage.module("drains", ready="/version"),
         stage.webhook(_POLICY, stage.plain_kubeconfig(stage.url("drains")), *caller.options) as webhook,
     ):
-        pid = webhook.program.pid
         caller.send(_call(_FIRST, number) for number in DETACHED)
-        before = setup.processor_time(pid)
-        steady = caller.send(itertools.islice(mix, RATE * _SECONDS))
-        cores, resident = (setup.processor_time(pid) - before) / _SECONDS, setup.tree_resident_bytes(pid)
-        with closing(HTTPConnection("127.0.0.1", stage.run.port("drains"))) as stub:
-            stub.request("POST", "/expire")
+        yield webhook, caller
+
+
+def _list_again(stage: BenchEnvironment) -> None:
+    """Make the webhook list all pods again, and wait until it has done so."""
+    with closing(HTTPConnection("127.0.0.1", stage.run.port("drains"), timeout=_LONGEST_LIST)) as stub:
+        for method, path in (("POST", "/expire"), ("GET", "/listed")):
+            stub.request(method, path)
             stub.getresponse().read()
-        listing = caller.send(itertools.islice(mix, RATE * _LISTING_SECONDS))
-        peak = setup.tree_peak_bytes(pid)
-    yield latency_result("drains", "eviction webhook, 100 calls a second", steady, target=_MAX_P99)
-    yield latency_result("drains", "eviction webhook, while it lists all pods again", listing, target=None)
-    yield cost_result("drains", "eviction webhook, memory and CPU", resident=resident, peak=peak, cores=cores)
+
+
+def _calls_during_new_list(stage: BenchEnvironment, caller: ReviewCaller, mix: Iterator[Call]) -> Timed:
+    """Send calls for as long as a new list takes, but at most `_LONGEST_CALLING`, and wait for the list's end."""
+    with ThreadPoolExecutor(1) as pool:
+        listing = pool.submit(_list_again, stage)
+        timed = caller.send_until(itertools.islice(mix, RATE * _LONGEST_CALLING), listing.done)
+        listing.result()
+    return timed
 
 
 def _mixed_calls(seed: int) -> Iterator[Call]:

@@ -1,10 +1,7 @@
 """Row `explain`: the whole command, from start to exit, against an extender with 5,000 nodes and 150,000 pods."""
 
-import os
 import random
 import statistics
-import subprocess
-import time
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
@@ -18,7 +15,6 @@ from bench.setup import BenchEnvironment
 from controlplane.objects import Object
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, PODS
-from launching.services import BAYPLAN, DIRECT
 
 _TARGET: Final = 3.0
 _RUNS: Final = 5
@@ -47,10 +43,14 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     ):
         wait_until(lambda: extender.metric("bayplan_extender_refusable_nodes"), "the first poll")
         for subject, (name, expected) in subjects.items():
-            seconds, outputs = zip(*(_run(subject, name, *options) for _ in range(_RUNS)), strict=True)
+            runs = [stage.command("explain", subject, name, *options, label=f"explain {subject}") for _ in range(_RUNS)]
+            seconds = [run.seconds for run in runs]
+            outputs = [run.output.decode() for run in runs]
+            processor = statistics.median(run.processor for run in runs)
             stage.run.write(f"explain-{subject}.txt", outputs[-1])
             complete = all(expected in one and "buoyancy wants it moved" in one for one in outputs)
-            seen = f"{statistics.median(seconds):.1f} s" if complete else "an incomplete answer"
+            costs = f"{statistics.median(seconds):.1f} s, processor {processor:.1f} s"
+            seen = costs if complete else "an incomplete answer"
             yield BenchResult(
                 row="explain",
                 what=f"`bayplan explain {subject}`, {SIZES.nodes:,} nodes and {SIZES.pods:,} pods, start to exit",
@@ -60,12 +60,6 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
                 remarks=f"median of {_RUNS} runs, {min(seconds):.1f} to {max(seconds):.1f}",
                 cells=(f"`bayplan explain {subject}`", seen),
             )
-
-
-def _run(*arguments: str) -> tuple[float, str]:
-    began = time.monotonic()
-    output = subprocess.check_output([BAYPLAN, "explain", *arguments], env={**os.environ, **DIRECT}, text=True)
-    return time.monotonic() - began, output
 
 
 def _draw(name: str, number: int, chance: random.Random) -> float:

@@ -12,12 +12,12 @@ from typing import Any, Final
 
 import orjson
 
-from bench import caller, placing, policies, setup
+from bench import caller, metering, placing, policies, setup
 from bench.caller import CallSeries, PreemptSize
+from bench.metering import MeteredService
 from bench.population import ClusterSize
 from bench.results import BenchResult, DurationSample
 from bench.setup import BenchEnvironment
-from launching.services import ServiceProcess
 
 SIZES: Final = ClusterSize(nodes=5_000, pods=150_000, workloads=5_000)
 EVENTS: Final = 300
@@ -42,7 +42,7 @@ _DURING: Final = {"filter": "", "preempt": "", _PLANNED: ", during a plan"}
 def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the wanted rows. `planned` restarts the extender; the other rows share one process."""
     if wanted - {_PLANNED}:
-        with loaded_extender(stage) as (extender, started_in), stage.go_echo():
+        with loaded_extender(stage) as extender, stage.go_echo():
             yield _stall_row(stage, extender)
             if "filter" in wanted:
                 yield from _filter_rows(stage, extender)
@@ -50,30 +50,33 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
                 for victims in _VICTIMS:
                     yield _preempt_row(stage, extender, PreemptSize(_CANDIDATES, victims), row="preempt")
             if "memory" in wanted:
-                yield from _memory_rows(extender, started_in)
+                yield from _memory_rows(extender)
     if _PLANNED in wanted:
-        with loaded_extender(stage, plan=policies.active_plan_objects(SIZES)) as (extender, _), stage.go_echo():
+        with loaded_extender(stage, plan=policies.active_plan_objects(SIZES)) as extender, stage.go_echo():
             time.sleep(SETTLED_AFTER)
             yield from _planned_rows(stage, extender)
 
 
 @contextmanager
 def loaded_extender(
-    stage: BenchEnvironment, plan: dict[str, Any] | None = None, *, options: tuple[str, ...] = ()
-) -> Iterator[tuple[ServiceProcess, float]]:
-    """Run an extender against the stub servers; yield it with the seconds that it took to become ready."""
-    with stub_servers(stage, SIZES, objects={"deschedulerreports": placing.report(SIZES), **(plan or {})}):
-        policy = placing.policy(stage.url("prometheus"))
-        extender = stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")), *options)
-        began = time.monotonic()
-        with extender:
-            yield extender, time.monotonic() - began
+    stage: BenchEnvironment,
+    plan: dict[str, Any] | None = None,
+    *,
+    options: tuple[str, ...] = (),
+    sizes: ClusterSize = SIZES,
+) -> Iterator[MeteredService]:
+    """Run an extender against the stub servers."""
+    with stub_servers(stage, sizes, objects={"deschedulerreports": placing.report(sizes), **(plan or {})}):
+        policy = placing.policy(stage.url("prometheus"), preset=stage.side.preset)
+        with stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")), *options) as extender:
+            yield extender
 
 
 @contextmanager
 def stub_servers(stage: BenchEnvironment, sizes: ClusterSize, *, objects: dict[str, Any]) -> Iterator[None]:
     """Run the stub Prometheus and the stub API server, which also serves Bayplan's `objects`, by resource name."""
-    answers = placing.answers(placing.policy(stage.url("prometheus")), sizes, seed=stage.seed)
+    policy = placing.policy(stage.url("prometheus"), preset=stage.side.preset)
+    answers = placing.answers(policy, sizes, seed=stage.seed)
     counts = f"--nodes={sizes.nodes}", f"--pods={sizes.pods}", f"--workloads={sizes.workloads}"
     own = stage.run.write("active.json", orjson.dumps(objects).decode())
     options = f"--rate={EVENTS * sizes.pods / SIZES.pods}", f"--plan={own}"
@@ -81,7 +84,7 @@ def stub_servers(stage: BenchEnvironment, sizes: ClusterSize, *, objects: dict[s
         yield
 
 
-def _stall_row(stage: BenchEnvironment, extender: ServiceProcess) -> BenchResult:
+def _stall_row(stage: BenchEnvironment, extender: MeteredService) -> BenchResult:
     """Look for long pauses in a replica that has just become ready, which percentiles would hide.
 
     Its first garbage collections fall into this time. A change of policy also makes it send the names of all pods to
@@ -116,7 +119,7 @@ def _tail_row(ours: DurationSample, echo: DurationSample, *, row: str) -> BenchR
     )
 
 
-def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[BenchResult]:
+def _filter_rows(stage: BenchEnvironment, extender: MeteredService) -> Iterator[BenchResult]:
     bodies = caller.filter_bodies(SIZES, names=SIZES.nodes, count=_BODIES, seed=stage.seed)
     targets = {"bayplan": stage.url("bayplan"), "go": stage.url("go")}
     rate, rounds = _FILTERS
@@ -142,7 +145,7 @@ def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[
     yield _tail_row(seen["bayplan", "filter"].client, seen["go", "filter"].client, row="filter")
 
 
-def _planned_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[BenchResult]:
+def _planned_rows(stage: BenchEnvironment, extender: MeteredService) -> Iterator[BenchResult]:
     """Measure the same calls under an active plan. The target is met only if its reservations refuse nodes."""
     bodies = caller.filter_bodies(SIZES, names=SIZES.nodes, count=_BODIES, seed=stage.seed)
     rate, rounds = _FILTERS
@@ -173,12 +176,14 @@ def _latency(verb: str, seen: DurationSample, served: setup.Histogram, *, row: s
     )
 
 
-def _preempt_row(stage: BenchEnvironment, extender: ServiceProcess, offer: PreemptSize, *, row: str) -> BenchResult:
+def _preempt_row(stage: BenchEnvironment, extender: MeteredService, offer: PreemptSize, *, row: str) -> BenchResult:
     bodies = caller.preempt_bodies(SIZES, offer, count=_BODIES, seed=stage.seed)
     rate, rounds = _PREEMPTIONS
     before = setup.scrape(extender)
     targets = {"bayplan": stage.url("bayplan")}
+    processor_before = extender.processor_time()
     seen = caller.call(stage, CallSeries(bodies=bodies, verbs=("preempt",), targets=targets, rate=rate, rounds=rounds))
+    processor = f"processor {(extender.processor_time() - processor_before) / rounds * 1e3:.1f} ms"
     served = setup.scrape(extender).since(before)
     histogram, client = served.histogram(_SECONDS, verb="preempt"), seen["bayplan", "preempt"].client
     return BenchResult(
@@ -187,27 +192,28 @@ def _preempt_row(stage: BenchEnvironment, extender: ServiceProcess, offer: Preem
         target="p99 ≤ 20 ms",
         seen=str(client),
         met=client.at(99) <= 0.02,  # noqa: PLR2004  # the target
-        remarks=f"server side {histogram.share_within(0.02):.2%} within 20 ms; {rounds} calls",
-        cells=(f"preempt, victims per node: {offer.victims}{_DURING[row]}", client.brief),
+        remarks=f"server side {histogram.share_within(0.02):.2%} within 20 ms; {rounds} calls; {processor} each",
+        cells=(f"preempt, victims per node: {offer.victims}{_DURING[row]}", f"{client.brief}, {processor}"),
     )
 
 
-def _memory_rows(extender: ServiceProcess, started_in: float) -> Iterator[BenchResult]:
-    held = setup.tree_resident_bytes(extender.program.pid)
+def _memory_rows(extender: MeteredService) -> Iterator[BenchResult]:
+    held = metering.tree_resident_bytes(extender.program.pid)
     yield BenchResult(
         row="memory",
         what="extender, 5,000 nodes and 150,000 pods, all its processes",
         target="≤ 1 GiB",
         seen=f"{held / _MIB:.0f} MiB",
         met=held <= 1024 * _MIB,
-        remarks=f"their peaks added up: {setup.tree_peak_bytes(extender.program.pid) / _MIB:.0f} MiB",
+        remarks=f"their peaks added up: {metering.tree_peak_bytes(extender.program.pid) / _MIB:.0f} MiB",
         cells=("extender memory", f"{held / _MIB:.0f} MiB"),
     )
+    start = f"{extender.seconds_to_ready:.0f} s, processor {extender.processor_to_ready:.0f} s"
     yield BenchResult(
         row="memory",
         what="extender, from start to ready",
         target="≤ 60 s",
-        seen=f"{started_in:.0f} s",
-        met=started_in <= 60,  # noqa: PLR2004  # the target
-        cells=("extender, start to ready", f"{started_in:.0f} s"),
+        seen=start,
+        met=extender.seconds_to_ready <= 60,  # noqa: PLR2004  # the target
+        cells=("extender, start to ready", start),
     )

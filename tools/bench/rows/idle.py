@@ -11,7 +11,7 @@ from typing import Final
 
 import yaml
 
-from bench import policies, population, setup
+from bench import metering, policies, population
 from bench.population import ClusterSize
 from bench.results import BenchResult
 from bench.setup import BenchEnvironment
@@ -20,7 +20,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import AuditedRequest
 from launching.cluster_objects import DEPLOY, OWN
-from launching.services import Kind, Launch, ServiceProcess
+from launching.services import Kind, Launch
 
 _SIZES: Final = ClusterSize(nodes=20, pods=0, workloads=0)
 _SETTLE: Final = 35.0  # the API server may take 30 s to learn of the CRD for enrolment
@@ -57,14 +57,23 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         crowd.nodes(range(_SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
         pids = _start(stage, plane, policy, stack)
         time.sleep(_SETTLE)
-        began, before = time.time(), {kind: _sleeps(pid) for kind, pid in pids.items()}
+        stage.side.meet("an idle minute")
+        began = time.time()
+        sleeps_before = {kind: _sleeps(pid) for kind, pid in pids.items()}
+        processor_before = {kind: metering.tree_processor_time(pid) for kind, pid in pids.items()}
         time.sleep(_MINUTE)
-        woken = ", ".join(f"{kind} {(_sleeps(pid) - before[kind]).total() / _MINUTE:.0f}" for kind, pid in pids.items())
+        wake_ups = {kind: (_sleeps(pid) - sleeps_before[kind]).total() / _MINUTE for kind, pid in pids.items()}
+        for kind, pid in pids.items():
+            stage.side.report(f"idle {kind}, s a minute", metering.tree_processor_time(pid) - processor_before[kind])
+            stage.side.report(f"idle {kind}, wake-ups a second", wake_ups[kind])
         time.sleep(1)  # for the last answers to be logged
         requests = [one for one in plane.audit.requests() if began <= one.asked < began + _MINUTE]
     reads = [one for one in requests if one.verb in {"get", "list", "watch"}]
+    stage.side.report("writes of the API a minute", len(requests) - len(reads))
+    stage.side.report("reads of the API a minute", len(reads))
     yield _counted("writes", [one for one in requests if one not in reads], most=_MOST_WRITES)
     yield _counted("reads", reads)
+    woken = ", ".join(f"{kind} {count:.0f}" for kind, count in wake_ups.items())
     what = "idle, wake-ups of a replica a second"
     yield BenchResult(row="idle", what=what, target="", seen=woken, met=None, cells=(what, woken))
 
@@ -97,14 +106,14 @@ def _start(stage: BenchEnvironment, plane: ControlPlane, policy: str, stack: Exi
         plane.kubectl("label", "--overwrite", "namespace", OWN, "pod-security.kubernetes.io/enforce=privileged")
         plane.admin.create(f"/api/v1/namespaces/{OWN}/pods", pod)
         for kind, launch in launches.items():
-            pids.setdefault(kind, stack.enter_context(ServiceProcess(launch)).program.pid)
+            pids.setdefault(kind, stack.enter_context(stage.service(launch, label=kind)).program.pid)
     return pids
 
 
 def _sleeps(pid: int) -> Counter[Path]:
     """Return how often each thread of a process and its children has gone to sleep."""
     counts: Counter[Path] = Counter()
-    for one in setup.process_tree(pid):
+    for one in metering.process_tree(pid):
         for file in Path(f"/proc/{one}/task").glob("*/status"):
             with suppress(OSError):  # the thread has ended
                 counts[file] = sum(map(int, _SLEEPS.findall(file.read_text())))

@@ -41,12 +41,18 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str], *, size: int = 500
     gc.freeze()  # as the services do with their caches
     with stage.module("metrics", "--nodes", str(size), ready="/set"):
         api = connect(stage.plain_kubeconfig(stage.url("metrics")))
+        stage.side.meet("an extender")
         with _waits() as waits:
             cores = _cores(api, nodes, pods, hot=None)
+        stage.side.report("reading metrics-server: an extender, cores", cores)
         yield _result(size, "an extender", f"{cores:.3f} cores")
         yield _result(size, "another thread's wait", str(DurationSample(waits)))
         for hot in (0, 3, size // 50):
-            yield _result(size, f"the descheduler, {hot} hot nodes", f"{_cores(api, nodes, pods, hot=hot):.3f} cores")
+            reader = f"the descheduler, {hot} hot nodes"
+            stage.side.meet(reader)
+            cores = _cores(api, nodes, pods, hot=hot)
+            stage.side.report(f"reading metrics-server: {reader}, cores", cores)
+            yield _result(size, reader, f"{cores:.3f} cores")
     gc.unfreeze()
 
 

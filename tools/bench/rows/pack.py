@@ -27,8 +27,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     series = CallSeries(bodies=bodies, verbs=("prioritize",), targets=targets, rate=25.0, rounds=500)
     with (
         stub_servers(stage, SIZES, objects={"deschedulerreports": placing.report(SIZES)}),
-        stage.extender(placing.policy(url), kubeconfig),
-        stage.extender(placing.policy(url, **_PACKS), kubeconfig, name="packing") as packing,
+        stage.extender(placing.policy(url, preset=stage.side.preset), kubeconfig),
+        stage.extender(placing.policy(url, preset=stage.side.preset, **_PACKS), kubeconfig, name="packing") as packing,
     ):
 
         def packs() -> float:
@@ -36,6 +36,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
             return setup.scrape(packing).value(_PACKED, result="packed")
 
         before = wait_until(packs, "a pod to be packed", timeout=90, interval=1)
+        stage.side.meet("calls")
         seen = caller.call(stage, series)
         packed = setup.scrape(packing).value(_PACKED, result="packed") - before
     ours, plain = (seen[name, "prioritize"].client.at(50) for name in targets)

@@ -42,12 +42,13 @@ _TIME_STEP: Final = """async ([click, wanted]) => {
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the times in the browser, then the latency of filter calls."""
-    with loaded_extender(stage, options=("--page",)) as (extender, _):
+    with loaded_extender(stage, options=("--page",)) as extender:
         time.sleep(SETTLED_AFTER)
-        with chromium() as browser:
+        with stage.side.in_turn("visits"), chromium() as browser:
             visits = [_visit(browser, f"{extender.admin}/page/") for _ in range(_VISITS)]
         for (what, target, *_selectors), times in zip(_STEPS, zip(*visits, strict=True), strict=True):
             median = statistics.median(times)
+            stage.side.report(f"{what}, p50 in the browser, s", median)
             yield BenchResult(
                 row="page",
                 what=what,

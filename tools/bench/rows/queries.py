@@ -1,6 +1,6 @@
 """Row `queries`: what the services that the chart installs ask of a real Prometheus, without recording rules.
 
-`python -m bench.rows.queries --nodes N [--checkout FOLDER]` measures one size and publishes nothing.
+`python -m bench.rows.queries --nodes N` measures one size and publishes nothing.
 """
 
 import argparse
@@ -14,18 +14,19 @@ from typing import Final
 import orjson
 import requests
 
-from bench import results, setup
+from bench import metering, results, setup
 from bench.loads import exporters, fleet, traits
 from bench.loads.counting import CountedQuery, counting_proxy
 from bench.loads.remote_write import receiving_prometheus
+from bench.moves import MoveLog
 from bench.results import BenchResult
 from bench.rows.cycle import moving_cycles
-from bench.rows.scale import NODES, forget_moves
+from bench.rows.scale import NODES
 from bench.setup import BenchEnvironment, GoPrograms
 from controlplane.processes import RunSandbox
 from descheduler.reporting.decisions import DecisionKind
 from launching.cluster_objects import OWN
-from launching.services import BAYPLAN, Kind, Launch, ServiceProcess, run_single_cycle
+from launching.services import Kind, Launch, run_single_cycle
 from sources.kube.leases import leases_path
 
 MOST_SAMPLES: Final = 2_000  # a node and minute, for one extender and the loop
@@ -67,6 +68,17 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         yield from _results(_load_at(stage, nodes, seconds=seconds))
 
 
+def measure_side(stage: BenchEnvironment, _wanted: frozenset[str]) -> None:
+    """Report the load on Prometheus to a pair, at the smaller size."""
+    load = _load_at(stage, stage.side.nodes or NODES // 10, seconds=120)
+    queries = load.steady("extender", "loop")
+    per_node_and_minute = 60 / load.seconds / load.nodes
+    stage.side.report("samples a node and minute", per_node_and_minute * sum(query.samples for query in queries))
+    stage.side.report("series a node and minute", per_node_and_minute * sum(query.series for query in queries))
+    stage.side.report("Prometheus' cores for both extenders and the loop", load.cores)
+    stage.side.report("Prometheus' time for a run of the CronJob, s", load.once)
+
+
 def _results(load: _Load) -> Iterator[BenchResult]:
     def result(subject: str, seen: str, *, target: str = "", met: bool | None = None) -> BenchResult:
         what = f"{subject}, {load.nodes:,} nodes"
@@ -97,7 +109,7 @@ def _results(load: _Load) -> Iterator[BenchResult]:
     yield result("moves of the CronJob's two runs", by_run, target="> 0", met=all(load.job_moves))
 
 
-def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: str = BAYPLAN) -> _Load:
+def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float) -> _Load:
     """Run both extenders and the loop, and then the CronJob twice. Its first run has to read the history."""
     load, until = _Load(nodes=nodes, seconds=seconds), time.time() + seconds + 540 + nodes / 4
     with (
@@ -115,29 +127,29 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
                 run=stage.run,
                 kind=kind,
                 name=f"{who}-{nodes}",
-                policy=fleet.policy(f"{proxy}/{who}"),
+                policy=fleet.policy(f"{proxy}/{who}", stage.side.preset),
                 kubeconfig=kubeconfig,
-                launcher=(bayplan,),
+                launcher=stage.side.launcher,
                 environment=setup.AS_IN_IMAGES | {"BAYPLAN_SCHEDULER_LEASE": _LEASE},  # older code refuses the flag
-                within=_DEADLINE,
             )
 
         with (
-            ServiceProcess(launch("extender", "standby")),
-            ServiceProcess(launch("extender", "extender")),
-            ServiceProcess(launch("descheduler", "loop")) as loop,
+            stage.service(launch("extender", "standby"), label="standby extender"),
+            stage.service(launch("extender", "extender"), label="extender"),
+            stage.service(launch("descheduler", "loop"), label="descheduler") as loop,
         ):
             load.first_moves_after = _await_moves(loop.program.log)
             _settle(load.queries if day else (), already_waited=load.first_moves_after or _SETTLING)
-            load.began, before = time.time(), setup.processor_time(pid)
+            stage.side.meet("steady load")
+            load.began, before = time.time(), metering.processor_time(pid)
             time.sleep(seconds)
-            load.cores = (setup.processor_time(pid) - before) / seconds
+            load.cores = (metering.processor_time(pid) - before) / seconds
             load.loop_moves = sum(moves for moves, _ in moving_cycles(loop.program.log.read_text()))
         for who in ("first-job", "job"):
-            forget_moves(stage)  # they would use up the limits
-            before = setup.processor_time(pid)
+            MoveLog(stage.url("fleet")).forget()  # they would use up the limits
+            before = metering.processor_time(pid)
             _run_job(launch("descheduler", who), load)
-            load.once = setup.processor_time(pid) - before
+            load.once = metering.processor_time(pid) - before
     stage.run.write(f"queries-{nodes}.json", orjson.dumps(load.queries).decode())
     if (late := max(one.about for one in load.queries) - until) > 0:
         raise RuntimeError(f"expected the run to end before the samples do, got {late:.0f} s more")
@@ -187,15 +199,13 @@ def _main() -> None:
     parser = argparse.ArgumentParser(prog="python -m bench.rows.queries", description=__doc__)
     parser.add_argument("--nodes", type=int, required=True)
     parser.add_argument("--seconds", type=int, default=300, help="how long to count; whole minutes")
-    parser.add_argument("--checkout", type=Path, help="run the services of this checkout's .venv")
     parser.add_argument("--keep", action="store_true", help="keep the logs, and the list of queries")
     given = parser.parse_args()
-    bayplan = str(given.checkout.resolve() / ".venv/bin/bayplan") if given.checkout else BAYPLAN
     with RunSandbox(keep=given.keep) as run:
         if given.keep:
             print(f"logs in {run.folder}", flush=True)
         stage = BenchEnvironment(run, GoPrograms(run.folder), seed=1)  # this row runs none of them
-        print(results.table([*_results(_load_at(stage, given.nodes, seconds=given.seconds, bayplan=bayplan))]))
+        print(results.table([*_results(_load_at(stage, given.nodes, seconds=given.seconds))]))
 
 
 if __name__ == "__main__":

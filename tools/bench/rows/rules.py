@@ -62,19 +62,16 @@ _BALANCE: Final[dict[str, Object]] = {
 }
 
 
-def measure(
-    stage: BenchEnvironment, _wanted: frozenset[str], sizes: ClusterSize = cycle.SIZES
-) -> Iterator[BenchResult]:
-    """Yield the lines of the row `rules`."""
-    contest = cycle.Contest(
+def all_rules_contest(sizes: ClusterSize = cycle.SIZES) -> cycle.Contest:
+    """Return the cluster and the policies of the row `rules`."""
+    return cycle.Contest(
         sizes=sizes, shape=_shape, pod=_pod, peer_policy=_peer_policy(), rules=RULES, eviction=_UNLIMITED
     )
-    yield from _beside_peer(stage, contest, row="rules", label="all rules")
 
 
-def measure_violations(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Yield the lines of the row `violations`."""
-    contest = cycle.Contest(
+def violations_contest() -> cycle.Contest:
+    """Return the cluster and the policies of the row `violations`."""
+    return cycle.Contest(
         sizes=cycle.SIZES,
         shape=_shape_for_violations,
         pod=_pod_for_violations,
@@ -83,7 +80,18 @@ def measure_violations(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iter
         eviction=_UNLIMITED,
         measured=False,
     )
-    yield from _beside_peer(stage, contest, row="violations", label="hard constraints")
+
+
+def measure(
+    stage: BenchEnvironment, _wanted: frozenset[str], sizes: ClusterSize = cycle.SIZES
+) -> Iterator[BenchResult]:
+    """Yield the lines of the row `rules`."""
+    yield from _beside_peer(stage, all_rules_contest(sizes), row="rules", label="all rules")
+
+
+def measure_violations(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+    """Yield the lines of the row `violations`."""
+    yield from _beside_peer(stage, violations_contest(), row="violations", label="hard constraints")
 
 
 def _beside_peer(stage: BenchEnvironment, contest: cycle.Contest, *, row: str, label: str) -> Iterator[BenchResult]:
@@ -96,12 +104,15 @@ def _beside_peer(stage: BenchEnvironment, contest: cycle.Contest, *, row: str, l
         yield cycle.compare_work(f"{label}, pods chosen by a single run", ours, theirs, row=row)
 
 
-def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+def measure_growth(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the row `growth`: the time to propose and choose in one process, on the same nodes with more pods."""
     large = replace(cycle.SIZES, pods=cycle.SIZES.pods * GROWTH, workloads=cycle.SIZES.workloads * GROWTH)
     clusters = [snapshot(sizes) for sizes in (cycle.SIZES, large)]
+    stage.side.meet("deciding")
     rounds = [[seconds_to_decide(one) for one in clusters] for _ in range(_ROUNDS)]
     few, many = map(median, zip(*rounds, strict=True))
+    stage.side.report("all rules, deciding, 10,000 pods, s", few)
+    stage.side.report("all rules, deciding, 100,000 pods, s", many)
     yield growth_result("growth", "all rules, deciding, s: 100,000 ÷ 10,000 pods", few=few, many=many)
 
 

@@ -1,46 +1,39 @@
 """Row `scale`: the descheduler with the chart's preset at Kubernetes' limits of size, and at a tenth of them.
 
-`python -m bench.rows.scale` measures one size and any installation, so that two versions can be compared.
+A pair has 3,000 nodes, so that two deschedulers on one core finish their moves in time.
 """
 
-import argparse
 import os
 import random
-import subprocess
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import islice
 from pathlib import Path
-from statistics import fmean
+from statistics import fmean, median
 from typing import Final, NamedTuple
 
-import orjson
 import requests
 import yaml
 
-from bench import policies, population, setup
+from bench import metering, policies, population
 from bench.loads import fleet, traits
+from bench.moves import MoveLog, processor_between
 from bench.policies import StubSeries
 from bench.population import ClusterSize
 from bench.results import GROWTH, BenchResult, growth_result
 from bench.rows import cycle
 from bench.setup import BenchEnvironment
-from controlplane.processes import RunSandbox
 from controlplane.waiting import wait_until
-from launching.cluster_objects import OWN
-from launching.services import BAYPLAN, DIRECT, ServiceProcess
-from sources.kube.custom_resources import records_path
+from launching.services import ServiceProcess
 
 NODES: Final = 5_000
+_NODES_IN_PAIR: Final = 3_000
 _SECONDS: Final = 3
 _MEBIBYTES: Final = 1_536
 _DEADLINE: Final = 300  # the CronJob's
-_LONGEST_WAIT: Final = 2 * _DEADLINE  # for a run or a cycle
-_MOVE_GROWTH: Final = 1.5
+_LONGEST_WAIT: Final = 2 * _DEADLINE  # for a cycle
 _REFUSED_CYCLES: Final = 4  # one calm step
-_PRESET: Final = "recommended-v2"
 
 
 class _Spent(NamedTuple):
@@ -57,26 +50,25 @@ class _Spent(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _Loop:
-    """A loop's first cycle, its mean cycle without moves, a later one with moves, and its peak in MiB."""
+    """A loop's first cycle, its mean cycle without moves, a later one with moves, and its peak in MiB.
+
+    `move` is the median of the processor seconds from one EvictionRecord to the next.
+    """
 
     first: _Spent
     refused: _Spent
     moving: _Spent
+    move: float
     peak: float
-
-    @property
-    def move(self) -> float:
-        """The processor milliseconds that each move adds to a cycle."""
-        return 1e3 * (self.moving.processor - self.refused.processor) / self.moving.moves
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str], nodes: int = NODES) -> Iterator[BenchResult]:
     """Yield the times and memory of the loop and of a single run, and how they grow."""
     loops = []
     for size in (nodes // GROWTH, nodes):
-        with _cluster(stage, size, _PRESET) as policy:
-            run, peak = _run_once(stage, policy, BAYPLAN)
-            loops.append(_run_loop(stage, policy, BAYPLAN))
+        with _cluster(stage, size) as policy:
+            run, peak = _run_once(stage, policy, nodes=size)
+            loops.append(_run_loop(stage, policy))
         what, met = f"the CronJob's first run, {size:,} nodes", run.seconds <= _DEADLINE
         yield _line(what, f"{run}, {peak:,.0f} MiB", target=f"≤ {_DEADLINE} s", met=met)
     small, large = loops
@@ -87,10 +79,22 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str], nodes: int = NODES
     what, met = f"descheduler memory at its peak, {nodes:,} nodes", large.peak <= _MEBIBYTES
     yield _line(what, f"{large.peak:,.0f} MiB", target=f"≤ {_MEBIBYTES:,} MiB", met=met)
     sizes = f"{nodes:,} ÷ {nodes // GROWTH} nodes"
-    yield growth_result("scale", f"cycle, s: {sizes}", few=small.refused.seconds, many=large.refused.seconds)
+    what = f"processor time of a cycle, s: {sizes}"
+    yield growth_result("scale", what, few=small.refused.processor, many=large.refused.processor)
     yield growth_result("scale", f"memory, MiB: {sizes}", few=small.peak, many=large.peak)
-    move = growth_result("scale", f"processor time of a move, ms: {sizes}", few=small.move, many=large.move)
-    yield replace(move, target=f"≤ {_MOVE_GROWTH}", met=large.move <= _MOVE_GROWTH * small.move)
+    # Choosing a move looks at every node, so its growth has no target. A pair judges it against another commit.
+    what = f"processor time of a move, {nodes // GROWTH} and {nodes:,} nodes"
+    yield _line(what, f"{small.move * 1e3:.0f} and {large.move * 1e3:.0f} ms")
+
+
+def measure_side(stage: BenchEnvironment, _wanted: frozenset[str]) -> None:
+    """Report a single run, a move and a cycle without moves to a pair."""
+    nodes = stage.side.nodes or _NODES_IN_PAIR
+    with _cluster(stage, nodes) as policy:
+        _run_once(stage, policy, nodes=nodes)
+        loop = _run_loop(stage, policy)
+    stage.side.report(f"a move, {nodes:,} nodes, ms", loop.move * 1e3)
+    stage.side.report(f"a cycle without moves, {nodes:,} nodes, s", loop.refused.processor)
 
 
 def _line(what: str, seen: str, *, target: str = "", met: bool | None = None) -> BenchResult:
@@ -98,59 +102,54 @@ def _line(what: str, seen: str, *, target: str = "", met: bool | None = None) ->
 
 
 @contextmanager
-def _cluster(stage: BenchEnvironment, nodes: int, preset: str) -> Iterator[str]:
+def _cluster(stage: BenchEnvironment, nodes: int) -> Iterator[str]:
     """Start the stand-ins, and yield the policy."""
-    policy = yaml.safe_dump(fleet.policy(stage.url("prometheus"), preset))
+    policy = yaml.safe_dump(fleet.policy(stage.url("prometheus"), stage.side.preset))
     answers = policies.stub_answers(policy, _series(fleet.sizes_of(nodes)), _draw, seed=stage.seed)
     options = f"--nodes={nodes}", f"--records={traits.FULL_LEDGER}"
     with stage.module("fleet", *options, ready="/api/v1/nodes?limit=1"), stage.prometheus(answers):
         yield policy
 
 
-def forget_moves(stage: BenchEnvironment) -> None:
-    """Delete the records of the observed moves, so that the next cycle can make them again."""
-    requests.delete(stage.url("fleet") + records_path(OWN), timeout=60).raise_for_status()
-
-
-def _run_once(stage: BenchEnvironment, policy: str, command: str) -> tuple[_Spent, float]:
+def _run_once(stage: BenchEnvironment, policy: str, *, nodes: int) -> tuple[_Spent, float]:
     """Return what a single run took, with its waits for the stand-ins, and its peak in MiB."""
-    file, kubeconfig = stage.run.write("once.yaml", policy), stage.plain_kubeconfig(stage.url("fleet"))
-    arguments = [command, "descheduler", "run", "--once", "--output=json", "--log-level=error"]
-    arguments += [f"--policy={file}", f"--kubeconfig={kubeconfig}"]
-    printed, began, peak = stage.run.folder / "once.json", time.monotonic(), 0
-    environment = {**os.environ, **DIRECT, **setup.AS_IN_IMAGES}
-    with printed.open("wb") as output, subprocess.Popen(arguments, stdout=output, env=environment) as process:
-        # The peak that `wait4` reports would include this process's own, from before the `exec`.
-        while not os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
-            if time.monotonic() - began > _LONGEST_WAIT:
-                process.kill()
-                raise subprocess.TimeoutExpired(arguments, _LONGEST_WAIT)
-            peak = max(peak, setup.tree_peak_bytes(process.pid))
-            time.sleep(0.1)
-        seconds, used = time.monotonic() - began, setup.processor_time(process.pid)
-    if process.returncode:
-        raise subprocess.CalledProcessError(process.returncode, arguments)
-    forget_moves(stage)
-    moves = sum(one["decision"] == "observed" for one in orjson.loads(printed.read_bytes())["decisions"])
-    return _Spent(moves, seconds, used), peak / 2**20
-
-
-def _run_loop(stage: BenchEnvironment, policy: str, command: str) -> _Loop:
     kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
-    with stage.descheduler(policy, kubeconfig, interval=f"{cycle.STEP:g}s", command=command) as service:
+    run = stage.single_run(policy, kubeconfig, label=f"a single run, {nodes:,} nodes")
+    log = MoveLog(stage.url("fleet"))
+    moves = log.take()
+    log.forget()
+    stage.side.report_decisions("moves of the single run", map(str, moves))
+    return _Spent(len(moves), run.seconds, run.processor), run.peak_bytes / metering.MIB
+
+
+def _run_loop(stage: BenchEnvironment, policy: str) -> _Loop:
+    kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
+    log = MoveLog(stage.url("fleet"))
+    with stage.descheduler(policy, kubeconfig, interval=f"{cycle.STEP:g}s") as service:
+        log.time_process(service.program.pid)
         cycles = _cycles(stage, service)
         first = _next_with_moves(cycles)
+        first_moves = log.take()[: first.moves]
         _next_held(stage, cycles)  # it may have begun already, with what the first had no time for
         refused = [_next_held(stage, cycles) for _ in range(_REFUSED_CYCLES)]
-        if moves := sum(one.moves for one in refused):
+        if moves := sum(spent.moves for spent in refused):
             raise RuntimeError(f"expected the limits to refuse every move, got {moves} moves")
-        forget_moves(stage)
-        return _Loop(
-            first=first,
-            refused=_Spent(0, fmean(one.seconds for one in refused), fmean(one.processor for one in refused)),
-            moving=_next_with_moves(cycles),
-            peak=setup.tree_peak_bytes(service.program.pid) / 2**20,
-        )
+        log.take()
+        stage.side.meet("the later cycle with moves")
+        cycles = _cycles(stage, service)  # count from now, since cycles may have passed during that wait
+        log.forget()
+        moving = _next_with_moves(cycles)
+        later_moves = log.take()[: moving.moves]
+        peak = metering.tree_peak_bytes(service.program.pid) / metering.MIB
+    stage.side.report_decisions("moves of the loop's first cycle", map(str, first_moves))
+    stage.side.report_decisions("moves of a later cycle", map(str, later_moves))
+    return _Loop(
+        first=first,
+        refused=_Spent(0, fmean(spent.seconds for spent in refused), fmean(spent.processor for spent in refused)),
+        moving=moving,
+        move=median([*processor_between(first_moves), *processor_between(later_moves)]),
+        peak=peak,
+    )
 
 
 def _next_held(stage: BenchEnvironment, cycles: Iterator[_Spent]) -> _Spent:
@@ -208,26 +207,3 @@ def _draw(name: str, number: int, chance: random.Random) -> float:
         "cpu.workload": 0.4 * fleet.PODS_PER_NODE,
         **fleet.STEADY_VALUES,
     }.get(name, 0.01)
-
-
-def main() -> None:
-    """Print the costs of one installation's loop."""
-    parser = argparse.ArgumentParser(prog="python -m bench.rows.scale", description=__doc__)
-    parser.add_argument("command", nargs="?", default=BAYPLAN, help="the installation's `bayplan`")
-    parser.add_argument("--preset", default=_PRESET)
-    parser.add_argument("--nodes", type=int, default=NODES)
-    parser.add_argument("--once", action="store_true", help="measure a single run instead")
-    given = parser.parse_args()
-    with RunSandbox() as run:
-        stage = BenchEnvironment(run, setup.ensure_go_programs(), seed=1)
-        with _cluster(stage, given.nodes, given.preset) as policy:
-            if given.once:
-                print("{}, {:,.0f} MiB".format(*_run_once(stage, policy, given.command)))
-                return
-            loop = _run_loop(stage, policy, given.command)
-    print(f"first: {loop.first}\nrefused: {loop.refused}\nlater: {loop.moving}")
-    print(f"{loop.move:.0f} ms a move, {loop.peak:,.0f} MiB")
-
-
-if __name__ == "__main__":
-    main()

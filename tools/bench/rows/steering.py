@@ -6,7 +6,7 @@ from typing import Final
 import orjson
 import yaml
 
-from bench import population, setup
+from bench import metering, population
 from bench.loads.steering import MOVING, SIZES
 from bench.results import BenchResult
 from bench.reviews import RATE, Call, ReviewCaller, cost_result, latency_result
@@ -34,14 +34,16 @@ def _measure(stage: BenchEnvironment, what: str, *, gates: bool) -> Iterator[Ben
     ):
         pid = webhook.program.pid
         caller.send(_call(_ROLLOUT, number) for number in MOVING)  # while it lists the unbound pods
-        before = setup.processor_time(pid)
+        stage.side.meet(what)
+        before = metering.processor_time(pid)
         timed = [one for one in caller.send(_mixed_calls()) if one[0] != _REPLACEMENT]
-        cores = (setup.processor_time(pid) - before) / _SECONDS
-        resident, peak = setup.tree_resident_bytes(pid), setup.tree_peak_bytes(pid)
+        cores = (metering.processor_time(pid) - before) / _SECONDS
+        resident, peak = metering.tree_resident_bytes(pid), metering.tree_peak_bytes(pid)
         # A review that fails has the same answer as one that changes nothing.
         reviewed = webhook.metric("bayplan_webhook_pods_total", answer="unchanged") - len(MOVING)
         if (troubles := webhook.readyz()["troubles"]) or reviewed != len(timed):
             raise RuntimeError(f"expected {len(timed)} reviews and no trouble, got {reviewed:.0f} and {troubles}")
+    stage.side.report(f"{what}, cores", cores)
     yield latency_result("steering", f"{what}, a pod that is no replacement", timed, target=_MAX_P99)
     yield cost_result("steering", f"{what}, memory and CPU", resident=resident, peak=peak, cores=cores)
 

@@ -8,12 +8,12 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
+from bench.metering import processor_time, tree_peak_bytes
 from bench.placements import autoscalers, thinned
 from bench.placements.datasets import Missing
 from bench.placements.lab import Lab, Scale
 from bench.placements.thinned import LARGE_FILE, SMALL_FILE, bytedance
 from bench.results import BenchResult
-from bench.setup import processor_time, tree_peak_bytes
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.consolidation.solving import consolidate
 from descheduler.solver.solution import Options
