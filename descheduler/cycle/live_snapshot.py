@@ -14,6 +14,7 @@ from policies.model.policy import Policy
 from policies.placement.saved_ranking import save_deviations
 from policies.values.cluster import Cluster
 from policies.values.pods import live_pods
+from policies.values.records import Records
 from policies.values.signals import NodeStanding
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.kube import listing
@@ -78,7 +79,7 @@ def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnread
     try:
         return LedgerKeeper(api, namespace=namespace, writer="", clock=clock).read()
     except LedgerUnreadable as error:
-        return Ledger(records=(), now=0.0) if isinstance(error.__cause__, NotFound) else error
+        return Ledger(records=Records(), now=0.0) if isinstance(error.__cause__, NotFound) else error
 
 
 def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:

@@ -21,6 +21,7 @@ from policies.scoring.resource_scores import Saturation
 from policies.values.cluster import Cluster
 from policies.values.evictions import Proposal, Refusal, Victim
 from policies.values.pods import Pod
+from policies.values.records import evicted_uid
 from sources.runtime import COLLECTOR
 
 
@@ -40,8 +41,7 @@ class _Renewal:
 
     def serves(self, victim: Victim) -> bool:
         """Return False for a pod that had a record then: its load counted as gone, so no rule would propose it."""
-        uid = victim.candidate.pod.uid
-        return all(record.pod_uid != uid for record in self.state.ledger.records)
+        return victim.candidate.pod.uid not in self.state.ledger.records.grouped(evicted_uid)
 
 
 @dataclass(slots=True)

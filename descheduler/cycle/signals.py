@@ -59,6 +59,7 @@ from policies.values.evictions import Action, Candidate, Landing, Proposal, Vict
 from policies.values.formatting import format_duration
 from policies.values.indexer import select
 from policies.values.pods import Pod
+from policies.values.records import is_surging
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
 from sources.signals.reader import (
@@ -213,7 +214,7 @@ class CycleSignals:
 
     def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
         """Find the surges whose destination has become overloaded. Only doubtful replacements are queried."""
-        if state.analysis is None or not any(one.surging for one in state.ledger.records):
+        if state.analysis is None or not state.ledger.records.where(is_surging):
             return {}
         measure = partial(measure_pods, state=state, open_reader=partial(self._open_reader, loaded))
         return overloading_surges(state.ledger.records, state.analysis, measure)

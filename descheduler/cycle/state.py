@@ -43,6 +43,7 @@ from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome
 from policies.values.indexer import select
 from policies.values.messages import RemarkCause, cause_of
 from policies.values.pods import Pod, live_pods
+from policies.values.records import is_surging
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
 from policies.values.tolerances import NO_TOLERANCES
@@ -245,9 +246,7 @@ class CycleState:
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
         """Return the state with these ledger records updated."""
-        newer = {record.name: record for record in changed}
-        records = tuple(newer.get(record.name, record) for record in self.ledger.records)
-        return replace(self, ledger=replace(self.ledger, records=records))
+        return replace(self, ledger=replace(self.ledger, records=self.ledger.records.updated(changed)))
 
 
 def evaluate(
@@ -344,11 +343,8 @@ def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> I
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
     """Return the part of the signal history that the built-in rules need."""
     since = cluster.now - settling_time(policy) - 2 * policy.signals.calm_step
-    moves = (
-        (one for one in ledger.records if (one.at > since and one.counts) or one.surging)
-        if policy.signals.calm_step
-        else ()
-    )
+    recent = ledger.records.recent(after=since, besides=is_surging) if policy.signals.calm_step else ()
+    moves = (record for record in recent if record.counts or record.surging)
     return HistoryScope(
         moving=_nodes_of(moves),
         slo_evaluations=objectives.evaluations_averaged(policy),

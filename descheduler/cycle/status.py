@@ -26,9 +26,10 @@ from policies.model.policy import Policy
 from policies.scope import opted_in_namespaces
 from policies.scoring.contention import evaluations_over
 from policies.values.cluster import ready_for
-from policies.values.evictions import Outcome, RecordState, Refusal, Scope
+from policies.values.evictions import EvictionRecord, Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
+from policies.values.records import may_count
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
@@ -270,9 +271,13 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.unreadable.clear()
     for kind in cycle_state.cluster.unreadable:
         metrics.unreadable.labels(kind).set(1)
-    states_seen = collections.Counter(record.state for record in cycle_state.ledger.records)
+    states_seen = cycle_state.ledger.records.derive(_count_states)
     for state in RecordState:
         metrics.records.labels(state).set(states_seen[state])
+
+
+def _count_states(records: Iterable[EvictionRecord]) -> collections.Counter[RecordState]:
+    return collections.Counter(record.state for record in records)
 
 
 def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
@@ -325,7 +330,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     metrics.budget_used.clear()
     metrics.budget_max.clear()
     since = context.now - max((limit.window for limit in context.policy.eviction.limits), default=0.0)
-    made = [one for one in context.records if one.at > since and context.uses_limits(one)]
+    made = [*filter(context.uses_limits, context.view.records.after(since, among=may_count))]
     for limit in context.policy.eviction.limits:
         counted = (one for one in made if context.policy.counts_against(one.rule, limit))
         usage = limit_usage(limit, counted, now=context.now)

@@ -22,6 +22,7 @@ from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.indexer import select
 from policies.values.pods import Pod
+from policies.values.records import is_surging
 from policies.values.surges import Cause
 from sources.kube.api import ApiError
 
@@ -71,11 +72,11 @@ class CycleMoves:
         if isinstance(ledger, LedgerUnreadable):
             self._step_all(recheck)
             return ledger
-        self._open = {record.name: record for record in ledger.records if record.surging}
+        self._open = {record.name: record for record in ledger.records.where(is_surging)}
         if not self._open:
             return ledger
         stepped = self._step_all(recheck)
-        return replace(ledger, records=tuple(stepped.get(record.name, record) for record in ledger.records))
+        return replace(ledger, records=ledger.records.updated(stepped.values()))
 
     def follow(self, records: Iterable[EvictionRecord]) -> None:
         """Start tracking the surges that a cycle has just begun."""

@@ -6,10 +6,11 @@ from itertools import chain
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.gains import add_gains
 from descheduler.cycle.state import CycleState
-from policies.totals.adding import add_entries, with_first_moves
+from policies.totals.adding import add_entries, counts_after, with_first_moves
 from policies.totals.drains import count_holds
 from policies.totals.moves import count_aftermath, count_moves, count_plan
 from policies.values.evictions import EvictionRecord
+from policies.values.records import is_observed
 from policies.values.totals import Account
 
 
@@ -22,12 +23,14 @@ class TotalsKeeper:
 
     def count(self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord]) -> Account:
         """Return the account after a cycle, which has `written` records since it read the ledger."""
-        records = [*{one.name: one for one in (*state.ledger.records, *written)}.values()]
-        account = with_first_moves(account, (one.at for one in records))
+        records = state.ledger.records.updated(written)
+        # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
+        offered = records.recent(after=counts_after(account), besides=is_observed)
+        account = with_first_moves(account, (record.at for record in offered))
         holds, plans = self._deps.holds(), self._deps.plans()
         entries = [*count_aftermath(records, state.cluster, state.policy)]
-        if (records, holds, plans, account.marks) != self._counted:  # a long ledger seldom changes
-            entries += chain(count_moves(records), count_holds(holds.values(), state.policy), *map(count_plan, plans))
+        if (offered, holds, plans, account.marks) != self._counted:
+            entries += chain(count_moves(offered), count_holds(holds.values(), state.policy), *map(count_plan, plans))
         account = add_entries(account, entries, now=state.cluster.now)
-        self._counted = records, holds, plans, account.marks
+        self._counted = offered, holds, plans, account.marks
         return add_gains(account, state, records)

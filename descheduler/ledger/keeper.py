@@ -9,6 +9,8 @@ import math
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cached_property
+from operator import attrgetter
 from threading import Event, Lock
 from typing import Any, Final, TypeAlias
 
@@ -24,6 +26,7 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
+from policies.values.records import Records, as_records
 from policies.values.surges import Cause
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
@@ -35,6 +38,7 @@ _LOG: Final = logging.getLogger("descheduler.ledger")
 OBSERVED_PREFIX: Final = "observed-"
 
 StillRuns: TypeAlias = Callable[[EvictionRecord], bool | None]
+_WITHOUT_OUTCOME: Final = frozenset({RecordState.INTENT, RecordState.UNKNOWN})
 _MERGE: Final = "application/merge-patch+json"
 _WRITE_SECONDS: Final = 5.0
 _SETTLE_EVERY: Final = 5.0
@@ -111,10 +115,11 @@ def expired_records(
     cleaned = now - max(
         [_KEEP_CLEAN_UPS, *(limit.window for limit in (*policy.eviction.limits, *_rule_limits(policy)))]
     )
-    view = ClusterIndex(Cluster(now=now), tuple(records))
+    view = ClusterIndex(Cluster(now=now), as_records(records))
+    old_clean_ups = [record for record in view.records.until(cleaned, among=_is_clean_up) if record.at > horizon]
     old = [
         record
-        for record in view.ledger
+        for record in (*view.records.until(horizon), *old_clean_ups)
         if (record.at < horizon and not is_open(record)) or (record.at < cleaned and record.action is Action.CLEAN_UP)
     ]
     if not old:
@@ -125,12 +130,16 @@ def expired_records(
     return tuple(record for record in old if record.name not in kept)
 
 
+def _is_clean_up(record: EvictionRecord) -> bool:
+    return record.action is Action.CLEAN_UP
+
+
 def deletable_records(
     records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
 ) -> tuple[EvictionRecord, ...]:
     """Return the expired records, except those of failed replacements and of surges that must not be repeated."""
     view, times, horizon = ClusterIndex(cluster, records), LandingTimes.of(policy), cluster.now - retention(policy)
-    old = [record for record in view.ledger if record.at < horizon and record.counts]
+    old = [record for record in view.records.until(horizon) if record.at < horizon and record.counts]
     failed = {one.workload: one.at for one in old if not can_judge(one, view) or has_failed(one, view, times)}
     # Keep the workload's records up to then too: they show which new pods replaced other victims.
     needed = (one.name for one in old if one.at <= failed.get(one.workload, -math.inf) + times.timeout)
@@ -138,14 +147,17 @@ def deletable_records(
 
 
 def _remembered(view: ClusterIndex) -> Iterator[str]:
-    for record in view.ledger:
-        surge = record.surge
-        if not record.workload or surge is None:
-            continue
-        if surge.stood_by or surge.added or surge.cause is Cause.LOST_CONSTRAINT or waited_in_vain(record):
-            workload = view.cluster.workloads.get(record.workload)
-            if not can_judge(record, view) or (workload and record in remembered_records(workload, view)):
-                yield record.name
+    for record in view.records.where(_shows_surge_is_unwise):
+        workload = view.cluster.workloads.get(record.workload) if record.workload else None
+        if not can_judge(record, view) or (workload and record in remembered_records(workload, view)):
+            yield record.name
+
+
+def _shows_surge_is_unwise(record: EvictionRecord) -> bool:
+    surge = record.surge
+    if not record.workload or surge is None:
+        return False
+    return bool(surge.stood_by or surge.added or surge.cause is Cause.LOST_CONSTRAINT or waited_in_vain(record))
 
 
 def is_open(record: EvictionRecord) -> bool:
@@ -179,12 +191,16 @@ class LedgerUnreadable(Exception):  # noqa: N818  # named after the condition
 class Ledger:
     """All eviction records at one moment. `now` is the API server's time when they were listed."""
 
-    records: tuple[EvictionRecord, ...]
+    records: Records
     now: float
+
+    def __post_init__(self) -> None:
+        """Accept a plain tuple too."""
+        object.__setattr__(self, "records", as_records(self.records))
 
     def without(self, name: str) -> "Ledger":
         """Return the ledger without one record, so that a retry does not count against itself."""
-        return replace(self, records=tuple(record for record in self.records if record.name != name))
+        return replace(self, records=self.records.without({name}))
 
 
 def crd_is_missing(kube: KubeApi, namespace: str) -> bool:
@@ -207,11 +223,15 @@ def period_of(raw: Mapping[str, Any]) -> int | None:
     return int(label) if label.isdecimal() and str(int(label)) == label else None
 
 
+def _lacks_outcome(record: EvictionRecord) -> bool:
+    return record.state in _WITHOUT_OUTCOME
+
+
 def _is_final(record: EvictionRecord) -> bool:
-    return record.state not in {RecordState.INTENT, RecordState.UNKNOWN} and not is_open(record)
+    return not _lacks_outcome(record) and not is_open(record)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LedgerArchive:
     """The part of the ledger that need not be listed again before each eviction, as of the monotonic time `listed_at`.
 
@@ -252,8 +272,13 @@ class LedgerArchive:
 
     def joined_with(self, others: Iterable[EvictionRecord]) -> list[EvictionRecord]:
         """Return the whole ledger in the order of a list, given the records outside the archive."""
-        by_name = {record.name: record for records in (*self.periods.values(), others) for record in records}
-        return [by_name[name] for name in sorted(by_name)]
+        by_name = self._by_name | {record.name: record for record in others}
+        return list(map(by_name.__getitem__, sorted(by_name)))
+
+    @cached_property
+    def _by_name(self) -> dict[str, EvictionRecord]:
+        records = (record for period in self.periods.values() for record in period)
+        return {record.name: record for record in sorted(records, key=attrgetter("name"))}
 
 
 class LedgerKeeper:
@@ -269,6 +294,7 @@ class LedgerKeeper:
         self._decode = ListDecoder(custom_resources.decode_record)
         self._decode_others = ListDecoder(custom_resources.decode_record)
         self._archive = LedgerArchive()
+        self._last_read = Records()  # the next read takes over its indexes
         self._archiving = Lock()
         self._changes = 0
         self._period: int | None = None  # by the server's clock, at the last list
@@ -329,7 +355,9 @@ class LedgerKeeper:
         self._period = period_at(now)
         if self._unstored_exits:
             records = map(self._with_exit, records)
-        return Ledger(records=tuple(_dated(record, now) for record in records), now=now)
+        dated = [record if record.surge is None else _dated(record, now) for record in records]
+        self._last_read = latest = self._last_read.replaced_by(dated)
+        return Ledger(records=latest, now=now)
 
     def _with_exit(self, record: EvictionRecord) -> EvictionRecord:
         if (left_at := self._unstored_exits.get(record.name)) is None:
@@ -424,7 +452,10 @@ class LedgerKeeper:
 
         `runs` returns whether a record's pod is still running, or None if the pod could not be read.
         """
-        return replace(ledger, records=tuple(self._settle(record, runs) for record in ledger.records))
+        # A write that seemed to fail may have been stored, so an unwritten outcome can be in any state.
+        doubtful = ledger.records if self._unwritten else ledger.records.where(_lacks_outcome)
+        settled_records = [self._settle(record, runs) for record in doubtful]
+        return replace(ledger, records=ledger.records.updated(settled_records))
 
     def _settle(self, record: EvictionRecord, runs: StillRuns) -> EvictionRecord:
         if record.writer != self.writer or record.surging:
@@ -436,7 +467,7 @@ class LedgerKeeper:
             return self.conclude(
                 record, EvictionAnswer(AnswerKind.NOT_CALLED, "the request to create the record got no response")
             )
-        if record.state in {RecordState.INTENT, RecordState.UNKNOWN} and record.name in self._called:
+        if _lacks_outcome(record) and record.name in self._called:
             return self._settle_call(record, runs)
         return record
 
@@ -523,7 +554,7 @@ class EmptyLedgerKeeper(LedgerKeeper):
 
     def read(self) -> Ledger:
         """Return an empty ledger with time 0, so that the cluster's time is used."""
-        return Ledger(records=(), now=0.0)
+        return Ledger(records=Records(), now=0.0)
 
 
 def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[Cluster, Ledger]:
@@ -534,4 +565,4 @@ def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[C
     if isinstance(ledger, Ledger):
         return replace(cluster, now=max(cluster.now, ledger.now)), ledger
     unreadable = {**cluster.unreadable, RECORDS: str(ledger)}
-    return replace(cluster, unreadable=unreadable), Ledger(records=(), now=cluster.now)
+    return replace(cluster, unreadable=unreadable), Ledger(records=Records(), now=cluster.now)

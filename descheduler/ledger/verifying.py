@@ -16,6 +16,7 @@ from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
 from policies.values.index import ClusterIndex
 from policies.values.pods import Phase, Pod
+from policies.values.records import as_records
 from policies.values.workload_kinds import traits_of
 
 
@@ -26,18 +27,14 @@ def verify(
 
     Return a pair of the record and its new `Verification` for each eviction where something changed.
     """
-    records = sorted(records, key=lambda record: (record.at, record.name))
     if PODS in cluster.unreadable:
         return ()
-    search: _ReplacementFinder | None = None
-    view = ClusterIndex(cluster, tuple(records))
+    view = ClusterIndex(cluster, as_records(records))
+    search = _ReplacementFinder(view)
     found = []
-    for record in records:
-        if record.surging:
-            continue
+    for record in view.records.where(_has_more_to_show):
         seen = record.verification
         if keeper.is_open(record):
-            search = search or _ReplacementFinder(cluster, records)
             seen = _verify_record(record, search, patience)
         elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
             # Recorded, because the pod that shows the recovery may be scaled away.
@@ -47,6 +44,12 @@ def verify(
         if seen is not record.verification and seen != record.verification:
             found.append((record, seen))
     return tuple(found)
+
+
+def _has_more_to_show(record: EvictionRecord) -> bool:
+    """Return whether the cluster can still tell something new about an eviction. A surge is followed elsewhere."""
+    awaits_exit = record.has_long_grace and record.verification.left_at is None
+    return not record.surging and (keeper.is_open(record) or never_ready(record) or awaits_exit)
 
 
 def _left_early(record: EvictionRecord, cluster: Cluster) -> bool:
@@ -95,22 +98,30 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
     `settled_after` is how many seconds a replacement must have been ready, and the old pod gone, before the samples
     reflect only the new placement.
     """
-    landed = {Landing.MOVED, Landing.RETURNED}
-    return tuple(
-        record
-        for record in records
-        if (seen := record.verification).landing in landed
-        and seen.before
-        and (not seen.after or _awaits_slack(record, now=now - settled_after))
-        and seen.ready_at is not None
-        and now - max(seen.ready_at, record.effective_at if record.surge or record.has_long_grace else 0.0)
-        >= settled_after
-    )
+    due = []
+    for record in as_records(records).where(_lacks_a_measurement):
+        seen = record.verification
+        if seen.ready_at is None or (seen.after and not _awaits_slack(record, now=now - settled_after)):
+            continue
+        old_pod_left_at = record.effective_at if record.surge or record.has_long_grace else 0.0
+        if now - max(seen.ready_at, old_pod_left_at) >= settled_after:
+            due.append(record)
+    return tuple(due)
+
+
+def _lacks_a_measurement(record: EvictionRecord) -> bool:
+    seen = record.verification
+    has_landed = seen.landing in {Landing.MOVED, Landing.RETURNED}
+    return has_landed and bool(seen.before) and (not seen.after or _lacks_slack(record))
+
+
+def _lacks_slack(record: EvictionRecord) -> bool:
+    return "slack" not in record.verification.after and bool(record.for_services)
 
 
 def _awaits_slack(record: EvictionRecord, *, now: float) -> bool:
     """Return whether a service that a move was for may yet be measured: a new pod needs enough requests first."""
-    return "slack" not in record.verification.after and now - record.at < OBSERVE_FOR and bool(record.for_services)
+    return now - record.at < OBSERVE_FOR and _lacks_slack(record)
 
 
 def measure(
@@ -142,23 +153,19 @@ def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float
 class _ReplacementFinder:
     """Matches evicted pods to their replacements. No pod is matched to more than one eviction."""
 
-    def __init__(self, cluster: Cluster, records: list[EvictionRecord]) -> None:
-        self.cluster = cluster
-        self._evicted = {record.pod_uid for record in records if record.counts}
-        known = (record.verification.replacement_uid for record in records)
-        self._claimed: set[str] = {uid for uid in known if uid is not None}
-        self._pods_of = self._grouped(records)
+    def __init__(self, view: ClusterIndex) -> None:
+        self.cluster = view.cluster
+        self._view = view
+        self._claimed: set[str] = set()
 
-    def _grouped(self, records: list[EvictionRecord]) -> Mapping[WorkloadRef | None, list[Pod]]:
-        wanted = {_owner(record) for record in records if keeper.is_open(record)} - {None}
-        groups: dict[WorkloadRef | None, list[Pod]] = {owner: [] for owner in wanted}
-        if not wanted:
-            return groups
-        for uid, owner in self.cluster.workload_of.items():
-            pod = self.cluster.pods.get(uid) if owner in groups else None
-            if pod is not None and not pod.ended and not pod.terminating:
-                groups[owner].append(pod)
-        return groups
+    def _staying_pods(self, owner: WorkloadRef | None) -> list[Pod]:
+        pods = () if owner is None else self._view.pods_in(owner)
+        return [pod for pod in pods if not pod.terminating]
+
+    def _is_taken(self, pod: Pod) -> bool:
+        """Return whether a pod is another eviction's replacement, or was evicted itself."""
+        was_evicted = any(record.counts for record in self._view.pod_records(pod.uid))
+        return was_evicted or pod.uid in self._claimed or self._view.origin_of(pod.uid) is not None
 
     def replacement(self, record: EvictionRecord) -> Pod | None:
         """Return the pod that took the victim's place, None while there is none."""
@@ -166,14 +173,14 @@ class _ReplacementFinder:
         known = None if uid is None else self.cluster.pods.get(uid)
         if known is not None and not known.ended:
             return known
-        fits = [pod for pod in self._pods_of.get(_owner(record), ()) if self._fits(pod, record)]
+        fits = [pod for pod in self._staying_pods(_owner(record)) if self._fits(pod, record)]
         best = min(fits, key=lambda pod: _order(pod, record), default=None)
         if best is not None:
             self._claimed.add(best.uid)
         return best
 
     def _fits(self, pod: Pod, record: EvictionRecord) -> bool:
-        if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - CLOCKS_APART:
+        if pod.created_at < record.at - CLOCKS_APART or self._is_taken(pod):
             return False
         if record.controller is not None and traits_of(record.controller).finishes:  # not a CronJob's next Job
             return pod.owner is not None and pod.owner.name == record.controller.name
@@ -188,7 +195,7 @@ class _ReplacementFinder:
         if owner is None or cluster.list_of(owner.kind, below) in self.cluster.unreadable:
             return False
         workload = self.cluster.workloads.get(owner)
-        living = len(self._pods_of.get(owner, ()))
+        living = len(self._staying_pods(owner))
         if workload is None:
             # An owner read through its scale subresource is found via its pods, so it may exist without any.
             return living == 0 and (below or owner.kind) in cluster.BUILT_IN

@@ -29,6 +29,7 @@ from policies.values.cluster import Workload, WorkloadRef
 from policies.values.drains import mark_of
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
+from policies.values.records import as_records, is_surging
 from policies.values.surges import Autoscaler, Cause, SurgePhase
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, StatusError
 from sources.kube.decode_fields import MalformedObject
@@ -88,7 +89,7 @@ class Mover(Undoer):
         """Return the eviction record for a new surge, or a refusal if the surge must not start."""
         if (why := self.obstacle(candidate.pod, fresh=True)) is not None:
             return Refusal(NO_SURGE, why)
-        context = self._read(draft, records=tuple(one for one in records if one.surging)).context
+        context = self._read(draft, records=as_records(records).where(is_surging)).context
         if context.cluster.unreadable:
             kind, cause = next(iter(context.cluster.unreadable.items()))
             return Refusal(READABLE, f"{kind} could not be read: {cause}")

@@ -417,7 +417,7 @@ class Planner:
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
         if request.is_shown_once(loaded.policy):
-            ledger = replace(ledger, records=without_observed_plans(ledger.records))
+            ledger = replace(ledger, records=ledger.records.replaced_by(without_observed_plans(ledger.records)))
         unhurried = purpose.name == RULE and loaded.policy.paces_plans and not loaded.policy.plan.blocking
         inquiry = RequestSolver(
             deps=self.deps,

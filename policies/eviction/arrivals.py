@@ -11,11 +11,12 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.rules.analysis import SignalAnalysis
-from policies.eviction.slow_starts import wait_for_replacement
+from policies.eviction.slow_starts import starts_slowly, wait_for_replacement
 from policies.eviction.verdict.headroom import load_moved_to
 from policies.scope import sick_nodes
 from policies.values.evictions import Candidate, EvictionRecord, Urgency
 from policies.values.pods import Pod
+from policies.values.records import as_records, is_surging, replacement_uid
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats
 
@@ -24,12 +25,15 @@ _CLEARLY: Final = 0.05  # of a node; more than the noise in two scores
 
 def find_arrivals(records: Iterable[EvictionRecord], seen: SignalAnalysis) -> list[Pod]:
     """Return the bound replacements of measured pods that have not had their load for a whole window."""
-    cluster, since, found = seen.cluster, _sampled_since(seen), []
-    for record in records:
+    cluster = seen.cluster
+    since = _sampled_since(seen)
+    timeout = seen.policy.eviction.landing_timeout
+    found = []
+    for record in as_records(records).recent(after=since - timeout, besides=starts_slowly):
         pod = cluster.pods.get(record.verification.replacement_uid or "")
         if pod is None or pod.node not in seen.saturation.row or pod.ended or pod.terminating or not record.counts:
             continue
-        wait = wait_for_replacement(record, cluster, seen.policy.eviction.landing_timeout)
+        wait = wait_for_replacement(record, cluster, timeout)
         started_at = min(record.verification.ready_at or math.inf, record.at + wait)
         if max(record.at, started_at) > since and record.pod_scores and pod.node != record.node:
             found.append(pod)
@@ -40,9 +44,9 @@ def load_to_come(records: Iterable[EvictionRecord], measured: Mapping[str, Candi
     """Return by how much the `measured` replacements fall short of their predecessors, by resource and node."""
     saturation, nodes = seen.saturation, seen.cluster.nodes
     loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
-    for record in records:
-        if (new := measured.get(record.verification.replacement_uid or "")) is None or not record.counts:
-            continue
+    origins = as_records(records).grouped(replacement_uid)
+    moves = ((record, new) for uid, new in measured.items() for record in origins.get(uid, ()) if record.counts)
+    for record, new in moves:
         for name, had in load_moved_to(nodes[new.node], record, nodes).items():
             if name in saturation.resources and seen.policy.signals.resources[name].additive:
                 at = saturation.resources.index(name), saturation.row[new.node]
@@ -62,7 +66,8 @@ def overloading_surges(
     """
     since, pods = _sampled_since(seen), seen.cluster.pods
     giving = {one.node for one in records if one.counts and one.left_by > since}  # their samples overstate
-    surges = (one for one in records if one.surging and not one.is_swap and one.verification.node not in giving)
+    open_surges = as_records(records).where(is_surging)
+    surges = (record for record in open_surges if not record.is_swap and record.verification.node not in giving)
     pairs = ((one, pods.get(one.verification.replacement_uid or "")) for one in surges)
     doubtful = [(one, new) for one, new in pairs if new and _why_worse(one, new, {}, seen)]
     measured = measure([new for _, new in doubtful])

@@ -18,6 +18,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
 from policies.values.formatting import format_duration, format_share
 from policies.values.plans import RELIEF
+from policies.values.records import as_records
 from policies.values.resources import MEMORY
 
 OBSERVE_FOR: Final = 3600.0
@@ -130,14 +131,18 @@ def unjudged(records: Iterable[EvictionRecord], *, now: float, settled_after: fl
     """
     oldest = now - 2 * OBSERVE_FOR
     found = []
-    for record in records:
+    for record in as_records(records).where(_lacks_final_verdict):
         seen = record.verification
-        closed = seen.benefit.final if seen.benefit else record.effective_at < oldest
-        if closed or record.surging or not is_for_load(record):
+        if seen.benefit is None and record.effective_at < oldest:
             continue
         if seen.landing in _FAILED or (seen.landing is Landing.MOVED and now - _moved_at(record) >= settled_after):
             found.append(record)
-    return tuple(sorted(found, key=lambda record: (record.at, record.name), reverse=True))
+    return tuple(reversed(found))
+
+
+def _lacks_final_verdict(record: EvictionRecord) -> bool:
+    benefit = record.verification.benefit
+    return (benefit is None or not benefit.final) and not record.surging and is_for_load(record)
 
 
 def is_due(record: EvictionRecord, now: float) -> bool:

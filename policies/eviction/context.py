@@ -143,8 +143,7 @@ class EvictionContext:
         """The records that count against `eviction.maxRecords`. Under `enforce`, no observed one stops a real move."""
         if self.observing or self.policy.enforce is None:
             return self.records
-        state = RecordState.OBSERVED
-        return self.view.memo(state, lambda: [one for one in self.records if one.state is not state])
+        return self.view.records.where(_is_real)
 
     def plus(self, victim: Victim) -> "EvictionContext":
         """Return the context with one more victim."""
@@ -248,6 +247,10 @@ class EvictionContext:
         """Return whether a victim already has a record that counts against the limits."""
         records = self.view.pod_records(victim.candidate.pod.uid)
         return any(self.counts(record) or self.counts_as_clean_up(record) for record in records)
+
+
+def _is_real(record: EvictionRecord) -> bool:
+    return record.state is not RecordState.OBSERVED
 
 
 class SurgeLookups(Protocol):

@@ -10,6 +10,7 @@ import numpy as np
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
+from policies.eviction.slow_starts import starts_slowly
 from policies.eviction.verdict.headroom import BatchMoveScores, headroom_with
 from policies.feasibility.occupancy import Codes, Mask, Occupancy
 from policies.feasibility.replacement import Replacements
@@ -19,8 +20,9 @@ from policies.scoring.node_scores import Standings
 from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, capacity
 from policies.values.cluster import newly_ready
-from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Victim
+from policies.values.evictions import Action, Candidate, EvictionRecord, Victim
 from policies.values.pods import Pod
+from policies.values.records import is_observed
 from policies.values.resources import MEMORY
 from policies.values.signals import Confidence, Floats, NodeStanding
 
@@ -94,8 +96,8 @@ class ClusterForecast:
     @cached_property
     def departing(self) -> frozenset[str]:
         """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
-        context, state = self.context, RecordState.OBSERVED
-        observed = [one for one in context.records if one.state is state and context.counts(one)]
+        context = self.context
+        observed = filter(context.counts, context.view.records.where(is_observed)) if context.observing else ()
         return frozenset(record.pod_uid for record in (*_in_flight(context), *observed))
 
     def stays(self, pod: Pod) -> bool:
@@ -278,11 +280,13 @@ def without_moves(context: EvictionContext, occupancy: Occupancy) -> ClusterFore
 
 
 def _in_flight(context: EvictionContext) -> list[EvictionRecord]:
-    since, intent = context.now - context.policy.eviction.landing_timeout, RecordState.INTENT
-    recent = (
-        record for record in context.records if record.at >= since or record.state is intent or record.start_seconds
-    )
+    since = context.now - context.policy.eviction.landing_timeout
+    recent = context.view.records.recent(after=since, besides=_may_take_longer)
     return [record for record in recent if is_in_flight(record, context)]
+
+
+def _may_take_longer(record: EvictionRecord) -> bool:
+    return record.surging or starts_slowly(record)
 
 
 def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:

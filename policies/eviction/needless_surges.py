@@ -13,6 +13,7 @@ from policies.eviction.surge_steps import surge_of
 from policies.model.policy import Policy
 from policies.values.evictions import CLOCKS_APART, EvictionRecord
 from policies.values.pods import Pod
+from policies.values.records import is_surging
 from policies.values.surges import Cause, SurgePhase
 
 
@@ -26,7 +27,7 @@ def may_become_needless(record: EvictionRecord, policy: Policy) -> bool:
 
 def needless_surges(context: EvictionContext) -> Iterator[EvictionRecord]:
     """Yield the records of the surges to undo. `context` must hold the whole cluster and ledger."""
-    surges = [] if context.cluster.unreadable else [one for one in context.records if one.surging]
+    surges = () if context.cluster.unreadable else context.view.records.where(is_surging)
     cheap = (one for one in surges if may_become_needless(one, context.policy) and _is_cheap_to_undo(one, context))
     doubtful = [one for one in cheap if not _is_misplaced(one, context)]
     if not doubtful:
@@ -67,7 +68,7 @@ def _rewound(records: Sequence[EvictionRecord], context: EvictionContext) -> Evi
             pods[record.pod_uid] = replace(pods[record.pod_uid], detached=None)
             for new in _newcomers(record, context):
                 pods.pop(new.uid, None)
-    others = tuple(one for one in context.records if one.name not in names)
+    others = context.view.records.without(names)
     return replace(context, cluster=replace(context.cluster, pods=pods), records=others)
 
 

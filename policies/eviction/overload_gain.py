@@ -23,6 +23,7 @@ from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.formatting import format_share
+from policies.values.records import may_count
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 
@@ -174,7 +175,7 @@ class OverloadGain:
         """Return the UIDs of the pods whose move within `PRICE_WINDOW` raises the price."""
 
         def find() -> frozenset[str]:
-            recent = context.view.records_after(context.now - overload.PRICE_WINDOW)
+            recent = context.view.records.after(context.now - overload.PRICE_WINDOW, among=_has_gain)
             return frozenset(one.pod_uid for one in recent if self._raises_price(one) and context.counts(one))
 
         return context.view.memo((type(self), context.observing, context.hypothetical), find)
@@ -234,6 +235,10 @@ class OverloadGain:
             deviation=context.expected.resident_deviations(self.resource, [node.name for node in nodes]),
             pods=np.array([len(residents.get(node.name, ())) for node in nodes], np.intp),
         )
+
+
+def _has_gain(record: EvictionRecord) -> bool:
+    return record.overload_gain is not None and may_count(record)
 
 
 def best_first(

@@ -117,6 +117,11 @@ def wait_for(pod: Pod | None, start_seconds: float | None, *, now: float, timeou
     return timeout
 
 
+def starts_slowly(record: EvictionRecord) -> bool:
+    """Return whether a record's replacement may get longer than `eviction.landingTimeout` to become Ready."""
+    return record.start_seconds is not None
+
+
 def wait_for_replacement(record: EvictionRecord, cluster: Cluster, timeout: float) -> float:
     """Return how many seconds a record's replacement gets to become Ready."""
     start_seconds = record.start_seconds

@@ -17,6 +17,7 @@ from policies.plans.pod_view import barred_by_anti_affinity
 from policies.plans.purposes.base import PlanPurpose
 from policies.values.evictions import Action, Candidate, Outcome, Refusal, Scope, Urgency, Victim
 from policies.values.plans import Plan
+from policies.values.records import is_surging
 from policies.values.signals import NodeStanding
 
 
@@ -71,13 +72,14 @@ class PlanClaims:
     ) -> Candidate | None:
         """Return a pod for whose move the plan must end."""
         context = self._context
-        surges = [one for one in context.records if one.surging and one.surge and one.surge.plan == self.plan.name]
+        open_surges = context.view.records.where(is_surging)
+        surges = [record for record in open_surges if record.surge and record.surge.plan == self.plan.name]
         surging = {record.workload for record in surges}
         limited = {record.node for record in surges if not context.policy.own_limits_of(record.rule)}
 
         @cache
         def without_plan() -> ClusterForecast:
-            records = tuple(one for one in context.records if one not in surges)
+            records = context.view.records.without({record.name for record in surges})
             return forecast_cluster(replace(context, records=records), standings, troubled)
 
         for outcome in (one for one in outcomes if self.yields_to(one.proposal.rule)):

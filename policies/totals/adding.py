@@ -78,6 +78,12 @@ def with_first_moves(account: Account, times: Iterable[float]) -> Account:
     return open_account(min(missed)) if missed and account == open_account(since) else account
 
 
+def counts_after(account: Account) -> float:
+    """Return a time up to which no done entry changes the account, not even through `with_first_moves`."""
+    closed_at = account.closed[False] * _MINUTE
+    return min(closed_at, account.totals.since - _FIRST_WRITE_WITHIN) - 1
+
+
 def with_fewer_marks(account: Account, most: int) -> Account:
     """Keep the newest `most` marks of done entries, and as many of observed ones."""
     newest = sorted(account.marks.items(), key=lambda item: -item[1].minute)

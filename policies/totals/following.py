@@ -13,6 +13,7 @@ from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.gains import HOT, FollowedMove, Miss, PodUse
 from policies.values.plans import RELIEF
 from policies.values.pods import Pod
+from policies.values.records import as_records
 from policies.values.resources import CPU, MEMORY
 from policies.values.tolerances import Tolerances
 from policies.values.totals import DAY
@@ -54,7 +55,9 @@ class Readings:
 
 def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> list[EvictionRecord]:
     """Return the newest moves for load that were made, or that enforcing would have made; oldest first."""
-    recent = [one for one in records if now - one.effective_at < 2 * OBSERVE_FOR and was_proposed_for_load(one)]
+    since = now - 2 * OBSERVE_FOR
+    lately = as_records(records).recent(after=since, besides=_has_long_grace)
+    recent = [record for record in lately if record.effective_at > since and was_proposed_for_load(record)]
     observed = [one for one in recent if one.state is RecordState.OBSERVED and not one.hypothetical]
     # A listed pod's step is not followed, and half of a swap would gain too much.
     halves = (one for one in observed if _has_partner(one) and not policy.only_observes(one.namespace))
@@ -66,6 +69,10 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     ]
     kept = sorted(moves, key=lambda one: (one.counts, one.at, one.name))[-MOST_FOLLOWED:]  # no real one is displaced
     return sorted(kept, key=lambda one: (one.at, one.name))
+
+
+def _has_long_grace(record: EvictionRecord) -> bool:
+    return record.has_long_grace
 
 
 def _has_partner(record: EvictionRecord) -> bool:

@@ -11,6 +11,7 @@ from policies.values.cluster import NODES, Cluster
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verdict
 from policies.values.handover import ConsolidationReport
 from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF, RULE, Plan, PlanAction
+from policies.values.records import as_records
 from policies.values.totals import Entry, Figure
 
 _TOGETHER: Final = 5.0  # seconds in which one cycle or plan writes its observed records
@@ -58,12 +59,16 @@ def _count_observed(key: str, records: Iterable[EvictionRecord]) -> Iterator[Ent
 def count_aftermath(records: Iterable[EvictionRecord], cluster: Cluster, policy: Policy) -> Iterator[Entry]:
     """Count how long gaps lasted, and the nodes that were removed after consolidation had moved their pods."""
     removed_within = policy.plan.consolidation.remove_within + _REMOVAL_TAKES
-    for record in records:
+    for record in as_records(records).where(_has_aftermath):
         if record.has_gap and _was_evicted(record) and (seconds := _gap_of(record, cluster, policy)):
             yield _entry("gap", record, {Figure.GAP_SECONDS: seconds})
         emptied = record.rule == CONSOLIDATION and _was_evicted(record) and cluster.now - record.at <= removed_within
         if emptied and record.node not in cluster.nodes and NODES not in cluster.unreadable:
             yield Entry(key=f"node/{record.node}", at=record.at, amounts={Figure.NODES_FREED: 1})
+
+
+def _has_aftermath(record: EvictionRecord) -> bool:
+    return record.has_gap or record.rule == CONSOLIDATION
 
 
 def _gap_of(record: EvictionRecord, cluster: Cluster, policy: Policy) -> float | None:

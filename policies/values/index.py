@@ -1,17 +1,16 @@
 """Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
 
-from bisect import bisect_right
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from operator import attrgetter
 from typing import Any, Final, TypeVar, cast
 
 from policies.values.cluster import PLATFORM_LABELS, Cluster, Node, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
 from policies.values.indexer import Changes, Indexer, as_indexer, derive, index_by, select, summarise
 from policies.values.pods import Pod, live_pods
+from policies.values.records import as_records, evicted_uid, replacement_uid
 from policies.values.resources import Label
 from policies.values.volumes import Claim
 
@@ -19,7 +18,6 @@ Key = TypeVar("Key", bound=Hashable)
 Item = TypeVar("Item")
 WITH_AFFINITY: Final = "affinity"
 _SPREADING: Final = "spread"
-_SCANS: Final = 12  # lookups that scan the ledger before it is indexed: enough to revalidate one victim
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -145,10 +143,9 @@ class ClusterIndex:
     ) -> None:
         self.cluster = cluster
         self.left_out = left_out or {}
-        self.records = records
+        self.records = as_records(records)
+        self._given_records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
-        self._lookups = 0
-        self._scanned: dict[WorkloadRef | None, tuple[EvictionRecord, ...]] = {}
         self._memos: dict[Hashable, Any] = {}
 
     def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
@@ -159,7 +156,7 @@ class ClusterIndex:
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from the given cluster and records, and so can be reused."""
-        return self.cluster is cluster and self.records is records
+        return self.cluster is cluster and self._given_records is records
 
     @cached_property
     def pods_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
@@ -292,81 +289,62 @@ class ClusterIndex:
         )
         return {key: tuple(pdb for _, pdb in pairs) for key, pairs in _grouped(needed, lambda pair: pair[0]).items()}
 
-    @cached_property
+    @property
     def hypothetical_records(self) -> int:
         """The number of observed evictions of other schedulers' pods."""
-        return sum(record.hypothetical for record in self.records)
+        return len(self.records.where(_is_hypothetical))
 
-    @cached_property
+    @property
     def ledger(self) -> tuple[EvictionRecord, ...]:
         """All records, oldest first."""
-        return _oldest_first(self.records)
+        return self.records.where()
 
     @cached_property
     def records_of(self) -> Mapping[WorkloadRef | None, tuple[EvictionRecord, ...]]:
         """The records of each workload, oldest first."""
-        return _grouped(self.ledger, attrgetter("workload"))
+        return self.records.grouped(_workload)
 
     @cached_property
     def records_in(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each namespace, oldest first."""
-        return _grouped(self.ledger, attrgetter("namespace"))
+        return self.records.grouped(_namespace)
 
     @cached_property
     def records_on(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each source node, oldest first."""
-        return _grouped(self.ledger, attrgetter("node"))
+        return self.records.grouped(_source_node)
 
     @cached_property
     def records_by_rule(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each rule, oldest first."""
-        return _grouped(self.ledger, attrgetter("rule"))
+        return self.records.grouped(_rule)
 
     @cached_property
     def records_of_pod(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each pod UID, oldest first."""
-        return _grouped(self.ledger, attrgetter("pod_uid"))
+        return self.records.grouped(evicted_uid)
 
     @cached_property
     def record_that_made(self) -> Mapping[str, EvictionRecord]:
-        """The eviction record that led to each replacement pod, by the replacement's UID."""
-        made = {record.verification.replacement_uid: record for record in self.ledger}
-        return {uid: record for uid, record in made.items() if uid is not None}
+        """The eviction record that led to each replacement pod, by the replacement's UID. See also `origin_of`."""
+        return {uid: records[-1] for uid, records in self.records.grouped(replacement_uid).items() if uid is not None}
 
     def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
         """Return the records of one pod, oldest first."""
-        counts, last = self._recorded_pods
-        return self.records_of_pod[uid] if counts.get(uid, 0) > 1 else (last[uid],) if uid in last else ()
-
-    @cached_property
-    def _recorded_pods(self) -> tuple[Mapping[str, int], Mapping[str, EvictionRecord]]:
-        """How many records each pod has, and one of them. Hardly any has two, so this spares grouping them."""
-        uids = [record.pod_uid for record in self.records]
-        return Counter(uids), dict(zip(uids, self.records, strict=True))
+        return self.records_of_pod.get(uid, ()) if self.records else ()
 
     def records_after(self, time: float) -> tuple[EvictionRecord, ...]:
         """Return the records that are dated later than a time, oldest first."""
-        return self.ledger[bisect_right(self.ledger, time, key=attrgetter("at")) :]
+        return self.records.after(time)
 
     def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
         """Return the records of one workload, oldest first."""
-        if self._lookups <= _SCANS and ref in self._scanned:
-            return self._scanned[ref]
-        if ref is None or self._worth_indexing():
-            return self.records_of.get(ref, ())
-        namesakes = (record for record in self.records if record.workload and record.workload.name == ref.name)
-        return self._scanned.setdefault(ref, _oldest_first(record for record in namesakes if record.workload == ref))
+        return self.records_of.get(ref, ()) if self.records else ()
 
     def origin_of(self, uid: str) -> EvictionRecord | None:
         """Return the record of the eviction that a replacement pod resulted from, if any."""
-        if self._worth_indexing():
-            return self.record_that_made.get(uid)
-        found = _oldest_first(record for record in self.records if record.verification.replacement_uid == uid)
-        return found[-1] if found else None
-
-    def _worth_indexing(self) -> bool:
-        self._lookups += 1
-        return self._lookups > _SCANS
+        records = self.records.grouped(replacement_uid).get(uid) if self.records else None
+        return records[-1] if records else None
 
 
 def _unusable(nodes: Mapping[str, Node]) -> dict[str, str]:
@@ -381,8 +359,24 @@ def _has_mixed_platforms(nodes: Mapping[str, Node]) -> bool:
     return any(len({node.labels.get(key) for node in nodes.values()} - {None}) > 1 for key in PLATFORM_LABELS)
 
 
-def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
-    return tuple(sorted(sorted(records, key=attrgetter("name")), key=attrgetter("at")))
+def _is_hypothetical(record: EvictionRecord) -> bool:
+    return record.hypothetical
+
+
+def _workload(record: EvictionRecord) -> WorkloadRef | None:
+    return record.workload
+
+
+def _namespace(record: EvictionRecord) -> str:
+    return record.namespace
+
+
+def _source_node(record: EvictionRecord) -> str:
+    return record.node
+
+
+def _rule(record: EvictionRecord) -> str:
+    return record.rule
 
 
 def bound_node(pod: Pod) -> str | None:

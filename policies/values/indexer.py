@@ -94,6 +94,14 @@ class Indexer(dict[str, Value]):
 
     def index(self, key: Callable[[Value], Any]) -> _Index[Value]:
         """Return the index under a key, building it if there is none yet."""
+        if key not in self._indexes and self._origin and (origin := self._origin[0]()) is not None:
+            # Later versions may be made from that one instead of this, and should not repeat the work.
+            index = Indexer._own_index(origin, key)
+            changes = {name: self.get(name) for name in self._origin[1]}
+            self._indexes[key] = _Index(_regroup(index.groups, key, origin, changes), index.summaries)
+        return self._own_index(key)
+
+    def _own_index(self, key: Callable[[Value], Any]) -> _Index[Value]:
         if key not in self._indexes:
             self._indexes[_lasting(key)] = _Index(_group(self, key))
         return self._indexes[key]

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from itertools import chain
-from typing import Any, Final, Generic, Protocol, TypeVar
+from typing import Any, Final, Generic, NamedTuple, Protocol, TypeVar
 
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
@@ -30,7 +30,7 @@ from sources.kube.api import (
     Undecodable,
     status_error,
 )
-from sources.kube.catching_up import catch_up
+from sources.kube.catching_up import LONG_LIST, catch_up
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind, path_of, raw_pages
 from sources.kube.refreshing import RefreshTarget, is_same, refresh
@@ -381,6 +381,16 @@ class WatchSettings:
     seed: int | None = None
 
 
+_SHARE_PODS_FOR: Final = 1.0  # seconds; a healthy watch can lag as much
+
+
+class _SharedPods(NamedTuple):
+    """A snapshot of the pods, and its monotonic time."""
+
+    pods: Indexer[Any]
+    taken_at: float
+
+
 class ClusterWatch:
     """Watches several kinds of object, each in its own thread. Those threads report changes one at a time."""
 
@@ -393,6 +403,7 @@ class ClusterWatch:
         self._one_at_a_time = threading.Lock()
         self._threads: list[threading.Thread] = []
         self._assembled: tuple[object, Cluster] | None = None
+        self._shared_pods: _SharedPods | None = None
         self._resolver = WorkloadResolver()
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
@@ -479,6 +490,7 @@ class ClusterWatch:
         """
         # Counted before the objects are read, so that a write in between leads to a new snapshot next time.
         writes = [one.writes for one in self._readable()]
+        self._shared_pods = None  # a check must not see older pods than the decision did
         now, unreadable, skipped = self.server_time.now(), self.troubles(), self.skipped()
         state, last = (writes, unreadable, skipped), self._assembled
         if last is not None and last[0] == state:
@@ -495,7 +507,7 @@ class ClusterWatch:
         Raises:
             ApiError: one of the lists failed.
         """
-        fresh = refresh(self._api, self._stores(), focus)
+        fresh = refresh(self._api, self._stores(pods=self._recent_pods()), focus)
         skipped = {**self.skipped()}
         for name, objects in fresh.skipped.items():
             skipped[name] = {**skipped.get(name, {}), **objects}
@@ -506,8 +518,30 @@ class ClusterWatch:
         """Return the pods as a list would, or None if they have to be listed."""
         return self._reflectors[cluster.PODS].caught_up()
 
-    def _stores(self) -> dict[str, Indexer[Any]]:
-        return {one.kind.name: one.snapshot() for one in self._readable()}
+    def _stores(self, *, pods: Indexer[Any] | None = None) -> dict[str, Indexer[Any]]:
+        stores = {}
+        for reflector in self._readable():
+            name = reflector.kind.name
+            stores[name] = pods if pods is not None and name == cluster.PODS else reflector.snapshot()
+        return stores
+
+    def _recent_pods(self) -> Indexer[Any] | None:
+        """Return the pods for an eviction's last check. Evictions in quick succession share them.
+
+        In a large cluster some pod changes between any two checks, and a new snapshot would copy all the others.
+        The pods that an eviction depends on are listed anew in any case.
+        """
+        reflector = self._reflectors[cluster.PODS]
+        now = self._settings.clock.monotonic()
+        if reflector.skipped or self._trouble(reflector):
+            self._shared_pods = None  # or these pods would still serve once the trouble is no longer reported
+            return None
+        shared = self._shared_pods
+        if shared is not None and now - shared.taken_at < _SHARE_PODS_FOR:
+            return shared.pods
+        pods = reflector.snapshot()
+        self._shared_pods = _SharedPods(pods, now) if len(pods) >= LONG_LIST else None
+        return pods
 
     def _readable(self) -> list[Reflector[Any]]:
         """Return the caches of a snapshot. The kinds that are read on demand are of use only together."""

@@ -15,6 +15,7 @@ from policies.values.indexer import derive
 from policies.values.node_groups import is_in_node_group
 from policies.values.node_sizes import count_accelerators
 from policies.values.pods import DO_NOT_DISRUPT, Pod
+from policies.values.records import may_count
 from policies.values.surges import Cause
 
 # Cluster Autoscaler removes no node for 10 minutes after it has added one, and need not mark any meanwhile.
@@ -58,8 +59,9 @@ def nodes_passed_over_again(pile: Pile, source: str, context: EvictionContext) -
 def _for_all(context: EvictionContext) -> Mapping[str, frozenset[str]]:
     nodes, rules = context.cluster.nodes, context.policy.rules
     grouped, grown_at = derive(nodes, _in_groups)
-    planned = (one for one in context.records if one.rule not in rules and one.counts)
-    lately = context.view.records_after(context.now - _REST)
+    by_rule = context.view.records_by_rule
+    planned = (record for rule in by_rule if rule not in rules for record in by_rule[rule] if record.counts)
+    lately = context.view.records.after(context.now - _REST, among=may_count)
     failed = (one for one in lately if one.evens_out and one.surge and one.surge.cause is Cause.NOT_READY)
     return {
         "that consolidation packs": packed_nodes(context),

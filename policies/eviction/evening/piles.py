@@ -21,6 +21,7 @@ from policies.feasibility.preferences import allowed_nodes, zone_numbers
 from policies.values.cluster import Workload
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
+from policies.values.records import may_count
 from policies.values.resources import CPU, MEMORY, PODS
 from policies.values.signals import Floats
 from policies.values.workload_kinds import traits_of
@@ -34,7 +35,7 @@ _TURN: Final = 600.0  # seconds
 
 def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
     """Return the moves of the evenings that are still going on."""
-    recent = context.view.records_after(context.now - _GOES_ON_FOR)
+    recent = context.view.records.after(context.now - _GOES_ON_FOR, among=may_count)
     return [one for one in recent if one.evens_out and context.counts(one)]
 
 

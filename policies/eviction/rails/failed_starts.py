@@ -258,15 +258,19 @@ def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespa
 
 def may_stop_cluster(context: EvictionContext) -> bool:
     """Return whether the ledger alone names enough workloads for `pods-not-starting` to need all pods."""
-    surged = (one for one in context.view.ledger if one.surge and one.surge.cause in NOT_STARTING)
+    surged = context.view.records.where(_is_unstarted_surge)
     suspects = {one.workload for one in (*overdue_records(context), *surged)}
     return len(suspects) > context.policy.eviction.max_failed_workloads
+
+
+def _is_unstarted_surge(record: EvictionRecord) -> bool:
+    return record.surge is not None and record.surge.cause in NOT_STARTING
 
 
 def overdue_records(context: EvictionContext) -> list[EvictionRecord]:
     """Return the records whose replacement did not become Ready in time."""
     times = LandingTimes.of(context.policy)
-    unready = filter(never_ready, context.records)
+    unready = context.view.records.where(never_ready)
     return [record for record in unready if is_overdue(record, context.now, times, context.cluster)]
 
 
@@ -326,14 +330,15 @@ def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
 
 def _failed_on_a_node(context: EvictionContext) -> dict[tuple[str, str], list[EvictionRecord]]:
     found, times = dict[tuple[str, str], list[EvictionRecord]](), LandingTimes.of(context.policy)
-    for one in context.records:
-        if one.surge:
-            failed = one.surge.cause is Cause.NOT_READY
-        else:
-            failed = never_ready(one) and is_overdue(one, context.now, times, context.cluster)
-        if failed and one.verification.node and one.controller and context.now - one.at < _AVOID_NODE_FOR:
+    for one in context.view.records.after(context.now - _AVOID_NODE_FOR, among=_may_have_failed):
+        failed = one.surge is not None or is_overdue(one, context.now, times, context.cluster)
+        if failed and one.verification.node and one.controller:
             found.setdefault((one.namespace, one.controller.name), []).append(one)
     return found
+
+
+def _may_have_failed(record: EvictionRecord) -> bool:
+    return record.surge.cause is Cause.NOT_READY if record.surge else never_ready(record)
 
 
 def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
@@ -353,8 +358,8 @@ def _still_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
 def _unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
     failed = {
         record.workload: record.surge.started_at
-        for record in context.view.ledger
-        if record.workload and record.surge and record.surge.cause in NOT_STARTING
+        for record in context.view.records.where(_is_unstarted_surge)
+        if record.workload and record.surge
     }
     return {ref: at for ref, at in failed.items() if find_unstarted(ref, context)}
 

@@ -346,16 +346,28 @@ def resting_rules(context: EvictionContext) -> Iterator[Refusal]:
 
 def _since_last_help(rule: str, context: EvictionContext, namespace: str) -> list[EvictionRecord]:
     """Return a rule's moves for load since one helped, without those that a single other namespace has spoilt."""
-    moves = []
-    for record in reversed(context.view.records_by_rule.get(rule, ())):
-        if record.at < context.now - REMEMBER_FOR or verdict_of(record) is Verdict.HELPED:
-            break
-        if is_for_load(record):
-            moves.append(record)
+    moves = context.view.memo((_unhelped_moves, rule), lambda: _unhelped_moves(rule, context))
     broken = {one.namespace for one in moves if one.verification.landing is Landing.TIMED_OUT}
     if len(broken) > 1 or namespace in broken:
         return moves
     return [one for one in moves if one.verification.landing is not Landing.TIMED_OUT]
+
+
+def _unhelped_moves(rule: str, context: EvictionContext) -> list[EvictionRecord]:
+    moves = []
+    for record in reversed(context.view.records.where(_has_or_awaits_verdict)):
+        if record.at < context.now - REMEMBER_FOR:
+            break
+        if record.rule != rule:
+            continue
+        if verdict_of(record) is Verdict.HELPED:
+            break
+        moves.append(record)
+    return moves
+
+
+def _has_or_awaits_verdict(record: EvictionRecord) -> bool:
+    return is_for_load(record) or verdict_of(record) is Verdict.HELPED
 
 
 def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusal | None:

@@ -17,6 +17,7 @@ from policies.values.index import ClusterIndex, bound_node
 from policies.values.indexer import index_by
 from policies.values.plans import RELIEF, RULE, SWAP
 from policies.values.pods import Phase, Pod
+from policies.values.records import may_count
 from policies.values.surges import Cause, SurgePhase
 
 LimitKey: TypeAlias = WorkloadRef | str | None
@@ -200,7 +201,7 @@ def _records(candidate: Candidate, limit: Limit, context: EvictionContext) -> Se
 
     def group() -> dict[LimitKey, list[EvictionRecord]]:
         found: dict[LimitKey, list[EvictionRecord]] = {}
-        for one in context.view.records_after(context.now - limit.window):
+        for one in context.view.records.after(context.now - limit.window, among=may_count):
             found.setdefault(
                 limit_key(limit, workload=one.workload, namespace=one.namespace, node=one.node), []
             ).append(one)

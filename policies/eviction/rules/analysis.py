@@ -12,7 +12,7 @@ from typing import Any, Final, Literal
 import numpy as np
 
 from policies.eviction.memory import MOVE_TAKES, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
-from policies.eviction.rules.departures import PastEvictions, departed_loads, long_ago, read_ledger
+from policies.eviction.rules.departures import PastEvictions, departed_loads, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
@@ -144,9 +144,7 @@ def undecided(
     measured = compute_saturation(
         trim_history(recent, span=0.0), policy.signals, nodes=_judged_nodes(cluster, recent, policy)
     )
-    since = long_ago(cluster, policy)
-    lately = [one for one in records if one.at > since or one.pod_uid in cluster.pods or one.left_by > since]
-    departures = read_ledger(lately, cluster, policy=policy).departures
+    departures = read_ledger(records, cluster, policy=policy).departures
     newest = without_departed(measured, departures, arithmetic=arithmetic(policy.signals))
     clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
     return Undecided(

@@ -6,7 +6,8 @@ the snapshot and from samples that still show the pod, so a single run finds the
 
 import math
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from operator import attrgetter
 from typing import Final
 
 import numpy as np
@@ -16,10 +17,11 @@ from policies.model.signals import ResourceSignal
 from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
-from policies.values.evictions import Candidate, EvictionRecord
+from policies.values.evictions import DEFAULT_GRACE, Candidate, EvictionRecord
 from policies.values.indexer import select
 from policies.values.plans import RULE
 from policies.values.pods import Pod
+from policies.values.records import Records, as_records
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Traces
 
@@ -34,6 +36,7 @@ class PastEvictions:
     """Past evictions, and the time of the latest one for each node and workload.
 
     `left_at` maps a pod's `namespace/name` and node to the time it left, which is infinity while it is terminating.
+    It may lack the pods that left `long_ago`.
     `terminating` maps a node to the evicted pod that may keep running there for longest.
     """
 
@@ -55,40 +58,58 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
     never causes two evictions. Given the `policy`, a surge that is not for load counts only once its pod goes:
     it may take many minutes, in which its node's trouble would not be seen.
     """
-    by_node: dict[str, float] = {}
-    by_workload: dict[WorkloadRef, float] = {}
+    ledger = as_records(records)
+    latest = ledger.derive(_latest_evictions)
+    last_by_node = dict(latest.last_by_node)
+    departures: list[Departure] = []
     departed: dict[tuple[str, str], float] = {}
-    found: list[Departure] = []
-    origins: dict[str, EvictionRecord] = {}
     terminating: dict[str, EvictionRecord] = {}
     since = -math.inf if policy is None else long_ago(cluster, policy)
-    for record in records:
-        if not record.counts:
+    for record in _felt_since(since, ledger, cluster):
+        if record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy):
             continue
-        if not (record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy)):
-            left_at = _left_at(record, cluster)
-            if since < left_at < math.inf:
-                found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
-            elif left_at == math.inf:
-                found.extend(_expected_departure(record, cluster))
-                terminating[record.node] = max(
-                    record, terminating.get(record.node, record), key=lambda one: one.gone_by
-                )
-            pod = f"{record.namespace}/{record.pod}", record.node
-            departed[pod] = max(left_at, departed.get(pod, -math.inf))
-            by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
-        if record.workload is not None:
-            by_workload[record.workload] = max(record.at, by_workload.get(record.workload, -math.inf))
-        if record.verification.replacement_uid is not None:
-            origins[record.verification.replacement_uid] = record
-    return PastEvictions(
-        departures=tuple(found),
-        left_at=departed,
-        last_by_node=by_node,
-        last_by_workload=by_workload,
-        origins=origins,
-        terminating=terminating,
+        left_at = _left_at(record, cluster)
+        if since < left_at < math.inf:
+            departures.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
+        elif left_at == math.inf:
+            departures.extend(_expected_departure(record, cluster))
+            terminating[record.node] = max(record, terminating.get(record.node, record), key=attrgetter("gone_by"))
+        pod = f"{record.namespace}/{record.pod}", record.node
+        departed[pod] = max(left_at, departed.get(pod, -math.inf))
+        last_by_node[record.node] = max(record.at, last_by_node.get(record.node, -math.inf))
+    return replace(
+        latest, departures=tuple(departures), left_at=departed, last_by_node=last_by_node, terminating=terminating
     )
+
+
+def _latest_evictions(ledger: Records) -> PastEvictions:
+    """Return what the ledger shows without the cluster. Whether a surge has relieved its node depends on that."""
+    moves = ledger.where(_counts)
+    # The newest record comes last, and so is kept.
+    return PastEvictions(
+        last_by_node={record.node: record.at for record in moves if not record.surging},
+        last_by_workload={record.workload: record.at for record in moves if record.workload is not None},
+        origins={uid: record for record in moves if (uid := record.verification.replacement_uid) is not None},
+    )
+
+
+def _felt_since(since: float, ledger: Records, cluster: Cluster) -> list[EvictionRecord]:
+    """Return the evictions whose pods may have been on their nodes after a time, oldest first."""
+    old = ledger.until(since, among=_counts)
+    # A pod can outlast any grace period, for example while its node is unreachable.
+    lasting = [record for record in old if record.pod_uid in cluster.pods]
+    lasting += ledger.after(since - DEFAULT_GRACE, among=_counts)
+    lasting += ledger.where(_may_leave_late)
+    felt = {id(record): record for record in lasting}
+    return sorted(felt.values(), key=attrgetter("at", "name"))
+
+
+def _counts(record: EvictionRecord) -> bool:
+    return record.counts
+
+
+def _may_leave_late(record: EvictionRecord) -> bool:
+    return record.counts and (record.surging or record.left_by > record.at + DEFAULT_GRACE)
 
 
 def long_ago(cluster: Cluster, policy: Policy) -> float:

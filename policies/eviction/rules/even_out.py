@@ -111,7 +111,7 @@ def _surplus_on(node: str, pile: Pile, given: RuleInput) -> list[Candidate] | Re
     context = given.context
     takers = _without(pile.lacking, pile.no_evener(node)).open
     pods = [pod for pod in pile.staying[node] if may_propose(pod, given)] if takers.any() else []
-    pods.sort(key=lambda pod: (pod.uid in context.view.record_that_made, pod.created_at, pod.name))
+    pods.sort(key=lambda pod: (context.view.origin_of(pod.uid) is not None, pod.created_at, pod.name))
     if not pods or not (takers := _without(takers, _unwanted(pods[0], pile, given)).open).any():
         return []
     reason = _describe(node, pile, given)

@@ -119,12 +119,17 @@ def _moves(context: EvictionContext) -> Mapping[str, Sequence[EvictionRecord]]:
 
     def find() -> dict[str, list[EvictionRecord]]:
         found: dict[str, list[EvictionRecord]] = {}
-        for record in sorted(context.records, key=lambda one: -one.at):
-            for key in record.for_services if record.at > context.now - _DAY and context.counts(record) else ():
+        recent = context.view.records.after(context.now - _DAY, among=_is_for_services)
+        for record in sorted(filter(context.counts, recent), key=lambda move: -move.at):
+            for key in record.for_services:
                 found.setdefault(key.partition(".")[0], []).append(record)
         return found
 
     return context.view.memo((_moves, context.observing, context.hypothetical), find)
+
+
+def _is_for_services(record: EvictionRecord) -> bool:
+    return bool(record.for_services)
 
 
 def _check_in_vain(moves: Sequence[EvictionRecord], *, now: float) -> Refusal | None:

@@ -370,8 +370,9 @@ def _moves_off_node(candidate: Candidate, context: EvictionContext) -> Iterator[
 
 
 def _moves_that_created(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
-    made, seen, uid = context.view.record_that_made, set[str](), candidate.pod.uid
-    while (record := made.get(uid)) is not None and record.name not in seen and _was_in_vain(record):
+    seen: set[str] = set()
+    uid = candidate.pod.uid
+    while (record := context.view.origin_of(uid)) is not None and record.name not in seen and _was_in_vain(record):
         yield record
         seen.add(record.name)
         uid = record.pod_uid

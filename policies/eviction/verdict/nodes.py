@@ -23,6 +23,7 @@ from policies.scope import service_of, sick_nodes, steered_nodes
 from policies.values.evictions import Action, Candidate, Urgency
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
+from policies.values.records import may_count
 
 NO_RETURN_FOR: Final = 3600.0  # seconds; arbitrary: whatever made a pod leave may well recur sooner
 _STILL_GROWING_FOR: Final = 900.0  # seconds; arbitrary: what filled a node's memory may go on for a while
@@ -104,7 +105,7 @@ def _congested(forecast: ClusterForecast) -> RejectedNodes:
 
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:
     context = forecast.context
-    for one in context.view.records_after(context.now - _STILL_GROWING_FOR):
+    for one in context.view.records.after(context.now - _STILL_GROWING_FOR, among=may_count):
         if context.policy.urgency_of(one.rule) is Urgency.MEMORY and context.counts(one):
             yield one.node
 

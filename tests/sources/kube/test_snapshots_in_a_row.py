@@ -72,3 +72,57 @@ def test_snapshots_equal_lists_whatever_changes_and_is_reread_in_between(seed):
         for pod in [*listed.pods.values()][:1]:
             target = RefreshTarget(pod=pod, workload=listed.workload_of.get(pod.uid), destination="n2")
             assert lookups(watch.refreshed(target)) == lookups(listed)
+
+
+class _LargeCluster:
+    """A watched cluster whose three pods count as many, and the last check of the pod of `web`."""
+
+    def __init__(self, monkeypatch):
+        monkeypatch.setattr("sources.kube.informers.LONG_LIST", 3)
+        self.clock = ManualClock()
+        self.server = ApiServer(self.clock)
+        self.server.put(*map(raw_node, NODES))
+        for name, node in zip(("web", "at-destination", "elsewhere"), NODES, strict=True):
+            self.server.put(*raw_workload(name, nodes=[node], namespace="a"))
+        self.watch = ClusterWatch(NonBlockingApi(self.server, "test"), settings=WatchSettings(clock=self.clock))
+        self.watch.step(threading.Event())
+        cluster = self.watch.snapshot()
+        pod = next(pod for pod in cluster.pods.values() if pod.node == "n1")
+        self._target = RefreshTarget(pod=pod, workload=cluster.workload_of[pod.uid], destination="n2")
+
+    def remove_pods(self):
+        for raw in self.server.all("pods"):
+            self.server.remove("pods", raw["metadata"]["name"], "a")
+        self.watch.step(threading.Event())
+
+    def nodes_with_pods(self):
+        return {pod.node for pod in self.watch.refreshed(self._target).pods.values()}
+
+
+def test_checks_within_a_second_share_only_the_pods_that_the_move_does_not_depend_on(monkeypatch):
+    cluster = _LargeCluster(monkeypatch)
+    assert cluster.nodes_with_pods() == {*NODES}
+    cluster.remove_pods()
+
+    assert cluster.nodes_with_pods() == {"n3"}
+    cluster.clock.advance(1)
+    assert cluster.nodes_with_pods() == set()
+
+
+def test_a_check_never_sees_older_pods_than_the_decision(monkeypatch):
+    cluster = _LargeCluster(monkeypatch)
+    cluster.nodes_with_pods()
+    cluster.remove_pods()
+    cluster.watch.snapshot()
+
+    assert cluster.nodes_with_pods() == set()
+
+
+def test_pods_of_a_stale_watch_are_not_shared_once_it_has_recovered(monkeypatch):
+    cluster = _LargeCluster(monkeypatch)
+    cluster.clock.advance(3600)
+    assert "pods" in cluster.watch.troubles()
+    cluster.nodes_with_pods()
+    cluster.remove_pods()
+
+    assert cluster.nodes_with_pods() == set()
