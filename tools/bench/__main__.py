@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Final
 
-from bench import commits, publishing, results, setup
+from bench import commits, metering, publishing, results, setup
 from bench.pairs import comparing, versions
 from bench.pairs.running import Pair, PairedRow
 from bench.pairs.versions import PairError
@@ -82,7 +82,7 @@ PAIRED: Final = {
     "metrics": PairedRow(metrics.measure, policy="the preset `recommended-v2`", in_process=True),
     "explain": PairedRow(explain.measure, policy=_KUBELET_PSI),
     "page": PairedRow(page.measure, shares_core=False),
-    "assess": PairedRow(assess.measure, policy="each version's default policy", resizable=True),
+    "assess": PairedRow(assess.measure, resizable=True),
     "drains": PairedRow(drains.measure_side, policy="the preset `standalone`", shares_core=False),
     "steering": PairedRow(steering.measure, policy="the overlay `webhook`", shares_core=False),
 }
@@ -148,7 +148,7 @@ def _measure_pairs(given: argparse.Namespace) -> None:
     old.compile()
     new.compile()
     preset = f"the preset `{versions.common_preset(old, new)}`"
-    pair = Pair(old=old, new=new, seed=given.seed, nodes=given.nodes, keep=given.keep)
+    pair = Pair(old=old, new=new, seed=given.seed, core=metering.idlest_core(), nodes=given.nodes, keep=given.keep)
     for name in given.rows:
         row = PAIRED[name]
         print(f"measuring {name} beside {beside} …", flush=True)

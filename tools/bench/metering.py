@@ -60,6 +60,19 @@ def exact_processor_time(pid: int) -> float:
     return time.clock_gettime(clock)
 
 
+def idlest_core() -> int:
+    """Return the CPU that is idle the most right now, among those that this process may use."""
+
+    def idle_ticks() -> dict[int, int]:
+        lines = re.findall(r"(?m)^cpu(\d+) \d+ \d+ \d+ (\d+)", Path("/proc/stat").read_text())
+        return {int(core): int(ticks) for core, ticks in lines}
+
+    before = idle_ticks()
+    time.sleep(0.5)
+    after = idle_ticks()
+    return max(os.sched_getaffinity(0), key=lambda core: after.get(core, 0) - before.get(core, 0))
+
+
 def _stat_seconds(pid: int, fields: slice) -> float:
     """Add up times from proc_pid_stat(5). After the name, 11 and 12 are its own, 13 and 14 its dead children's."""
     ticks = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[fields]

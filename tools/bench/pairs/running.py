@@ -38,11 +38,12 @@ class PairedRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pair:
-    """Two versions, and the options that both get."""
+    """Two versions, and the options that both get. `core` is the CPU that they share."""
 
     old: Version
     new: Version
     seed: int
+    core: int
     nodes: int | None = None
     keep: bool = False
 
@@ -65,7 +66,7 @@ class Pair:
         side = Side(
             bayplan=str(version.bayplan),
             preset=versions.common_preset(self.old, self.new),
-            core=max(os.sched_getaffinity(0)) if row.shares_core else None,
+            core=self.core if row.shares_core else None,
             nodes=self.nodes,
             goes_first=goes_first,
         )

@@ -80,7 +80,7 @@ def _result(run: CommandRun, size: ClusterSize, source: str, *, within: bool | N
 def _assess(stage: BenchEnvironment, size: ClusterSize, *, prometheus: str | None = None) -> CommandRun:
     """Assess a saved cluster. Without a Prometheus, the file has the present use too."""
     file = _save(stage, size, metrics=prometheus is None)
-    options = ["-ojson", f"--html={file.with_suffix('.html')}"]
+    options = ["-ojson", f"--policy={stage.side.preset}", f"--html={file.with_suffix('.html')}"]
     if prometheus is not None:
         options.append(f"--prometheus-url={prometheus}")
     # The cluster has no system pods. Versions before this flag took every file for a whole cluster.
@@ -88,8 +88,11 @@ def _assess(stage: BenchEnvironment, size: ClusterSize, *, prometheus: str | Non
         options.append("--whole")
     label = f"assess, {size.pods:,} pods, {'a file' if prometheus is None else 'Prometheus'}"
     run = stage.command("assess", str(file), *options, label=label)
-    overloaded = orjson.loads(run.output)["overloaded"]
-    stage.side.report_decisions(f"{label}: overloaded nodes", (entry["node"] for entry in overloaded))
+    answer = orjson.loads(run.output)
+    findings = [f"{entry['node']} is overloaded" for entry in answer["overloaded"]]
+    if answer["estimate"]:
+        findings.append(f"{answer['estimate']['moves']} moves")
+    stage.side.report_decisions(f"{label}: overloaded nodes and the number of moves", findings)
     return run
 
 

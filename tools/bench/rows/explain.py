@@ -49,6 +49,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
             processor = statistics.median(run.processor for run in runs)
             stage.run.write(f"explain-{subject}.txt", outputs[-1])
             complete = all(expected in one and "buoyancy wants it moved" in one for one in outputs)
+            stage.side.report_decisions("complete answers", [subject] if complete else [])
             costs = f"{statistics.median(seconds):.1f} s, processor {processor:.1f} s"
             seen = costs if complete else "an incomplete answer"
             yield BenchResult(
