@@ -44,6 +44,7 @@ properties:
     type: object
     additionalProperties: false
     properties:
+      nominate: {type: boolean}
       clusterIP: {type: string, pattern: "^[0-9a-fA-F.:]+$"}
       <<: &workload
         replicas: {type: integer, minimum: 0}

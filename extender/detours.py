@@ -1,6 +1,7 @@
 """Tracks detours: a pod is refused kube-scheduler's sample of the nodes, is nominated to its node, and tries again.
 
-A detour is bounded in time and in tries, after which the pod takes what it is offered. Times are monotonic seconds.
+Where nominating is forbidden, the pod goes through the next samples until one has its node. A detour is bounded in time
+and in tries, after which the pod takes what it is offered. Times are monotonic seconds.
 """
 
 import threading
@@ -10,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from extender.preferences import PreferenceTracker
+from extender.samples import SampleRecogniser
 from extender.state import PodAndNodeCache
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter
 from policies.placement.sampling import (
@@ -25,7 +27,7 @@ from policies.values.pods import NOT_IN_SAMPLE, Owner, Pod
 
 _LONGEST: Final = 15.0  # outlasts kube-scheduler's longest back-off
 _MOST_TRIES: Final = 3
-_UNSAMPLED_FOR: Final = 600.0  # a scheduler that offers more than a sample searches on, until it is reconfigured
+_FORBIDDEN_FOR: Final = 60.0  # then a nomination is tried again, since the permission may have been granted
 _MOST_REJECTED: Final = 2  # preferred nodes; then something unknown here keeps the pod off them, such as a volume
 _PAUSE: Final = 60.0  # for which its siblings do not try either
 _SEEN_WITHIN: Final = 1.0  # until the watch shows a nomination
@@ -56,6 +58,15 @@ def _wanted(pod: Pod, view: PlacementView, detour: _Detour) -> list[str]:
     return intended or [node]
 
 
+def _is_worth_more_samples(pod: Pod, sample: Collection[str], view: PlacementView) -> bool:
+    """Return whether a pod that cannot be nominated should wait for a sample that has its node."""
+    if view.preemption is not None:
+        return False  # the placeholders' node is full, so no sample will have it
+    passed = decide_filter(pod, sample, view).passed
+    gets_checked_node = bool(passed) and set(passed).issubset(intended_nodes(pod, view))
+    return not gets_checked_node
+
+
 class DetourTracker:
     """The detours of pending pods, by UID. Thread-safe."""
 
@@ -65,16 +76,13 @@ class DetourTracker:
         self._paused_until: dict[Owner | str, float] = {}
         self._has_adopted = False
         self._detours: dict[str, _Detour] = {}
-        self._unsampled_until: dict[str, float] = {}  # by scheduler
+        self._samples = SampleRecogniser()
+        self._forbidden_until: dict[str, float] = {}  # by namespace
         self._lock = threading.Lock()
 
     def filter(self, pod: Pod, names: Collection[str], view: PlacementView, *, now: float) -> FilterDecision | None:
         """Answer a filter call that concerns a sample or a detour. Return None for any other."""
-        if len(names) > SAMPLE_SIZE:
-            self._unsampled_until[pod.scheduler_name] = now + _UNSAMPLED_FOR
-        is_sample = len(names) == SAMPLE_SIZE < len(view.nodes) and now >= self._unsampled_until.get(
-            pod.scheduler_name, now
-        )
+        is_sample = self._samples.is_sample(pod.scheduler_name, offered=len(names), nodes=len(view.nodes), now=now)
         if pod.nominated_node is not None or not self._has_adopted:
             self._adopt(pod, now)
         if not (is_sample or pod.uid in self._detours) or view.scope.exemption(pod) is not None:
@@ -97,7 +105,7 @@ class DetourTracker:
                 self._detours[pod.uid], detour.refused = detour, pod
                 # kube-scheduler would seek victims on the full nodes that it passed, unless these are refused too.
                 return FilterDecision(passed=[], refused={Reason.SAMPLE: [*{*names, *view.nodes}]})
-        return decide_filter(plain, names, view, asked=nodes_judged(view) if is_sample else None)
+        return decide_filter(plain, names, view, asked=nodes_judged(view, len(names)) if is_sample else None)
 
     def _adopt(self, pod: Pod, now: float) -> None:
         """Take over the nominations of an earlier process. A preemption would have replaced the pod's message.
@@ -128,9 +136,14 @@ class DetourTracker:
             return False
         if view.preemption is not None and detour.rejected:
             return False  # kube-scheduler has now examined the placeholders' node, so it can preempt there
+        may_nominate = pod.namespace not in self._forbidden_until
         node = missed_node(pod, sample, view, skip=detour.rejected | self._taken(pod, view))
+        if node is not None and not may_nominate and not _is_worth_more_samples(pod, sample, view):
+            node = None
         if not (view.planned or view.reserved.own or view.confined_to or view.preemption):
-            if detour.preferred is None and (pod.owner or pod.uid) not in self._paused_until:
+            # A larger sample is kube-scheduler's default, which meets soft constraints as it does without Bayplan.
+            seeks_preferred = may_nominate and len(sample) == SAMPLE_SIZE
+            if seeks_preferred and detour.preferred is None and (pod.owner or pod.uid) not in self._paused_until:
                 detour.preferred = self.preferences.choose(pod, sample, view, skip=detour.rejected)
             node = detour.preferred
         if not view.planned and is_closed_sample(sample, view):
@@ -163,6 +176,14 @@ class DetourTracker:
             if (detour := self._detours.get(uid)) is not None:
                 detour.until = 0.0
 
+    def note_forbidden(self, pod: Pod, *, now: float) -> None:
+        """Stop nominating in a pod's namespace for a while. Pods there no longer wait for a preferred node."""
+        with self._lock:
+            self._forbidden_until[pod.namespace] = now + _FORBIDDEN_FOR
+            for detour in self._detours.values():
+                if detour.preferred is not None and detour.refused and detour.refused.namespace == pod.namespace:
+                    detour.until = 0.0
+
     def forget(self, uid: str) -> None:
         """Drop a pod that is bound, gone or about to preempt."""
         if uid in self._detours:
@@ -179,6 +200,7 @@ class DetourTracker:
         due: list[tuple[Pod, str | None]] = []
         with self._lock:
             self._paused_until = {owner: until for owner, until in self._paused_until.items() if now < until}
+            self._forbidden_until = {name: until for name, until in self._forbidden_until.items() if now < until}
             for uid, detour in [*self._detours.items()]:
                 if (pod := self._cache.waiter(uid)) is None:
                     if now > detour.until + _LONGEST:
@@ -187,6 +209,8 @@ class DetourTracker:
                     continue
                 if detour.preferred is not None and pod.unschedulable_since is not None and detour.nominated:
                     self.preferences.release(uid)
+                if pod.namespace in self._forbidden_until:
+                    continue
                 node = detour.node if now < detour.until and NOT_IN_SAMPLE in pod.unscheduled else None
                 stranded = pod.unschedulable_since is not None and pod.nominated_node in detour.nominated
                 if now >= detour.writes_from and (stranded or node not in {None, pod.nominated_node}):

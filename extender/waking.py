@@ -21,6 +21,10 @@ ANNOTATION: Final = "bayplan.dev/woken-at"
 AT_MOST_EVERY: Final = 1.0
 _LOOK_EVERY: Final = 0.1
 _REMARK_FOR: Final = 600.0  # once the cause is removed, no nomination may follow that would end the remark
+_NOT_PERMITTED: Final = (
+    "steering.sampleNodes needs the right to patch pods/status, or replacements wait longer and may miss their node; "
+    "with the cluster's own kube-scheduler, set the chart's value extender.nominate=true"
+)
 _MERGE: Final = "application/merge-patch+json"
 
 
@@ -62,7 +66,7 @@ class Waker:
     def nomination_trouble(self) -> str:
         """A remark if a nomination was forbidden lately, or else an empty string."""
         lately = self._clock.monotonic() < self._forbidden_at + _REMARK_FOR
-        return "steering.sampleNodes needs the right to patch pods/status" if lately else ""
+        return _NOT_PERMITTED if lately else ""
 
     def run(self, stop: threading.Event, *, idler: Idler | None = None) -> None:
         """Wake pods as needed until `stop` is set."""
@@ -124,7 +128,9 @@ class Waker:
                     return  # further timeouts would delay the waking of other pods
                 if isinstance(problem, Forbidden):
                     self._forbidden_at = now
-                memory.detours.give_up(pod.uid)
+                    memory.detours.note_forbidden(pod, now=now)
+                else:
+                    memory.detours.give_up(pod.uid)
             else:
                 self._forbidden_at = -math.inf
                 memory.metrics.nominations.labels("nominated" if node else "cleared").inc()

@@ -24,7 +24,8 @@ def documented():
         for resources, verbs, where in re.findall(r"(?m)^\| (`.+?) \| (.+?) \| (.+?) \|.*\| \S.* \|$", text):
             for account in _quoted(heading):
                 rights[account] |= set(product(_quoted(resources), verbs.split(", "), [where]))
-    rights["bayplan-scheduler"] |= rights["bayplan-extender"]
+    # The second scheduler nominates by Kubernetes' own role, so no manifest of Bayplan's grants it that.
+    rights["bayplan-scheduler"] |= rights["bayplan-extender"] - {("pods/status", "patch", "cluster")}
     return rights
 
 

@@ -149,18 +149,28 @@ def assess_cluster(
     chosen = chosen or default_choice()
     writes = writes or _preset_to_write(chosen)
     with COLLECTOR.paused():  # each full collection would search the whole cluster
-        return _Assessor(inputs, chosen, namespace=namespace, asked=asked).assess(past, writes)
+        all_nodes = _needs_all_nodes(chosen.policy, writes)
+        return _Assessor(inputs, chosen, namespace=namespace, asked=asked, all_nodes=all_nodes).assess(past, writes)
+
+
+def _needs_all_nodes(policy: Policy, writes: str) -> bool:
+    """Older presets do not nominate a node that a sample lacks, and consolidation draws new pods to a few nodes."""
+    return writes != PRESET or not policy.steering.sample_nodes or policy.plan.consolidation.mode == "enforce"
 
 
 class _Assessor:
     """The steps of one assessment. Those that need the nodes' free room run only if all nodes and pods were read."""
 
-    def __init__(self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None) -> None:
+    def __init__(
+        self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None, all_nodes: bool
+    ) -> None:
         self._inputs, self._cluster, self._chosen, self._namespace = inputs, inputs.cluster, chosen, namespace
         self._knows_room = inputs.has_nodes and not inputs.partial and not inputs.missing_nodes
         self._occupancy, self._workloads = Occupancy(ClusterIndex(self._cluster, ())), Workloads(self._cluster)
         self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
-        self._layout = choose_layout(inputs, pods_wait=bool(self._waiting), asked=asked, namespace=namespace)
+        self._layout = choose_layout(
+            inputs, pods_wait=bool(self._waiting), asked=asked, namespace=namespace, all_nodes=all_nodes
+        )
         self._policy, self._unknown = self._policy_of(chosen), [*inputs.unknown]
         self._verdicts = self._judge_pods(chosen)
 

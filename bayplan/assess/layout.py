@@ -19,7 +19,7 @@ from bayplan.assess.fitting.distribution import (
 from bayplan.assess.fitting.platforms import Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.inputs import AssessInputs
-from bayplan.assess.own_scheduler import SchedulerFile, scheduler_files, scheduler_warnings
+from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
 from bayplan.doctor.versions import SUPPORTED
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.providers import find_provider, runs_own_scheduler
@@ -60,7 +60,8 @@ class LayoutChoice:
 
     `served` names the schedulers whose pods it would move for load. `by_label` is whether namespaces can be enrolled.
     `pods` are those that it would serve. `values` are further flags of Helm, and `obstacle` is why Helm would refuse.
-    `instead` is a layout without that obstacle, if there is one.
+    `instead` is a layout without that obstacle, if there is one. `all_nodes` is whether the policy needs kube-scheduler
+    to weigh every node.
     """
 
     name: Layout = Layout.BASE
@@ -78,11 +79,14 @@ class LayoutChoice:
     obstacle: str | None = None
     instead: Layout | None = None
     platform: Platform = field(default_factory=Platform)
+    all_nodes: bool = False
 
     @property
     def scheduler_files(self) -> list[SchedulerFile]:
         """What the user must give to the cluster's own kube-scheduler in this layout."""
-        return scheduler_files(self.platform.control_plane) if self.name is Layout.HOST else []
+        if self.name is not Layout.HOST:
+            return []
+        return scheduler_files(self.platform.control_plane, all_nodes=self.all_nodes)
 
     def as_json(self) -> dict[str, Any]:
         """Return the choice as a JSON object."""
@@ -92,7 +96,12 @@ class LayoutChoice:
 
 
 def choose_layout(
-    inputs: AssessInputs, *, pods_wait: bool, asked: Layout | None = None, namespace: str = DEFAULT_NAMESPACE
+    inputs: AssessInputs,
+    *,
+    pods_wait: bool,
+    asked: Layout | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
+    all_nodes: bool = False,
 ) -> LayoutChoice:
     """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work."""
     cluster, version = inputs.cluster, find_version(inputs)
@@ -110,6 +119,8 @@ def choose_layout(
     served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(one.name for one in moving)))]
     autoscalers = advise_on_autoscalers(inputs, api, preset)
     settings = [*platform.settings, *["drains.enabled=false"] * bool(autoscalers.against_drains)]
+    if name is Layout.HOST and len(cluster.nodes) > ALWAYS_SEARCHED and not all_nodes:
+        settings.append("extender.nominate=true")
     choice = LayoutChoice(
         name=name,
         why=why,
@@ -125,6 +136,7 @@ def choose_layout(
         obstacle=obstacle,
         instead=advised if obstacle and not too_old else None,
         platform=platform,
+        all_nodes=all_nodes,
     )
     warnings = [obstacle] if obstacle else [*_warnings(choice, inputs, moving), *_surrounding_warnings(choice)]
     if name is Layout.WEBHOOK and not obstacle:
@@ -204,13 +216,20 @@ def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[Found
             yield f"{describe_admission(one)}, which defeats enrolment in the layout base"
         if name is Layout.WEBHOOK and one.name not in STEERED_BY_DEFAULT:
             yield f"take {one.name} out of the policy unless it honours preferred node affinity"
-    if name is Layout.WEBHOOK and len(inputs.cluster.nodes) > ALWAYS_SEARCHED:
+    if len(inputs.cluster.nodes) > ALWAYS_SEARCHED:
+        yield from _large_cluster_warnings(choice)
+    if name is Layout.BASE:
+        yield from _base_warnings(inputs.server_version)
+
+
+def _large_cluster_warnings(choice: LayoutChoice) -> Iterator[str]:
+    if choice.name is Layout.WEBHOOK:
         yield (
             f"above {ALWAYS_SEARCHED} nodes a preference is often missed, and emptying nodes needs gates; "
             "with --set steering.gates=true, a replacement waits for Bayplan to nominate its node"
         )
-    if name is Layout.BASE:
-        yield from _base_warnings(inputs.server_version)
+    if choice.name.has_extender:
+        yield describe_cost(all_nodes=choice.all_nodes)
 
 
 def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:

@@ -21,11 +21,11 @@ kind: KubeSchedulerConfiguration
 """
 # What the extender needs of deploy/overlays/control-plane-host/scheduler-configuration.yaml.
 _EXTENDER_SETTINGS: Final = """\
-percentageOfNodesToScore: 100
 extenders:
 - {urlPrefix: "http://127.0.0.1:8888/v1", filterVerb: filter, prioritizeVerb: prioritize, preemptVerb: preempt,
    weight: 4, httpTimeout: 500ms, nodeCacheCapable: true, ignorable: true}
 """
+_ALL_NODES: Final = "percentageOfNodesToScore: 100\n"
 _EVERY_HOST: Final = "each control-plane host"
 WHERE_TO_SAVE: Final = f"After installing, save this on {_EVERY_HOST} as {SCHEDULER_FILE}:"
 HOW_TO_LOAD: Final = (
@@ -38,7 +38,7 @@ _CHECK_FIRST: Final = (
     "--kubeconfig: with a wrong path in clientConnection.kubeconfig, kube-scheduler does not start.",
     "--profiling, --contention-profiling: copy them to enableProfiling and enableContentionProfiling.",
     "--kube-api-qps, --kube-api-burst, --kube-api-content-type: copy them to clientConnection.qps, burst, contentType.",
-    "If it has --config already, add only percentageOfNodesToScore and extenders to that file.",
+    "If it has --config already, add only extenders and any percentageOfNodesToScore to that file.",
 )
 
 
@@ -91,8 +91,18 @@ class SchedulerFile:
         return f"After installing, save this on {hosts} as {self.path}:"
 
 
-def scheduler_files(control_plane: ControlPlane) -> list[SchedulerFile]:
-    """Return one file for all hosts, or if their flags differ, one for each group of equal hosts."""
+def scheduler_files(control_plane: ControlPlane, *, all_nodes: bool = False) -> list[SchedulerFile]:
+    """Return one file for all hosts, or if their flags differ, one for each group of equal hosts.
+
+    With `all_nodes`, kube-scheduler weighs every node for each pod in place of its default sample.
+    """
+    files = _files_by_flags(control_plane)
+    if all_nodes:
+        return [replace(file, text=file.text + _ALL_NODES) for file in files]
+    return files
+
+
+def _files_by_flags(control_plane: ControlPlane) -> list[SchedulerFile]:
     hosts_by_file: dict[SchedulerFile, list[str]] = {}
     for host, flags in control_plane.scheduler_flags.items():
         hosts_by_file.setdefault(_file_for(flags, control_plane.distribution), []).append(host)
@@ -107,6 +117,15 @@ def scheduler_warnings(files: Sequence[SchedulerFile]) -> Iterator[str]:
         yield "kube-scheduler's flags differ between the control-plane hosts, so they need different files"
     if any(file.is_guess for file in files):
         yield "kube-scheduler's flags could not all be read: compare its file with them, or it may not start"
+
+
+def describe_cost(*, all_nodes: bool) -> str:
+    """Say what the extender costs kube-scheduler in a large cluster. The figures are those of the benchmark `bind`."""
+    if all_nodes:
+        cost = "weighs every node, so it needs over three times the CPU time and binds pods at a quarter of the rate"
+    else:
+        cost = "needs up to twice the CPU time and binds pods at about half the rate"
+    return f"with the extender, a kube-scheduler for 1,000 nodes {cost}; the layout webhook avoids that"
 
 
 def _file_for(flags: Flags, distribution: Distribution | None) -> SchedulerFile:

@@ -27,6 +27,7 @@ _REASONS: Final = {
     "drains.enabled": "this version of Karpenter would buy nodes for held drains",
     "drains.port": _ON_FARGATE,
     "extender.nodeSelector": "this cluster's control-plane nodes have this label",
+    "extender.nominate": "above 100 nodes, kube-scheduler's sample may lack a replacement's node",
     "fixedUser": "OpenShift assigns the user IDs",
     "networkPolicy.extraEgressPorts": "where the pods of DNS or Prometheus listen",
     "steering.port": _ON_FARGATE,

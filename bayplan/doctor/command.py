@@ -29,6 +29,7 @@ from bayplan.doctor import (
     reach,
     rights,
     rules,
+    sampling,
     scheduler,
     scheduler_rules,
     services,
@@ -95,7 +96,8 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "scheduler": (
         scheduler.check_entries,
         scheduler.check_calls,
-        scheduler.check_sampling,
+        sampling.check_sampling,
+        sampling.check_fence,
         scheduler_rules.check_profiles,
         other_schedulers.check_race,
     ),

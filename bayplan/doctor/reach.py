@@ -19,7 +19,7 @@ from sources.kube.fence import REACH
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _ACCOUNT: Final = "bayplan-descheduler"
 _BY_HELM: Final = "with Helm, change the policy by `helm upgrade`, not in its ConfigMap"
-_BOUND_BY: Final = ("surge", "consolidation", "plan-keeper", "plan-nominate", "steering-gates")
+_BOUND_BY: Final = ("surge", "consolidation", "extender-nominate", "plan-keeper", "plan-nominate", "steering-gates")
 _FOLLOW: Final = (
     f"{_BY_HELM}\nwith Kustomize, build on an overlay recommended-v2, "
     "and add deploy/components/enforce beside your policy (docs/kustomize.md)"

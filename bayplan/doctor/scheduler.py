@@ -11,10 +11,7 @@ from pydantic.alias_generators import to_camel
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import EXTENDER, REAPPLY, SCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.replicas import ReplicaStatus
-from bayplan.schedulers import ALWAYS_SEARCHED
 from policies.model.fields import shown
-from policies.plans.purposes.registry import enabled_purposes
-from policies.values.cluster import NODES
 from sources.input_files import LARGEST_SETTINGS, InputError, parse_foreign_yaml, read_input
 
 _DEFAULT_TIMEOUT: Final = 5.0
@@ -22,7 +19,6 @@ _TOLERATED_LATE: Final = 0.01
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION: Final = rf"(\d+(?:\.\d*)?|\.\d+)({'|'.join(_UNITS)})"
 _GIVE_FILE: Final = "pass a copy of kube-scheduler's --config file: bayplan doctor --scheduler-config FILE"
-_NOMINATE: Final = "or set `plan.nominate: true` in the policy and, with Kustomize, add deploy/components/plan-nominate"
 
 
 class _ConfigurationPart(BaseModel):
@@ -227,45 +223,6 @@ def _late_calls(replica: ReplicaStatus, timeout: float, configuration: KubeSched
             yield error(f"{seen}: kube-scheduler discards late answers", fix)
         else:
             yield unchecked(f"{seen}: the histogram is too coarse to tell whether they were late", fix)
-
-
-def nodes_searched(percentage: int, nodes: int) -> int:
-    """Return how many feasible nodes kube-scheduler looks for. A percentage of 0 selects its adaptive default."""
-    effective = percentage or max(5, 50 - nodes // 125)
-    return min(nodes, max(ALWAYS_SEARCHED, nodes * effective // 100))
-
-
-def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
-    """Report a `percentageOfNodesToScore` so low that a plan's or a move's target node may not reach the extender."""
-    plans = enabled_purposes(installation.policy) and not installation.policy.plan.nominate
-    if not plans and not installation.policy.steering.reserve_destination:
-        return
-    # Only as the second scheduler's sidecar has the extender the right to nominate.
-    sidecar = any(one.service == SCHEDULER for one in installation.containers)
-    nominates = sidecar and installation.policy.steering.sample_nodes
-    nodes = len(installation.cluster(NODES).nodes)
-    for configuration in configurations(installation):
-        for profile in configuration.profiles:
-            name, own = profile.scheduler_name, profile.percentage_of_nodes_to_score
-            percentage = configuration.percentage_of_nodes_to_score if own is None else own
-            searched = nodes_searched(percentage, nodes)
-            if searched < nodes and name in installation.policy.scope.scheduler_names:
-                change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
-                seen = f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes}"
-                if nominates and searched == ALWAYS_SEARCHED:
-                    if installation.policy.consolidates:
-                        harm = "so new pods miss the nodes that consolidation draws them to"
-                        yield warning(f"{seen} nodes, {harm}", configuration.fix(change))
-                elif plans:
-                    yield error(
-                        f"{seen} nodes, so it may miss a plan's target nodes, causing the plan to time out",
-                        f"{configuration.fix(change)}\n{_NOMINATE}",
-                    )
-                else:
-                    yield warning(
-                        f"{seen} nodes, so a replacement may miss the node that was checked for it",
-                        configuration.fix(change),
-                    )
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:

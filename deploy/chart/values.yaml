@@ -46,6 +46,8 @@ scheduler:  # layout base
 extender:  # in layout base these also apply to the scheduler's pod; in webhook, to the page's single pod
   replicas: 2  # ignored by control-plane-host, which runs one per host
   clusterIP: 10.96.99.99  # layout service: a free address of your Service range, IPv4 or IPv6
+  # For over 100 nodes in the layouts control-plane-host and service, where kube-scheduler weighs only a sample of them.
+  nominate: false  # grants the fenced right to nominate a pod's node, in the namespaces of `enforce`
   resources: {}
   nodeSelector: {}
   tolerations: []

@@ -14,7 +14,11 @@ spec:
     - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE], resources: [jobs]}
   matchConditions:
   - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering).*$')
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering|extender).*$')
+  - name: not-waking  # the extender also annotates its own pod, which extender-fence.yaml judges
+    expression: >-
+      request.?subResource.orValue('') == 'status'
+      || request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering).*$')
   variables:
   # The chart sets these six, and the components observing, protected-namespaces and enforce some. `bayplan doctor` reads them.
   - {name: observing, expression: "false"}

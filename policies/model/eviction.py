@@ -502,9 +502,10 @@ class Steering(Section):
     )
     sample_nodes: Flag = Field(
         default=False,
-        description="Whether kube-scheduler may offer the extender only 100 nodes for each pod. A replacement or a "
-        "planned pod whose node is not among them is nominated to it, which takes about a second. The chart then sets "
-        "`percentageOfNodesToScore: 1` in the layout `base`, unless consolidation is enforced. Default false.",
+        description="Whether kube-scheduler may offer the extender only a sample of the nodes: 100, or its default "
+        "share. A replacement or a planned pod whose node is not among them is nominated to it, which takes about a "
+        "second. In the layout `base`, the chart then sets `percentageOfNodesToScore: 1`, unless consolidation is "
+        "enforced. The cluster's own scheduler needs the chart's value `extender.nominate`. Default false.",
     )
     require_extender: Flag = Field(
         default=True,

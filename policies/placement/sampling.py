@@ -1,6 +1,7 @@
 """Decides when a pod should skip kube-scheduler's sample of the nodes, and which node it should try instead."""
 
 from collections.abc import Collection, Container
+from functools import lru_cache
 from itertools import islice
 from typing import Final
 
@@ -12,6 +13,20 @@ from policies.scoring.resource_scores import Flags
 from policies.values.pods import Pod
 
 SAMPLE_SIZE: Final = 100  # nodes; kube-scheduler's smallest sample, which `percentageOfNodesToScore: 1` selects
+_NODES_UNSEEN: Final = 5  # kube-scheduler and the extender learn of new and removed nodes at different moments
+
+
+def default_sample_size(nodes: int) -> int:
+    """Return at how many feasible nodes kube-scheduler stops without `percentageOfNodesToScore`: 420 of 1,000."""
+    percent = max(5, 50 - nodes // 125)
+    return max(SAMPLE_SIZE, nodes * percent // 100)
+
+
+@lru_cache(maxsize=8)
+def default_sample_sizes(nodes: int) -> frozenset[int]:
+    """Return the sizes that the default sample can have if kube-scheduler knows a few nodes more or fewer."""
+    counts = range(nodes - _NODES_UNSEEN, nodes + _NODES_UNSEEN + 1)
+    return frozenset(map(default_sample_size, counts))
 
 
 def draw_sample(feasible: Flags, start: int) -> tuple[Flags, int]:
@@ -40,13 +55,13 @@ def missed_node(pod: Pod, sample: Collection[str], view: PlacementView, *, skip:
     return passed[0] if passed and passed[0] in missing else None
 
 
-def nodes_judged(view: PlacementView) -> int:
+def nodes_judged(view: PlacementView, sample_size: int = SAMPLE_SIZE) -> int:
     """Return the number of nodes that `maxRefusedNodes` is a share of, for a sample.
 
     Nodes of one pool are neighbours in kube-scheduler's list, so a sample may be far more congested than the cluster.
     """
     within = len(view.ratings.below) <= most_refusals(len(view.nodes), share=view.buoyancy.max_refused_nodes)
-    return len(view.nodes) if within else SAMPLE_SIZE
+    return len(view.nodes) if within else sample_size
 
 
 def is_closed_sample(sample: Collection[str], view: PlacementView) -> bool:
@@ -78,4 +93,7 @@ def is_poor_sample(sample: Collection[str], view: PlacementView) -> bool:
     def is_poor(name: str) -> bool:
         return any(name in nodes for nodes in shunned)
 
-    return all(map(is_poor, sample)) and nodes_judged(view) > SAMPLE_SIZE and not all(map(is_poor, [*view.nodes]))
+    if not all(map(is_poor, sample)):
+        return False
+    may_refuse_all = nodes_judged(view, len(sample)) > len(sample)
+    return may_refuse_all and not all(map(is_poor, [*view.nodes]))

@@ -10,6 +10,7 @@ from bayplan.doctor import crds, scheduler, services
 from bayplan.doctor.command import CHECKS, diagnose, doctor
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, error, unchecked, warning
 from bayplan.doctor.installation import InstallationReader, InstalledContainer
+from bayplan.doctor.sampling import nodes_searched
 from bayplan.policy import preset_text
 from policies.scoring.resource_scores import Measured
 from sources.kube.decode_fields import rfc3339
@@ -417,7 +418,7 @@ def test_longest_gap_of_a_schedule(schedule, minutes):
 
 @pytest.mark.parametrize(("percentage", "nodes", "searched"), [(10, 100, 100), (0, 1000, 420), (0, 6000, 300)])
 def test_nodes_searched_as_by_kube_scheduler(percentage, nodes, searched):
-    assert scheduler.nodes_searched(percentage, nodes) == searched
+    assert nodes_searched(percentage, nodes) == searched
 
 
 @pytest.mark.parametrize(

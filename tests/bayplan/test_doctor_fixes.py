@@ -12,7 +12,7 @@ import yaml
 
 from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.scheduler import check_sampling
+from bayplan.doctor.sampling import check_sampling
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation

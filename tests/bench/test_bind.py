@@ -6,7 +6,7 @@ from bench import results
 from bench.rows.bind import COMPARISONS, Turn
 
 
-@pytest.mark.parametrize("comparison", COMPARISONS[2:], ids=lambda one: f"{one.measured.label}, {one.reference.label}")
+@pytest.mark.parametrize("comparison", COMPARISONS[3:], ids=lambda one: f"{one.measured.label}, {one.reference.label}")
 def test_the_two_sides_differ_in_the_extender_or_in_one_setting(comparison):
     sides = comparison.measured, comparison.reference
     measured, reference = (side.configuration(f"http://{side.extender}") for side in sides)
@@ -20,6 +20,13 @@ def test_the_reference_of_bind_has_no_setting():
     assert COMPARISONS[0].reference.configuration("").keys() == {"apiVersion", "kind", "profiles"}
 
 
+def test_the_own_scheduler_has_only_the_settings_that_assess_prints():
+    configuration = COMPARISONS[1].measured.configuration("http://bayplan")
+
+    assert configuration.keys() == {"apiVersion", "kind", "clientConnection", "extenders", "profiles"}
+    assert configuration["clientConnection"].keys() == {"kubeconfig"}
+
+
 @pytest.mark.parametrize(("seconds", "landed", "met"), [(1.2, 20, True), (1.3, 20, False), (1.2, 19, False)])
 def test_processor_time_counts_only_with_every_replacement_on_its_node(seconds, landed, met):
     one, stock = COMPARISONS[0], Turn(rate=1, seconds=1, landed=0)
@@ -27,7 +34,7 @@ def test_processor_time_counts_only_with_every_replacement_on_its_node(seconds, 
     assert one.cost({one.measured: [Turn(rate=1, seconds=seconds, landed=landed)], one.reference: [stock]}).met is met
 
 
-@pytest.mark.parametrize(("at", "cells"), [(2, "1.05 | **no**"), (0, "1.05 | ")])
+@pytest.mark.parametrize(("at", "cells"), [(3, "1.05 | **no**"), (0, "1.05 | ")])
 def test_the_median_round_is_judged_only_where_there_is_a_target(at, cells):
     comparison = COMPARISONS[at]
 

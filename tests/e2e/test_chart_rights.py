@@ -1,10 +1,15 @@
 """The page on security has the rights that the chart's templates add to the manifests'."""
 
+import pytest
+
 from tests.e2e.charts import render
 from tests.rights_page import HOOKS, documented, granted
 
 ON = {"enabled": True}
+NOMINATE = {"preset": "recommended-v2", "layout": "control-plane-host", "extender": {"nominate": True}}
+IN_SCOPE = {"scope": {"namespaces": {"include": ["shop", "blog"]}}}
 EVERYTHING = (
+    NOMINATE | {"enforce": ["*"]},
     {"kubelets": "verified", "page": ON, "policy": {"eviction": {"mode": "enforce"}, "plan": {"nominate": True}}},
     {"layout": "webhook", "steering": {"gates": True}, "drains": ON, "consolidation": ON, "page": ON},
 )
@@ -15,3 +20,27 @@ def test_chart_grants_only_what_the_page_lists():
 
     assert {(account, right) for account, rights in found.items() for right in rights - listed[account]} == set()
     assert set().union(*(found[hook] for hook in HOOKS)) == listed["bayplan-give-back"]
+
+
+@pytest.mark.parametrize(
+    ("values", "places"),
+    [
+        ({"enforce": ["shop", "search"]}, {"shop", "search"}),
+        ({"enforce": ["shop"], "layout": "service"}, {"shop"}),
+        ({"enforce": ["*"]}, {"cluster"}),
+        ({"enforce": ["*"], "policy": IN_SCOPE}, {"shop", "blog"}),
+        ({"enforce": []}, set()),
+        ({"enforce": [], "drains": {"enforce": ["*"]}}, set()),
+        ({"enforce": ["shop"], "policy": {"eviction": {"mode": "observe"}}}, set()),
+        ({"policy": IN_SCOPE}, set()),
+        ({"policy": IN_SCOPE | {"eviction": {"mode": "enforce"}}}, {"shop", "blog"}),
+        ({"enforce": ["shop"], "extender": {}}, set()),
+        ({"enforce": ["shop"], "layout": "webhook"}, set()),
+        ({"enforce": ["shop"], "layout": "base"}, set()),
+    ],
+    ids=str,
+)
+def test_extender_may_nominate_only_by_its_value_and_where_pods_move(values, places):
+    rights = granted([*render(**NOMINATE | values).values()])["bayplan-extender"]
+
+    assert {where for resource, _, where in rights if resource == "pods/status"} == places

@@ -40,7 +40,13 @@ BY_HELM = {
 }
 OF_V2 = "surge drains self-signed"
 V2 = "preset=recommended-v2,layout=webhook"
+SAMPLES = "preset=recommended-v2,layout=control-plane-host,extender.nominate=true"
+OF_SAMPLES = f"{OF_V2} extends samples"
 BY_LIST = {
+    "samples, empty": (f"{SAMPLES},enforce={{}}", OF_SAMPLES),
+    "samples, one": (f"{SAMPLES},enforce={{shop}}", f"{OF_SAMPLES} enforce"),
+    "samples, everywhere": (f"{SAMPLES},enforce={{*}}", f"{OF_SAMPLES} enforce everywhere"),
+    "samples, no list": (f"{SAMPLES},{ENFORCE}", f"{OF_SAMPLES} enforce everywhere"),
     "empty": (f"{V2},enforce={{}}", OF_V2),
     "one": (f"{ALL},enforce={{shop}}", f"{OF_ALL} enforce"),
     "everywhere": (f"{V2},enforce={{*}}", f"{OF_V2} enforce everywhere"),
@@ -58,6 +64,7 @@ BY_KUSTOMIZE = {
     "service": ("overlays/service protected-namespaces", "extends enforce everywhere"),
     "v2": ("overlays/recommended-v2", OF_V2),
     "v2, service": ("overlays/recommended-v2-service enforce", f"{OF_V2} extends"),
+    "v2, samples": ("overlays/recommended-v2-control-plane-host extender-nominate enforce", OF_SAMPLES),
     "descheduler": ("overlays/descheduler", WIDE),
     "webhook": ("overlays/webhook steering-gates", f"surge gates self-signed {WIDE}"),
 }

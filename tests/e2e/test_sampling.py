@@ -2,12 +2,8 @@
 
 import pytest
 
-from controlplane.waiting import wait_until
-from launching.cluster_objects import OWN, RECORDS
-from policies.values.cluster import WorkloadRef
-from sources.kube.custom_resources import encode_record
-from tests.descheduler.builders import make_record
 from tests.e2e.placing import Placing, fill, patient_configuration, priority
+from tests.e2e.sampled import replace_pod, wait_for_quiet_nodes
 from tests.e2e.scenes import node_of
 
 pytestmark = pytest.mark.alone
@@ -23,15 +19,10 @@ def test_replacement_reaches_a_node_outside_the_sample_and_preempts_nothing(plac
     # Any event retries the pod at once with the next sample. Until the nomination, each must lack its node too.
     scene.nodes(605)
     (checked,) = scene.nodes(1)
-    scene.deployment("web", 0, placing.shape("1", priorityClassName=priority(placing, "high")))
-    apps = f"/apis/apps/v1/namespaces/{scene.namespace}"
-    (owner,) = wait_until(lambda: scene.api.items(f"{apps}/replicasets"), "the ReplicaSet")
-    controller = WorkloadRef("ReplicaSet", scene.namespace, owner["metadata"]["name"])
-    move = make_record(namespace=scene.namespace, controller=controller, destination=checked)
-    scene.api.create(RECORDS, encode_record(move.noting(reserved_for=600), OWN))
-    wait_until(lambda: extender.samples("bayplan_eviction_records"), "the record to be known")
+    wait_for_quiet_nodes(scene)
+    shape = scene.here(placing.shape("1", priorityClassName=priority(placing, "high")))
 
-    scene.api.patch(f"{apps}/deployments/web", {"spec": {"replicas": 1}})
+    replace_pod(scene, shape, extender=extender, destination=checked)
 
     assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
     assert extender.metric("bayplan_extender_nominations_total", result="nominated") >= 1

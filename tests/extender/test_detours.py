@@ -24,6 +24,7 @@ from tests.raw import raw_pod
 
 NODES = {f"n{at}": Node(name=f"n{at}") for at in range(300)}
 SAMPLE = [*NODES][:100]
+DEFAULT_SAMPLE = [*NODES][:144]
 NEW = make_pod(node=None)
 REFUSED = replace(NEW, unscheduled=f"Unschedulable: 100 {NOT_IN_SAMPLE}")
 
@@ -137,6 +138,52 @@ def test_hundred_nodes_are_no_sample_from_a_scheduler_that_lately_offered_more()
     assert Reason.SAMPLE in replica.ask(now=601).refused
 
 
+def test_pod_is_nominated_to_a_node_that_the_default_sample_lacks():
+    replica = Replica("n200")
+
+    assert replica.ask(names=DEFAULT_SAMPLE).passed == []
+    assert replica.due(REFUSED) == ["n200"]
+
+
+def test_default_sample_of_congested_nodes_is_skipped_unless_most_of_the_cluster_is_congested():
+    assert Replica(congested=144).ask(names=DEFAULT_SAMPLE).passed == []
+    assert len(Replica(congested=151).ask(names=DEFAULT_SAMPLE).passed) == 72
+
+
+def test_pod_that_may_not_be_nominated_waits_for_a_sample_with_its_node():
+    replica = Replica("n200")
+    replica.tracker.note_forbidden(NEW, now=0)
+
+    assert replica.ask().passed == []
+    assert replica.due(REFUSED) == []
+    assert replica.ask(names=[*NODES][150:250], now=1).passed == ["n200"]
+
+
+def test_pod_that_may_not_be_nominated_takes_any_node_after_fifteen_seconds():
+    replica = Replica("n200")
+    replica.tracker.note_forbidden(NEW, now=0)
+
+    assert [len(replica.ask(now=now).passed) for now in (0, 14, 15)] == [0, 0, 100]
+
+
+def test_replacement_that_may_not_be_nominated_takes_another_node_that_was_checked():
+    record = make_record(node="n299", alternatives=("n7",))
+    replica = Replica(reserved=ReservedNodes(own=Reservation(record, "n200", 60)))
+    replica.tracker.note_forbidden(NEW, now=0)
+
+    assert replica.ask().passed == ["n7"]
+
+
+@pytest.mark.parametrize(("forbidden_in", "now"), [("elsewhere", 0), (NEW.namespace, 60)])
+def test_nominations_go_on_in_other_namespaces_and_after_a_minute(forbidden_in, now):
+    replica = Replica("n200")
+    replica.tracker.note_forbidden(replace(NEW, namespace=forbidden_in), now=0)
+
+    replica.ask(now=now)
+
+    assert replica.due(REFUSED, now=now) == ["n200"]
+
+
 def test_replacement_that_misses_its_node_skips_samples_of_another_architecture():
     replica = Replica(reserved=ReservedNodes(own=Reservation(make_record(node="n299"), "n200", 60)))
     nodes = {
@@ -195,6 +242,21 @@ def test_no_detour_once_the_preferred_node_cannot_take_the_pod(change):
 )
 def test_no_detour_against_a_hard_constraint(hard):
     assert indexed(make_pod("old", node="n200")).ask(preferring("n200", **hard)).passed == SAMPLE
+
+
+def test_default_sample_meets_soft_constraints_as_it_does_without_bayplan():
+    assert indexed().ask(preferring("n200"), DEFAULT_SAMPLE).passed == DEFAULT_SAMPLE
+
+
+def test_no_pod_waits_for_a_preferred_node_where_nominating_is_forbidden():
+    replica = indexed()
+    pod = preferring("n200")
+    assert replica.ask(pod).passed == []
+
+    replica.tracker.note_forbidden(pod, now=0)
+
+    assert replica.ask(pod).passed == SAMPLE
+    assert replica.ask(replace(pod, uid="next", owner=None)).passed == SAMPLE
 
 
 def test_full_preferred_node_is_tried_once_a_pod_has_left_it():

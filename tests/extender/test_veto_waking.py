@@ -6,12 +6,13 @@ from extender.veto_waking import VetoWaker
 from extender.vetoes import Veto, VetoedPods
 from simulator.kube import faults
 from simulator.kube.objects import Failure
-from simulator.kube.rbac import Rights
+from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.server import ApiServer, NonBlockingApi
 from sources.kube.api import ApiResponse
 from sources.kube.decode_pods import decode_lean_pod
 from tests.builders import make_pod
 from tests.extender.test_polling import make_memory
+from tests.manifests import NAMESPACE, rendered
 from tests.raw import raw_pod
 
 PATH = "/api/v1/namespaces/shop/pods/urgent"
@@ -137,6 +138,16 @@ def test_deleted_pod_is_forgotten(scene):
 
 def test_without_the_permission_nothing_is_tried(clock):
     scene = _Scene(clock, rights=Rights(()))
+    scene.node = "n1"
+
+    scene.run()
+
+    assert (scene.memory.vetoes.can_wake, scene.nominations()) == (False, [])
+
+
+def test_the_fenced_right_to_nominate_is_not_relied_on(clock):
+    rights = rights_of(rendered("components/extender-nominate"), "bayplan-extender", namespace=NAMESPACE)
+    scene = _Scene(clock, rights=rights)
     scene.node = "n1"
 
     scene.run()

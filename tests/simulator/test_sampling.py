@@ -64,13 +64,18 @@ def test_replacement_preempts_the_placeholder_outside_the_sample(shop):
     assert (shop.places("web"), shop.places("spare")["n005"]) == ({"n440": 1}, 1)
 
 
-def test_replacement_takes_any_node_if_it_may_not_be_nominated(shop):
+def test_replacement_that_may_not_be_nominated_reaches_its_node_in_a_later_sample(shop):
     shop.server.faults.add(Fail(Failure(403, "Forbidden", "no")), path="*/status", times=math.inf)
     replace_pod(shop, "n449")
-    shop.run(2)
+    shop.run(15)
 
-    assert shop.places("web").keys().isdisjoint({None, "n449"})
-    assert any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
+    assert shop.places("web") == {"n449": 1}
+    assert shop.places("spare") == {"n005": 1, "n440": 1}
+    assert len(shop.server.calls.of("patch", "pods/status")) == 1
+    assert any(
+        "pods/status" in one and "extender.nominate=true" in one
+        for one in shop.cluster.extender.service.readiness.remarks()
+    )
     shop.cluster.clock.advance(600)
     assert not any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
 

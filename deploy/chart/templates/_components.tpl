@@ -30,6 +30,11 @@
   {{- if $on }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if the component extender-nominate is installed. The other layouts have no extender, or a scheduler's rights. */}}
+{{- define "bayplan.extenderNominates" -}}
+  {{- if and (.Values.extender).nominate (has .Values.layout (list "control-plane-host" "service")) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if the page is served. */}}
 {{- define "bayplan.page" -}}
   {{- $set := (.Values.page).enabled -}}

@@ -1,6 +1,6 @@
 {{/*
 Prints a role with .rules and its binding to the descheduler: in each of .namespaces, or else cluster-wide.
-A hook gives its own .account and .annotations.
+A hook gives its own .account and .annotations, and the extender its .account.
 */}}
 {{- define "bayplan.grant" -}}
   {{- $group := "rbac.authorization.k8s.io" -}}
@@ -19,6 +19,17 @@ A hook gives its own .account and .annotations.
   {{- end -}}
 {{- end -}}
 
+{{/* The namespaces in which .policy moves pods, as JSON. "*" stands for all. */}}
+{{- define "bayplan.movedNamespaces" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- $moved := $reach.namespaces | default (list "*") -}}
+  {{- if $reach.listed -}}
+    {{- $moved = $reach.enforced -}}
+    {{- range $reach.protected }}{{ $moved = without $moved . }}{{ end -}}
+  {{- end -}}
+  {{- ternary list $moved $reach.observing | toJson -}}
+{{- end -}}
+
 {{/*
 Drops from .object, a ClusterRole, the rules that the policy does not need. Where the policy names namespaces, the
 rules that write are printed as Roles there. Reading stays cluster-wide: every pod takes room on its node.
@@ -34,16 +45,12 @@ The list `enforce` narrows only the right to evict. Undoing needs the others aft
       {{- if and (ne . "*") (not (has . $namespaces)) (lookup "v1" "Namespace" "" .) }}{{ $namespaces = append $namespaces . }}{{ end -}}
     {{- end -}}
   {{- end -}}
-  {{- $evicted := $reach.namespaces | default (list "*") -}}
-  {{- if $reach.listed -}}
-    {{- $evicted = $reach.enforced -}}
-    {{- range $reach.protected }}{{ $evicted = without $evicted . }}{{ end -}}
-  {{- end -}}
+  {{- $evicted := include "bayplan.movedNamespaces" . | fromJsonArray -}}
   {{- $kept := list -}}
   {{- range .object.rules -}}
     {{- $evicts := has "pods/eviction" .resources -}}
     {{- $unused := or
-      (and $evicts (or $reach.observing (not $evicted)))
+      (and $evicts (not $evicted))
       (and (has "metrics.k8s.io" .apiGroups) (ne (dig "signals" "source" "" $.policy) "metrics-server")) -}}
     {{- if $unused }}{{ continue }}{{ end -}}
     {{- if and $evicts (not (has "*" $evicted)) -}}

@@ -36,6 +36,10 @@
   {{- $folders = append $folders "components/plan-nominate" -}}
   {{- $skipped = append $skipped "components/plan-nominate/rbac" -}}{{/* see optional-rbac.yaml */}}
 {{- end -}}
+{{- if include "bayplan.extenderNominates" . -}}
+  {{- $folders = append $folders "components/extender-nominate" -}}
+  {{- $skipped = append $skipped "components/extender-nominate/rbac" -}}{{/* see optional-rbac.yaml */}}
+{{- end -}}
 {{- if include "bayplan.loop" (dict "root" . "policy" $policy) -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}

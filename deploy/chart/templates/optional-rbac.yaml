@@ -1,10 +1,17 @@
-{{- /* What the Kustomize components plan-nominate, devices and scalable-owners grant, where the policy asks for it. */ -}}
+{{- /* What the Kustomize components plan-nominate, extender-nominate, devices and scalable-owners grant, where it is asked for. */ -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- $scope := dict "root" . "namespaces" (include "bayplan.reach" (dict "root" . "policy" $policy) | fromJson).namespaces -}}
 
 {{- if dig "plan" "nominate" false $policy -}}
   {{- $rule := dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch") -}}
   {{- include "bayplan.grant" (merge (dict "name" "bayplan-plan-nominate" "rules" (list $rule)) $scope) -}}
+{{- end -}}
+
+{{- $moved := include "bayplan.movedNamespaces" (dict "root" . "policy" $policy) | fromJsonArray -}}
+{{- if and (include "bayplan.extenderNominates" .) $moved -}}
+  {{- $rule := dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch") -}}
+  {{- $namespaces := ternary list $moved (has "*" $moved) -}}
+  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-extender-nominate" "account" "bayplan-extender" "rules" (list $rule) "namespaces" $namespaces) -}}
 {{- end -}}
 
 {{- if has "devices" (dig "plan" "alsoFor" list $policy) -}}

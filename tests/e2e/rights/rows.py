@@ -44,6 +44,11 @@ def _status(who, name, **status):
     return _patch(who, f"{SHOP}/pods/{name}/status", status=status)
 
 
+def _nominate_in(namespace, traits):
+    who = f"descheduler nominate {traits}, extender samples {traits}"
+    return _patch(who, f"/api/v1/namespaces/{namespace}/pods/pending/status", status={"nominatedNodeName": "calm"})
+
+
 def _evict(who, namespace):
     body = named("web", apiVersion="policy/v1", kind="Eviction")
     return Row(who, "POST", f"/api/v1/namespaces/{namespace}/pods/web/eviction", body)
@@ -77,6 +82,7 @@ _CHOSEN = {"annotations": {"volume.kubernetes.io/selected-node": "calm"}}
 _CLOSED = {"taints": [{"key": "status-taint.cluster-autoscaler.kubernetes.io/bayplan", "effect": "NoSchedule"}]}
 _BACK = {"labels": {"pod-template-hash": "abc", "bayplan.dev/detached": None}}
 _EXTENDED = {"annotations": {"resource.kubernetes.io/extended-resource-claim": "true"}}
+_NOMINATORS = "descheduler nominate enforce, extender samples enforce"
 _GIVERS = "descheduler surge, give-back, reattach"
 
 _OWN_PODS = {
@@ -127,9 +133,11 @@ _SCHEDULING = {
     "bind": Row("scheduler", "POST", f"{SHOP}/pods/waiting/binding", named("waiting", target={"name": "calm"})),
     "call its pod unschedulable": _status("scheduler", "waiting", conditions=[_UNSCHEDULABLE]),
     "call another's pod unschedulable": _status(NOBODY, "nominated", conditions=[_UNSCHEDULABLE]),
-    "nominate": _status("scheduler, descheduler nominate enforce", "waiting", nominatedNodeName="calm"),
-    "nominate another's pod": _status("descheduler nominate enforce", "nominated", nominatedNodeName="other"),
-    "clear a nomination": _status("scheduler, descheduler nominate enforce", "nominated", nominatedNodeName=None),
+    "nominate": _status(f"scheduler, {_NOMINATORS}", "waiting", nominatedNodeName="calm"),
+    "nominate another's pod": _status(_NOMINATORS, "nominated", nominatedNodeName="other"),
+    "clear a nomination": _status(f"scheduler, {_NOMINATORS}", "nominated", nominatedNodeName=None),
+    "nominate out of scope": _nominate_in("blog", "enforce everywhere"),
+    "nominate in kube-system": _nominate_in("kube-system", "enforce unprotected"),
     "mark a victim": _status("scheduler", "web", conditions=[PREEMPTED]),
     "delete a victim": Row("scheduler", "DELETE", f"{SHOP}/pods/victim"),
     "delete a critical victim": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/critical"),

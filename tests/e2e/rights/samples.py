@@ -59,6 +59,7 @@ def _create_pods(api):
     preempted = {"conditions": [PREEMPTED]}
     for namespace, body, status in (
         *((one, web, {}) for one in ("shop", "blog", "kube-system", NAMESPACE)),
+        *((namespace, pod("pending"), {}) for namespace in ("blog", "kube-system")),
         ("shop", pod("detached", detached, nodeName="calm"), {}),
         ("shop", pod("waiting", enrolled, schedulerName="bayplan-scheduler"), {}),
         ("shop", pod("gated", schedulingGates=[{"name": GATE}]), {}),

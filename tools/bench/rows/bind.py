@@ -1,4 +1,6 @@
-"""Row `bind`: processor time and bind rate of a real kube-scheduler, as the chart configures it and as it comes.
+"""Row `bind`: processor time and bind rate of a real kube-scheduler as it comes, and as Bayplan configures it.
+
+That is the chart's second scheduler, and the cluster's own with the file that `assess` prints.
 
 Row `tuning`: the rate when every node is searched, with two echoes in Bayplan's place or one setting changed. The
 set-ups take turns on one control plane, every other round in reverse order to cancel out drift.
@@ -13,6 +15,7 @@ from typing import Any, Final
 
 import yaml
 
+from bayplan.assess.own_scheduler import CONFIGURATION
 from bench import metering, placing, population, setup
 from bench.placing import CALM_EVERY
 from bench.population import BulkCreator, ClusterSize
@@ -30,10 +33,10 @@ from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
 
 SIZES: Final = ClusterSize(nodes=1_000, pods=600, workloads=100)
-_SHIPPED: Final = Path(__file__).parents[3] / "deploy" / "base" / "scheduler-configuration.yaml"
+_DEPLOY: Final = Path(__file__).parents[3] / "deploy"
+_SHIPPED: Final = _DEPLOY / "base" / "scheduler-configuration.yaml"
 _MOVED: Final = range(4, SIZES.workloads, 5)  # workloads; twice the moves that the preset allows in ten minutes
 _APART_EVERY: Final = 4  # workloads
-_MOST_OF_STOCK: Final = 1.25
 _ROUNDS: Final = 3
 _CLOSE_ROUNDS: Final = 5  # where single rounds differ by more than the margin to the target
 _BOUND_WITHIN: Final = 180.0
@@ -59,6 +62,7 @@ class SchedulerSetup:
     settings: Mapping[str, object] = field(default_factory=dict)
     entry: Mapping[str, object] = field(default_factory=dict)
     stock: bool = False  # nothing of the shipped configuration but the profile's name
+    own: bool = False  # the file of `assess` and the extender's own account, in place of the second scheduler's
 
     def configuration(self, url: str) -> dict[str, Any]:
         """Return the KubeSchedulerConfiguration for an extender that listens at `url`."""
@@ -66,35 +70,38 @@ class SchedulerSetup:
         if self.stock:
             head = {key: shipped[key] for key in ("apiVersion", "kind")}
             return head | {"profiles": [{"schedulerName": population.SCHEDULER}]}
+        if self.own:
+            shipped = yaml.safe_load(CONFIGURATION) | {"profiles": [{"schedulerName": population.SCHEDULER}]}
         entry = {**shipped["extenders"][0], "urlPrefix": f"{url}/v1", "httpTimeout": _TIMEOUT, **self.entry}
         return {**shipped, "extenders": [entry] if self.extender else [], **self.settings}
 
 
 @dataclass(frozen=True, slots=True)
 class RateComparison:
-    """Two set-ups, and the target for the ratio of their rates if there is one."""
+    """Two set-ups, and any targets: the `least` ratio of their rates, and the `most_cpu` of their processor times."""
 
     row: str
     measured: SchedulerSetup
     reference: SchedulerSetup
     least: float | None = None
     rounds: int = _ROUNDS
+    most_cpu: float | None = None
 
     def cost(self, turns: Mapping[SchedulerSetup, Sequence[Turn]]) -> BenchResult:
         """Compare the processor time. The target is met only if every replacement is on its node."""
         rounds = [*zip(turns[self.measured][: self.rounds], turns[self.reference][: self.rounds], strict=True)]
         ratios = [ours.seconds / theirs.seconds for ours, theirs in rounds]
-        ratio, judged = statistics.median(ratios), self.measured is _BAYPLAN
+        ratio = statistics.median(ratios)
         landed, moved = sum(ours.landed for ours, _ in rounds), len(rounds) * len(_MOVED)
         what = f"kube-scheduler's CPU time a pod, {SIZES.nodes:,} nodes: {self.measured.label} ÷ {self.reference.label}"
         landings = f"{landed} of {moved} replacements on their node"
         return BenchResult(
             row=self.row,
             what=what,
-            target=f"≤ {_MOST_OF_STOCK:g}" if judged else "",
+            target="" if self.most_cpu is None else f"≤ {self.most_cpu:g}",
             seen=", ".join(f"{ours.seconds * 1e3:.1f} ÷ {theirs.seconds * 1e3:.1f} ms" for ours, theirs in rounds),
             ratio=f"{ratio:.2f}",
-            met=(ratio <= _MOST_OF_STOCK and landed == moved) if judged else None,
+            met=None if self.most_cpu is None else (ratio <= self.most_cpu and landed == moved),
             remarks=landings,
             cells=(what, f"{ratio:.2f} ({min(ratios):.2f} to {max(ratios):.2f}); {landings}"),
         )
@@ -120,11 +127,13 @@ class RateComparison:
 
 
 _BAYPLAN: Final = SchedulerSetup("Bayplan", settings={"percentageOfNodesToScore": 1})
+_OWN: Final = SchedulerSetup("own scheduler with Bayplan", own=True)
 _STOCK: Final = SchedulerSetup("stock", None, stock=True)
 _ALL_NODES: Final = SchedulerSetup("Bayplan on all nodes")
 _GO: Final = SchedulerSetup("Go echo", "go")
 COMPARISONS: Final = (
-    RateComparison("bind", _BAYPLAN, _STOCK, rounds=_CLOSE_ROUNDS),
+    RateComparison("bind", _BAYPLAN, _STOCK, rounds=_CLOSE_ROUNDS, most_cpu=1.25),
+    RateComparison("bind", _OWN, _STOCK, least=0.5, rounds=_CLOSE_ROUNDS, most_cpu=1.8),
     RateComparison("bind", _ALL_NODES, _STOCK, rounds=2),
     RateComparison("tuning", _ALL_NODES, _GO, least=1.1, rounds=_CLOSE_ROUNDS),
     RateComparison("tuning", _ALL_NODES, SchedulerSetup("Flask echo", "flask"), least=0.9),
@@ -151,7 +160,7 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
         own = objects.pod("bayplan", PodShape(spec={"nodeName": population.node_name(0)}))
         plane.admin.create(cluster_objects.PODS, own)
         owners = crowd.workloads(range(SIZES.workloads), replicas=SIZES.pods // SIZES.workloads)
-        turns = _Turns(stage, plane, crowd, policy, owners)
+        turns = _Turns(stage, plane, crowd, policy, owners, _grant_extenders_rights(plane))
         for number in range(max(one.rounds for one in comparisons)):
             due = {side for one in comparisons if number < one.rounds for side in (one.measured, one.reference)}
             for side in reversed(seen) if number % 2 else seen:
@@ -161,6 +170,14 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
         if one.reference.stock:
             yield one.cost(seen)
         yield one.result({side: [turn.rate for turn in taken] for side, taken in seen.items()})
+
+
+def _grant_extenders_rights(plane: ControlPlane) -> Path:
+    """Return a kubeconfig of the extender's account, with the shipped roles and the fenced right to nominate."""
+    plane.kubectl("apply", "-f", str(_DEPLOY / "common" / "extender-rbac.yaml"))
+    plane.kubectl("apply", "-f", str(_DEPLOY / "common" / "reach-fence.yaml"))
+    plane.kubectl("apply", "-k", str(_DEPLOY / "components" / "extender-nominate"))
+    return plane.kubeconfig("bayplan-extender", plane.service_account_token(OWN, "bayplan-extender"))
 
 
 def _move(workload: int) -> EvictionRecord:
@@ -189,6 +206,7 @@ class _Turns:
     crowd: BulkCreator
     policy: str
     owners: Mapping[int, str]
+    extenders_kubeconfig: Path
 
     def take(self, side: SchedulerSetup) -> Turn:
         """Let a new scheduler bind all pods, and delete them again."""
@@ -198,7 +216,7 @@ class _Turns:
         plane.stop_scheduler(population.SCHEDULER)
         self.crowd.each(moves, lambda api, move: api.create(RECORDS, encode_record(move, OWN)))
         self.crowd.pods(map(self._pod, range(SIZES.pods)))
-        with self._extender(side.extender) as url, Observer(plane.admin, "/api/v1/pods") as observer:
+        with self._extender(side) as url, Observer(plane.admin, "/api/v1/pods") as observer:
             scheduler = plane.start_scheduler(population.SCHEDULER, side.configuration(url))
             wait_until(lambda: len(_bound(observer)) == SIZES.pods, "all binds", timeout=_BOUND_WITHIN, interval=0.5)
             seconds = metering.processor_time(scheduler.pid) - start
@@ -221,12 +239,14 @@ class _Turns:
         return pod
 
     @contextmanager
-    def _extender(self, name: str | None) -> Iterator[str]:
-        """Run an extender and yield its URL."""
+    def _extender(self, side: SchedulerSetup) -> Iterator[str]:
+        """Run a set-up's extender and yield its URL."""
+        name = side.extender
         if name is None:
             yield ""
         elif name == "bayplan":
-            with self.stage.extender(self.policy, self.plane.admin_kubeconfig) as extender:
+            kubeconfig = self.extenders_kubeconfig if side.own else self.plane.admin_kubeconfig
+            with self.stage.extender(self.policy, kubeconfig) as extender:
                 # It is ready before its first poll, and until then it has nothing to decide.
                 wait_until(lambda: setup.scrape(extender).value("bayplan_extender_refusable_nodes"), "node scores")
                 yield self.stage.url(name)

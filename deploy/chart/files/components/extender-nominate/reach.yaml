@@ -1,0 +1,11 @@
+# Puts this component's writes under common/reach-fence.yaml.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: bayplan-reach-extender-nominate
+spec:
+  policyName: bayplan-reach
+  validationActions: [Deny]
+  matchResources:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
