@@ -4,19 +4,20 @@ A stand-in replaces the real API server, because two of those would take longer 
 """
 
 import time
-from statistics import fmean
 from typing import Final
 
 import orjson
 
 from bench import population
 from bench.loads import traits
+from bench.metering import MeteredService
 from bench.moves import MoveLog
 from bench.rows import cycle, rules
-from bench.rows.cycle import Contest, Costs
+from bench.rows.cycle import Contest
 from bench.setup import BenchEnvironment
 from controlplane import objects
 from controlplane.objects import Object
+from controlplane.waiting import wait_until
 
 _CONTESTS: Final = {
     "cycle": cycle.installed_contest,
@@ -41,11 +42,30 @@ def measure_side(stage: BenchEnvironment, wanted: frozenset[str]) -> None:
             stage.single_run(policy, kubeconfig, label=f"a single run, {size}")
             stage.side.report_decisions(f"moves of {_RUNS} single runs", (f"run {run}: {move}" for move in log.take()))
             log.forget()
-        costs = Costs()
-        cycle.measure_loop(stage, policy, kubeconfig, costs, interval=contest.interval)
-        # A median would hide the cycles that read all nodes or all records.
-        stage.side.report(f"a steady cycle, {size}, s", fmean(costs.processor))
+        with stage.descheduler(policy, kubeconfig, interval=f"{contest.interval:g}s") as service:
+            stage.side.report(f"a steady cycle, {size}, s", _steady_cycle(stage, service, interval=contest.interval))
         stage.side.report_decisions("moves of the loop", map(str, log.take()))
+
+
+def _steady_cycle(stage: BenchEnvironment, service: MeteredService, *, interval: float) -> float:
+    """Return the mean processor time of a cycle. A median would hide those that read all nodes or all records."""
+
+    def wait_for_cycle(number: float) -> float:
+        """Return the count of cycles once it has reached this number."""
+        wait_until(lambda: cycles_done() >= number, "the next cycle", timeout=900, interval=interval / 10)
+        return cycles_done()
+
+    def cycles_done() -> float:
+        return cycle.read_cycles(stage, service)[0]
+
+    wait_for_cycle(cycle.WARM_CYCLES)
+    stage.side.meet("steady cycles")
+    first = wait_for_cycle(cycles_done() + 1)
+    before = service.processor_time()
+    # Asking for the count costs the descheduler processor time, so do not ask until the last cycle is near.
+    time.sleep((cycle.CYCLES - 0.2) * interval)
+    last = wait_for_cycle(max(first + cycle.CYCLES, cycles_done() + 1))
+    return (service.processor_time() - before) / (last - first)
 
 
 def _saved_cluster(contest: Contest) -> Object:

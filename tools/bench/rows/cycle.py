@@ -45,9 +45,9 @@ SIZES: Final = ClusterSize(nodes=1_000, pods=10_000, workloads=500)
 _HOT: Final = 5
 _PER_NODE: Final = SIZES.pods // SIZES.nodes
 _INTERVAL: Final = 3.0
-_WARM: Final = 2
+WARM_CYCLES: Final = 2
 STEP: Final = 15.0  # the presets'
-_CYCLES: Final = 8  # two calm steps
+CYCLES: Final = 8  # two calm steps
 _TURNS: Final = 2
 _RUNS: Final = 5
 _SETTLED: Final = 200.0  # seconds after which no pod counts as new under the policy
@@ -361,9 +361,9 @@ def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs:
     def has_passed(count: float) -> bool:
         return read()[0] > count
 
-    wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=900, interval=0.25)
+    wait_until(lambda: read()[0] >= WARM_CYCLES, "the first cycles", timeout=900, interval=0.25)
     readings: list[tuple[float, dict[str, float], float]] = []
-    while len(readings) <= _CYCLES:
+    while len(readings) <= CYCLES:
         last = read()[0]
         time.sleep(interval * 0.8)  # then poll: a reading just after a cycle has all of it, and none of the next
         wait_until(partial(has_passed, last), "the next cycle", timeout=900, interval=interval / 10)
