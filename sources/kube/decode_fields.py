@@ -160,11 +160,18 @@ def intern_or_none(text: str | None) -> str | None:
     return sys.intern(text) if text else None
 
 
+@lru_cache(maxsize=256)
+def shared_seconds(seconds: float) -> float:
+    """Return a duration that many objects have, such as a grace period, as one float that they share."""
+    return float(seconds)
+
+
 def labels_of(raw: dict[str, str] | None) -> dict[str, str]:
     """Return an object's labels as a shared mapping, which callers must not modify."""
     return _LABELS.of(raw) if raw else _NO_LABELS
 
 
+@lru_cache(maxsize=256)  # a pod is often created, bound and started in one second, and then keeps one float for all
 def unix_seconds(text: str) -> float:
     """Convert a timestamp such as `2026-03-01T12:00:00Z` to Unix seconds. Fractions of a second are allowed.
 

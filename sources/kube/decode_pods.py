@@ -7,6 +7,7 @@ This code runs for every pod in the cluster, so it uses plain loops: calling `an
 
 import posixpath
 import re
+import sys
 from collections.abc import Iterable, Mapping
 from copy import copy
 from dataclasses import fields, make_dataclass
@@ -47,6 +48,7 @@ from sources.kube.decode_fields import (
     pod_constraints,
     repelling_constraints,
     resources,
+    shared_seconds,
     unix_seconds,
     unix_seconds_or_none,
 )
@@ -93,11 +95,13 @@ def pod_requests(spec: _Raw, status: _Raw) -> Resources:
 
 
 def _requests_and_parts(spec: _Raw, status: _Raw) -> tuple[Resources, RequestParts]:
+    init = spec.get("initContainers")
+    init_statuses = status.get("initContainerStatuses")
     return _REQUESTS.of(
         [*map(_container, spec["containers"])],
-        [*map(_container, spec.get("initContainers") or ())],
+        [*map(_container, init)] if init else (),
         [*map(_granted, status.get("containerStatuses") or ())],
-        [*map(_granted, status.get("initContainerStatuses") or ())],
+        [*map(_granted, init_statuses)] if init_statuses else (),
         [spec.get("overhead"), _resize_is_infeasible(status), handed_out(status, "requests")],
         [(spec.get("resources") or {}).get("requests"), *_granted_whole(status)],
     )
@@ -224,9 +228,10 @@ def decode_pod(raw: _Raw) -> Pod:
         spec = {**spec, "affinity": without_preference(spec.get("affinity"))}
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
-    _read_signs(pod, metadata, spec)
-    pod.limits = _limits(spec, status)
-    pod.start_allowance = decode_start_allowance(spec)
+    running = _running_containers(spec)
+    _read_signs(pod, metadata, running)
+    pod.limits = _limits(running, spec, status)
+    pod.start_allowance = shared_seconds(decode_start_allowance(spec))
     if pod.devices:
         pod.device_claims = decode_device_claims(spec, status)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
@@ -239,7 +244,7 @@ def _read_protections(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: AN
     annotations = metadata.get("annotations") or _EMPTY
     pod.annotations = annotations_to_keep(annotations, labels=_EMPTY)  # a pod keeps all its labels anyway
     pod.static = _is_static(annotations, metadata)
-    pod.grace_seconds = float(_grace(metadata, spec))
+    pod.grace_seconds = shared_seconds(_grace(metadata, spec))
     if pod.terminating:
         pod.grace_ends_at = unix_seconds(metadata["deletionTimestamp"])
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
@@ -277,8 +282,8 @@ def _running_containers(spec: _Raw) -> list[_Raw]:
     return running
 
 
-def _limits(spec: _Raw, status: _Raw) -> Resources:
-    given = [(one.get("resources") or _EMPTY).get("limits") for one in _running_containers(spec)]
+def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
+    given = [(one.get("resources") or _EMPTY).get("limits") for one in running]
     whole = (spec.get("resources") or _EMPTY).get("limits")
     return _LIMITS.of(given, whole, handed_out(status, "limits")) if whole or (given and all(given)) else NOTHING
 
@@ -294,17 +299,15 @@ def _total_limits(containers: list[_Raw | None], whole: _Raw | None, extra: _Raw
 _LIMITS: Final = DecodeCache(_total_limits)
 
 
-def _read_signs(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+def _read_signs(pod: Any, metadata: _Raw, running: list[_Raw]) -> None:  # noqa: ANN401  # a `_PodDraft`
     """Add the signs of state and of work in progress. Only their words are kept, because commands may hold secrets.
 
     Other init containers than sidecars do not count: they only wait for a store, or prepare it.
     """
     containers = [
-        (raw.get("name"), raw.get("image"), raw.get("command"), raw.get("args"), raw.get("ports"))
-        for raw in _running_containers(spec)
+        (raw.get("name"), raw.get("image"), raw.get("command"), raw.get("args"), raw.get("ports")) for raw in running
     ]
-    labels = metadata.get("labels") or _EMPTY
-    component = labels.get("app.kubernetes.io/component") or labels.get("component") or ""
+    component = pod.labels.get("app.kubernetes.io/component") or pod.labels.get("component") or ""
     owner = pod.owner and (pod.owner.kind, pod.owner.name)
     pod.data_store, pod.state_sign, pod.work_sign = _SIGNS.of(containers, owner, component)
 
@@ -389,22 +392,28 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     """Return a mutable pod with the fields that `decode_pod` and `decode_lean_pod` both need."""
     conditions = {one["type"]: one for one in status.get("conditions") or ()}
     scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
-    pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
-    pod.labels = labels_of(metadata.get("labels"))
+    pod = _PodDraft(
+        namespace=sys.intern(metadata["namespace"]),
+        name=metadata["name"],
+        uid=metadata["uid"],
+        labels=labels_of(metadata.get("labels")),
+        annotations=_EMPTY,  # by default each pod would get an empty dictionary of its own
+    )
     pod.owner = controller_of(metadata)
     if mark := find_mark(pod.labels):
         _read_marks(pod, metadata, mark)
     elif pod.owner is None:
         pod.owner = _adopter(pod.labels, metadata)
     pod.node = intern_or_none(spec.get("nodeName"))
-    pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
-    pod.scheduler_name = intern_text(spec.get("schedulerName") or "default-scheduler")
+    if nominated_node := status.get("nominatedNodeName"):
+        pod.nominated_node = sys.intern(nominated_node)
+    pod.scheduler_name = sys.intern(spec.get("schedulerName") or "default-scheduler")
     pod.phase = _phase(status.get("phase") or Phase.PENDING)
     pod.ready = ready is not None and ready.get("status") == "True"
     pod.created_at = unix_seconds(metadata["creationTimestamp"])
     pod.bound_at = _since(scheduled, "True") if pod.node else None
     # The kubelet's timestamps use the node's clock; a slow one must not make the pod look older than it can be.
-    earliest = max(pod.created_at, pod.bound_at or pod.created_at)
+    earliest = _not_before(pod.created_at, pod.bound_at) or pod.created_at
     pod.started_at = _not_before(earliest, unix_seconds_or_none(status.get("startTime")))
     pod.ready_since = _not_before(earliest, _since(ready, "True"))
     if scheduled is not None and scheduled.get("status") != "True":
@@ -413,7 +422,7 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         pod.unschedulable_since = None if only_waits else _since(scheduled, "False")
     pod.terminating = metadata.get("deletionTimestamp") is not None
     pod.priority = int(spec.get("priority") or 0)
-    pod.priority_class = intern_text(spec.get("priorityClassName") or "")
+    pod.priority_class = sys.intern(spec.get("priorityClassName") or "")
     pod.preempts = spec.get("preemptionPolicy") != "Never"
     if pod.priority < 0:
         containers = (*spec["containers"], *(spec.get("initContainers") or ()))
@@ -511,13 +520,16 @@ def _since(condition: _Raw | None, status: str) -> float | None:
 
 
 def _not_before(earliest: float, at: float | None) -> float | None:
-    return None if at is None else max(earliest, at)
+    return at if at is None or at > earliest else earliest
 
 
 def _is_static(annotations: _Raw, metadata: _Raw) -> bool:
     if _MIRROR in annotations or annotations.get(_CONFIG_SOURCE, "api") != "api":
         return True
-    return "Node" in [one.get("kind") for one in metadata.get("ownerReferences") or ()]
+    for reference in metadata.get("ownerReferences") or ():  # noqa: SIM110
+        if reference.get("kind") == "Node":
+            return True
+    return False
 
 
 def _grace(metadata: _Raw, spec: _Raw) -> float:

@@ -22,7 +22,8 @@ def decode_start_allowance(spec: _Raw) -> float:
     """
     seconds = 0
     for container in spec["containers"]:
-        seconds = max(seconds, _allowance_of(container))
+        if allowance := _allowance_of(container):
+            seconds = max(seconds, allowance)
     for container in spec.get("initContainers") or ():
         seconds += _allowance_of(container)
         if container.get("name") == _MODEL_DOWNLOADER:
@@ -35,8 +36,9 @@ def _allowance_of(container: _Raw) -> int:
     if readiness := container.get("readinessProbe"):
         seconds = readiness.get("initialDelaySeconds") or 0
     # Without a startup probe, a slow program is kept alive by a late first liveness probe.
-    if liveness := container.get("livenessProbe"):
-        seconds = max(seconds, liveness.get("initialDelaySeconds") or 0)
+    liveness = container.get("livenessProbe")
+    if liveness and (delay := liveness.get("initialDelaySeconds")):
+        seconds = max(seconds, delay)
     if (startup := container.get("startupProbe")) is not None:
         seconds += _time_until_restart(startup)
     return seconds
