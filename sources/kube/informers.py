@@ -8,7 +8,7 @@ import logging
 import math
 import random
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from itertools import chain
@@ -30,6 +30,7 @@ from sources.kube.api import (
     Undecodable,
     status_error,
 )
+from sources.kube.cached_versions import CachedVersions, version_of, went_back
 from sources.kube.catching_up import LONG_LIST, catch_up
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind, path_of, raw_pages
@@ -48,6 +49,8 @@ _REDISCOVER_AFTER: Final = 60.0  # seconds between checks for an optional kind t
 _MIN_WATCH_DURATION: Final = 1.0  # a watch that ends sooner counts as a failure, or we would ask in a tight loop
 # A watch gets 429 while the server fills its cache, as for a new CRD. This many in a row are no cause for a warning.
 _USUAL_THROTTLES: Final = 3
+# Seconds without news, after which a list no longer pauses. A cache is stale after 150, a continue token lasts 300.
+_PAUSES_END_AFTER: Final = 30.0
 T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
@@ -75,10 +78,12 @@ class ReflectorTiming:
 class Reflector(Generic[T]):
     """A cache of the objects of one kind. One thread calls `run`; any thread may read.
 
-    A broken watch resumes from the last resource version. If that has expired (410), the kind is listed again and only
-    real changes are reported. A kind that fits in one page is also listed again after a long silence, because only a
-    response distinguishes a quiet cluster from a dead connection. If `kind` is replaced, all objects are listed and
-    decoded again after the next event or bookmark.
+    A broken watch resumes from the last resource version. If that has expired (410), the kind is listed again, and only
+    the objects that changed are decoded and reported. A kind that fits in one page is also listed again after a long
+    silence, because only a response distinguishes a quiet cluster from a dead connection.
+
+    So `kind.decode` must depend on nothing but the object. To decode in another way, replace `kind`. All objects are
+    then listed and decoded again after the next event or bookmark.
     """
 
     def __init__(
@@ -96,6 +101,7 @@ class Reflector(Generic[T]):
         self._clock = pace.clock
         self._random = random.Random(pace.seed)  # noqa: S311  # spreads reconnections, keeps no secret
         self._values: dict[str, T] = {}
+        self._cached_versions = CachedVersions()
         self._snapshot: Indexer[T] | None = None
         self._changes: dict[str, T | None] = {}  # since the snapshot
         self._lock = threading.Lock()
@@ -148,7 +154,7 @@ class Reflector(Generic[T]):
             began = self._clock.monotonic()
             self.step(stop)
             if self.problem and not needed():
-                self._finish_list(set(), set())
+                self._finish_list(gone=self.values(), odd=set())
                 return
             lived = self._clock.monotonic() - began >= _MIN_WATCH_DURATION
             failures = 0 if lived and not self.problem else failures + 1
@@ -169,17 +175,21 @@ class Reflector(Generic[T]):
 
     def _once(self, stop: threading.Event) -> None:
         if self._listed_as is not self.kind:
-            self._listed_as, self._version = self.kind, None
+            self._listed_as = self.kind
+            self._version = None
+            self._cached_versions.forget_all()
         if self._version is None:
             path = path_of(self._api, self.kind)
             if path is None:
                 self.served = False
-                self._finish_list(set(), set())
+                self._finish_list(gone=self.values(), odd=set())
                 if self.kind.needs:  # a simulation that lacks the right must not wait in `step`
                     self._retry_after = _REDISCOVER_AFTER
                 else:
                     stop.wait(_REDISCOVER_AFTER)
                 return
+            if path != self._path:  # another API version shows the same object with other fields
+                self._cached_versions.forget_all()
             self._path = path
             self._version = self._list(stop)
             self.served = True
@@ -205,28 +215,42 @@ class Reflector(Generic[T]):
         return longest * self._random.uniform(0.5, 1.0)
 
     def _list(self, stop: threading.Event) -> str | None:
-        seen: set[str] = set()
+        unlisted = self.values()
         odd: set[str] = set()
         version = None
-        for page in raw_pages(self._api, self._path, limit=self.kind.page, select=self.kind.select):
+        asked_at = self._clock.monotonic()
+        pages = raw_pages(self._api, self._path, limit=self.kind.page, select=self.kind.select)
+        for number, page in enumerate(pages):
+            if number > 0:
+                self._give_way(stop, seconds=self._clock.monotonic() - asked_at)
+                asked_at = self._clock.monotonic()
             if stop.is_set():
                 return None
+            version = page.resource_version
+            self._cached_versions.follow_server(version)
             with COLLECTOR.paused():
                 for raw in page.items:
-                    if (key := self._take(raw)) is not None:
-                        seen.add(key)
+                    if (key := self._take(raw, skip_unchanged=True)) is not None:
+                        unlisted.pop(key, None)
                     if self.skipped:
                         odd.add(name_of(raw))
-            version = page.resource_version
-        self._finish_list(seen, odd)
+        self._finish_list(gone=unlisted, odd=odd)
         return version
 
-    def _finish_list(self, seen: AbstractSet[str], odd: AbstractSet[str]) -> None:
+    def _give_way(self, stop: threading.Event, *, seconds: float) -> None:
+        """Pause between two pages, so that the threads that answer requests get the interpreter.
+
+        The first list never pauses, because `stale_for` is infinite until it is complete.
+        """
+        if self.stale_for() + seconds < _PAUSES_END_AFTER:
+            stop.wait(seconds)
+
+    def _finish_list(self, *, gone: Iterable[str], odd: AbstractSet[str]) -> None:
         """Remove cached objects that were not in the latest list, and mark the cache as synced.
 
-        `seen` has the keys of the listed objects. `odd` has the names of the listed objects that were malformed.
+        `gone` has the keys of those objects. `odd` has the names of the listed objects that were malformed.
         """
-        for key in self.values().keys() - seen:
+        for key in gone:
             self._drop(key)
         self._clear_skipped(self.skipped.keys() - odd)
         self._mark_fresh()
@@ -258,8 +282,9 @@ class Reflector(Generic[T]):
         if kind == "ERROR":
             code = raw.get("code")
             raise status_error(code if isinstance(code, int) else 500, raw)
-        version = _version_of(raw) or self._version
-        if _went_back(self._version, version):
+        version = version_of(raw) or self._version
+        self._cached_versions.follow_server(version)
+        if went_back(self._version, version):
             text = f"the resourceVersion of {self.kind.path} went backwards from {self._version} to {version}"
             raise status_error(410, {"reason": "Expired", "message": text})
         if kind in {"ADDED", "MODIFIED"}:
@@ -273,12 +298,16 @@ class Reflector(Generic[T]):
     def _mark_fresh(self) -> None:
         self._alive_at = self._clock.monotonic()
 
-    def _take(self, raw: _Raw) -> str | None:
+    def _take(self, raw: _Raw, *, skip_unchanged: bool = False) -> str | None:
         try:
             key = decode_checked(self.kind.key, raw)
         except MalformedObject as problem:
             self._skip(raw, problem)
             return None
+        is_new = key not in self._values
+        if skip_unchanged and not is_new and self._cached_versions.is_unchanged(key, raw):
+            self._unskip(raw)
+            return key
         try:
             value = decode_checked(self.kind.decode, raw)
         except MalformedObject as problem:
@@ -286,6 +315,7 @@ class Reflector(Generic[T]):
             self._drop(key)
             return key
         self._unskip(raw)
+        self._cached_versions.remember(key, raw, is_new=is_new)
         self._put(key, value)
         return key
 
@@ -324,6 +354,7 @@ class Reflector(Generic[T]):
             self._on_change(before, value)
 
     def _drop(self, key: str) -> None:
+        self._cached_versions.forget(key)
         with self._lock:
             before = self._values.pop(key, None)
             self._note(key, None)
@@ -336,22 +367,6 @@ class Reflector(Generic[T]):
             self._changes[key] = value
             if len(self._changes) > len(self._values):  # starting afresh is then quicker, and bounds the memory
                 self._snapshot, self._changes = None, {}
-
-
-def _version_of(raw: _Raw) -> str | None:
-    metadata = raw.get("metadata")
-    version = metadata.get("resourceVersion") if isinstance(metadata, dict) else None
-    return version if isinstance(version, str) else None
-
-
-def _went_back(known: str | None, now: str | None) -> bool:
-    """Return whether the resource version went backwards.
-
-    This happens after an etcd restore, which undoes changes without sending events.
-    """
-    if known is None or now is None or not (known.isdecimal() and now.isdecimal()):
-        return False
-    return int(now) < int(known)
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,7 +37,7 @@ class WorkloadIndex:
         self._watch = watch
         self._lock = threading.RLock()
         self._growing = -math.inf, True
-        # No pod is kept here: a new list replaces equal pods unreported, so each would be in memory twice.
+        # No pod is kept here: the watch replaces equal pods unreported, so each would be in memory twice.
         self._named: dict[str, dict[str, str]] = {}  # UIDs, by namespace and name
         self._replicas: dict[tuple[str, str], dict[str, float]] = {}  # since when Ready, by workload and UID
         self._moves: dict[tuple[str, str], dict[str, str]] = {}  # the marks of detached pods, likewise
