@@ -31,10 +31,13 @@ class Release:
 
 def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Release]:
     """Yield each switch that frees some of these pods from every rail, and both if they free more than either."""
+    candidates = [typical_candidate(pod, context) for pod in held]
     most = 0
     for settings in CHOICES:
         changed = replace(context, policy=with_released(context.policy, settings))
-        freed = [pod for pod in held if next(lasting_refusals(pod, changed), None) is None]
+        # Asking all rails is slow, and needless for a pod that still has volumes to lose.
+        without_volumes = [candidate.pod for candidate in candidates if not kept_volumes(candidate, changed)]
+        freed = [pod for pod in without_volumes if next(lasting_refusals(pod, changed), None) is None]
         if len(freed) > (most if len(settings) > 1 else 0):
             lost = Counter(name for pod in freed for name in kept_volumes(typical_candidate(pod, context), context))
             volumes = tuple(sorted(lost, key=lambda name: (-lost[name], name)))

@@ -44,8 +44,10 @@ def parse_quantity(text: str | float) -> Fraction:
     if match is None:
         raise QuantityError(f"invalid quantity {text!r}: expected a number such as 2, 250m, 1.5Gi or 12e6")
     number, suffix, exponent = match.groups()
-    scale = _SCALES[suffix] if suffix else Fraction(10) ** int(exponent or 0)
-    return Fraction(number) * scale
+    value = Fraction(int(number)) if number.isdecimal() else Fraction(number)  # reading a text is several times slower
+    if suffix:
+        return value * _SCALES[suffix]
+    return value * Fraction(10) ** int(exponent) if exponent else value
 
 
 def milli(text: str | float) -> int:
