@@ -109,7 +109,9 @@ class IndexedNames(PackedNames):
 def _quoted(data: NDArray[np.uint8], commas: Indexes) -> bool:
     """Return whether every comma has a quote on both sides and there are no other quotes."""
     quotes = data == _QUOTE
-    return bool(np.count_nonzero(quotes) == 2 * len(commas) and (quotes[commas - 1] & quotes[commas + 1]).all())
+    return bool(
+        np.count_nonzero(quotes) == 2 * len(commas) and (quotes.take(commas - 1) & quotes.take(commas + 1)).all()
+    )
 
 
 def _hashes(data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> Hashes:
@@ -189,9 +191,10 @@ class NodeTable:
     def _rows(self, names: IndexedNames) -> Indexes:
         """Return the table row of each name.
 
-        The first row of the name's hash bucket is tried before a binary search. Unknown nodes share one extra row.
+        The first two rows of the name's hash bucket are tried before a binary search. Unknown nodes share a row.
         """
         rows = self._first.take((names.hashes >> _TO_BUCKET).view(np.int64))
+        rows += self._hashes.take(rows, mode="clip") != names.hashes
         others = np.flatnonzero(self._hashes.take(rows, mode="clip") != names.hashes)
         hashes = names.hashes[others]
         near = self._hashes.searchsorted(hashes)

@@ -28,7 +28,7 @@ class ReplicaTracker:
     def __init__(self, cache: PodAndNodeCache) -> None:
         self._cache = cache
         self._lock = threading.Lock()
-        self._bound: dict[_Workload, set[str]] = {}
+        self._bound: dict[_Workload, dict[str, None]] = {}  # UIDs; a set takes twice the memory
         self._vacated_at = OrderedDict[_Workload, float]()  # oldest first
         self._first: dict[_Workload, _FirstReplacement] = {}
 
@@ -40,7 +40,7 @@ class ReplicaTracker:
             if before is not None and (workload := _group_of(before)):
                 self._leave(workload, before.uid, now)
             if after is not None and _is_bound(after) and (workload := _group_of(after)):
-                self._bound.setdefault(workload, set()).add(after.uid)
+                self._bound.setdefault(workload, {})[after.uid] = None
 
     def replaces_last(self, pod: Pod, *, evicted: Container[str] = (), now: float) -> bool:
         """Return whether a workload that has lately run needs this pod to serve, and no sibling is on its way."""
@@ -62,8 +62,12 @@ class ReplicaTracker:
             return []
         with self._lock:
             residents = self._cache.residents(self._bound.get(workload, ()))
-        replicas = [resident.pod for resident in residents if resident is not None]
-        return [replica for replica in replicas if not self._is_being_drained(replica)]
+        replicas = []
+        for resident in filter(None, residents):
+            node = self._cache.nodes.get(resident.pod.node or "")
+            if node is None or not is_draining(node):
+                replicas.append(resident.pod)
+        return replicas
 
     def found_place(self, pod: Pod, *, preempts: bool, now: float) -> None:
         """Note that such a pod has a node, or preempts for one. The watch would show that after its siblings ask."""
@@ -75,10 +79,6 @@ class ReplicaTracker:
                 self._first = {key: one for key, one in self._first.items() if self._is_on_its_way(one, now)}
                 self._first[workload] = _FirstReplacement(pod.uid, now, preempts)
 
-    def _is_being_drained(self, pod: Pod) -> bool:
-        node = self._cache.nodes.get(pod.node or "")
-        return node is not None and is_draining(node)
-
     def _is_on_its_way(self, first: _FirstReplacement, now: float) -> bool:
         awaits_victims = first.preempts and self._cache.waits(first.uid)
         return now < first.at + (_REMEMBERED_FOR if awaits_victims else _SEEN_WITHIN)
@@ -86,9 +86,9 @@ class ReplicaTracker:
     def _leave(self, workload: _Workload, uid: str, now: float) -> None:
         if workload in self._first and self._first[workload].uid == uid:
             del self._first[workload]
-        if uid not in (bound := self._bound.get(workload, set())):
+        if uid not in (bound := self._bound.get(workload, {})):
             return
-        bound.remove(uid)
+        del bound[uid]
         if not bound:
             del self._bound[workload]
             self._vacated_at[workload] = now

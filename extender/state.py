@@ -5,7 +5,7 @@ Each kind of object has a single writer, its watch; requests only read.
 
 import sys
 import threading
-from collections import Counter, deque
+from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
@@ -43,10 +43,10 @@ class PodAndNodeCache:
         self._pending: dict[str, Pod] = {}
         self._refused: dict[str, float] = {}  # when each pending pod was first seen unschedulable
         self._turns: dict[str, deque[PodTransition]] = {}
-        self._requested: dict[str, Counter[str]] = {}
+        self._requested: dict[str, dict[str, int]] = {}
         self._workloads_on: dict[str, list[str]] = {}
         self._kinds_on: dict[str, list[str]] = {}  # in the same order
-        self._pods_by_kind = Counter[tuple[str, str]]()  # by workload and kind
+        self._pods_by_kind = defaultdict[tuple[str, str], int](int)  # by workload and kind
         self._namesakes: tuple[Tolerances, bool] | None = None  # the last answer of `_has_namesakes`
         self._memory = memory
         self._lock = threading.Lock()
@@ -88,14 +88,16 @@ class PodAndNodeCache:
     def put(self, pod: Pod, *, now: float) -> str | None:
         """Record a new or changed pod. If it was just bound or has just terminated, return its node."""
         with self._lock:
-            if pod.node is None and not pod.ended:
+            if pod.ended:
+                self._forget_waiter(pod.uid)
+                return self._leave(pod.uid, now)
+            if pod.node is None:
                 self._pending[pod.uid] = pod
                 if pod.unschedulable_since is not None:
                     self._refused.setdefault(pod.uid, now)
-            else:
-                self._forget_waiter(pod.uid)
-            if pod.node is None or pod.ended:
                 return self._leave(pod.uid, now)
+            if pod.uid in self._pending:
+                self._forget_waiter(pod.uid)
             known = self._residents.get(pod.uid)
             resident = self._residents[pod.uid] = WorkloadPod(pod, sys.intern(workload_of(pod)))
             if known is None:
@@ -162,26 +164,28 @@ class PodAndNodeCache:
         pod, workload = resident
         # A pod created with `nodeName` has no binding time; it arrived when it was created.
         at = pod.created_at if pod.bound_at is None else pod.bound_at
-        return self._turn(PodTransition(at, pod, workload), now)
+        if at < now - self._memory:
+            return None
+        return self._turn(PodTransition(at, pod, workload))
 
     def _leave(self, uid: str, now: float) -> str | None:
         resident = self._residents.pop(uid, None)
         if resident is None:
             return None
         self._count(resident, -1)
-        return self._turn(PodTransition(now, *resident, ended=True), now)
+        return self._turn(PodTransition(now, *resident, ended=True))
 
-    def _turn(self, turn: PodTransition, now: float) -> str | None:
-        if turn.pod.node is None or turn.at < now - self._memory:
+    def _turn(self, turn: PodTransition) -> str | None:
+        if turn.pod.node is None:
             return None
         self._turns.setdefault(turn.pod.node, deque()).append(turn)
         return turn.pod.node
 
     def _count(self, resident: WorkloadPod, sign: int) -> None:
         pod, workload = resident
-        amounts = self._requested.setdefault(workload, Counter())
+        amounts = self._requested.setdefault(workload, {})
         for resource, amount in pod.requests.amounts.items():
-            amounts[resource] += sign * amount
+            amounts[resource] = amounts.get(resource, 0) + sign * amount
         if not any(amounts.values()):
             del self._requested[workload]
         if sign > 0:

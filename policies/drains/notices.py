@@ -43,8 +43,10 @@ _SHORTEST_HOLD: Final = 20.0  # seconds; arbitrary: hardly a replacement would b
 
 def is_draining(node: Node) -> bool:
     """Return whether a node is cordoned or marked for removal."""
-    marked = (one.key in CLOSING_TAINTS or one.key.startswith(_HANDLER_TAINTS) for one in node.taints)
-    return node.cordoned or node.terminating or any(marked)
+    for taint in node.taints:  # a generator is slower, and a prioritize call asks about each sibling's node
+        if taint.key in CLOSING_TAINTS or taint.key.startswith(_HANDLER_TAINTS):
+            return True
+    return node.cordoned or node.terminating
 
 
 def is_doomed(node: Node, caller: str = "") -> bool:

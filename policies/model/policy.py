@@ -228,8 +228,10 @@ class Policy(Section):
     @property
     def ranks_by_risk(self) -> bool:
         """Whether new pods are placed by the risk of overload, instead of by the paper's buoyancy score."""
+        if self.signals.with_history:  # the usual case; each prioritize call asks
+            return True
         weighs_overload = any(rule.enabled and isinstance(rule, ExpectedOverloadRule) for rule in self.rules.values())
-        return bool(self.signals.with_history) or weighs_overload or self.protects_services
+        return weighs_overload or self.protects_services
 
     @property
     def learns_tolerances(self) -> bool:

@@ -46,7 +46,8 @@ def sibling_nodes(pod: Pod, others: Iterable[Pod]) -> list[str]:
     return [
         other.node
         for other in others
-        if other.owner == owner and other.namespace == pod.namespace and other.uid != pod.uid
+        if other.owner is owner or other.owner == owner  # replicas share one Owner, and `is` is much quicker
+        if other.namespace == pod.namespace and other.uid != pod.uid
         if other.node is not None and not other.terminating and not other.ended
     ]
 

@@ -186,7 +186,10 @@ def first_in_line(kinds: Iterable[str]) -> str:
 
 def kind_by_hash(labels: Container[str]) -> WorkloadKind:
     """Return the first kind whose hash is among a pod's labels, or the default traits."""
-    return next((kind for kind in SURGING if kind.hash_label in labels), _OTHER)
+    for kind in SURGING:  # a generator would slow the extender's first list
+        if kind.hash_label in labels:
+            return kind
+    return _OTHER
 
 
 def find_mark(labels: Container[str]) -> str | None:
