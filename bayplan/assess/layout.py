@@ -228,7 +228,7 @@ def _large_cluster_warnings(choice: LayoutChoice) -> Iterator[str]:
             f"above {ALWAYS_SEARCHED} nodes a preference is often missed, and emptying nodes needs gates; "
             "with --set steering.gates=true, a replacement waits for Bayplan to nominate its node"
         )
-    if choice.name.has_extender:
+    if choice.name is Layout.HOST:
         yield describe_cost(all_nodes=choice.all_nodes)
 
 

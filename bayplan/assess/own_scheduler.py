@@ -122,9 +122,9 @@ def scheduler_warnings(files: Sequence[SchedulerFile]) -> Iterator[str]:
 def describe_cost(*, all_nodes: bool) -> str:
     """Say what the extender costs kube-scheduler in a large cluster. The figures are those of the benchmark `bind`."""
     if all_nodes:
-        cost = "weighs every node, so it needs over three times the CPU time and binds pods at a quarter of the rate"
+        cost = "weighs every node, needs over three times the CPU time, and reaches about 30% of its top bind rate"
     else:
-        cost = "needs up to twice the CPU time and binds pods at about half the rate"
+        cost = "needs about twice the CPU time, and reaches about 40% of its top bind rate"
     return f"with the extender, a kube-scheduler for 1,000 nodes {cost}; the layout webhook avoids that"
 
 

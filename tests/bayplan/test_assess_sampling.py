@@ -26,7 +26,7 @@ def test_right_and_cost_come_above_100_nodes(write, nodes, is_large):
     screen = screen_of(write(cluster(nodes), HOST))
 
     assert written().get("extender", {}).get("nominate", False) is is_large
-    assert ("needs up to twice the CPU time" in screen) is is_large
+    assert ("needs about twice the CPU time" in screen) is is_large
     assert "KubeSchedulerConfiguration" in screen
     assert "percentageOfNodesToScore: 100" not in screen
 
