@@ -472,7 +472,7 @@ $(DEMO)/.installed: pyproject.toml uv.lock $(UV)
 	touch $@
 
 # With bytecode, so that no measured start has to compile its imports.
-$(BENCH)/.installed: pyproject.toml uv.lock $(UV) $(BENCH_PYTHON)
+$(BENCH)/.installed: pyproject.toml uv.lock $(UV) $(filter build/%,$(BENCH_PYTHON))
 	@$(BENCH_PYTHON) $(HAS_PGO) || { echo "BENCH_PYTHON: expected a Python built with PGO (--enable-optimizations), got $(BENCH_PYTHON)" >&2; exit 1; }
 	@echo "installing the locked packages into $(BENCH)"
 	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=$(BENCH) \

@@ -176,7 +176,7 @@ def _take_turns(
             if command:
                 _peer_run(stage, command, theirs)
         for _ in range(1 if contest.as_installed else _TURNS):
-            measure_loop(stage, policy, kubeconfig, ours, interval=contest.interval)
+            _measure_loop(stage, policy, kubeconfig, ours, interval=contest.interval)
             if command:
                 _peer_loop(stage, command, theirs)
     return ours, theirs
@@ -303,7 +303,7 @@ def _draw_in_bytes(name: str, number: int, chance: random.Random) -> float:
     return fleet.STEADY_VALUES.get(name) or _draw(name, number, chance)
 
 
-def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs, *, interval: float) -> None:
+def _measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs, *, interval: float) -> None:
     """Add the costs of Bayplan's loop."""
     with stage.descheduler(policy, kubeconfig, interval=f"{interval:g}s") as service:
         _sample(partial(read_cycles, stage, service), service.program.pid, costs, interval=interval)
