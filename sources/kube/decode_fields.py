@@ -171,13 +171,17 @@ def labels_of(raw: dict[str, str] | None) -> dict[str, str]:
     return _LABELS.of(raw) if raw else _NO_LABELS
 
 
-@lru_cache(maxsize=256)  # a pod is often created, bound and started in one second, and then keeps one float for all
 def unix_seconds(text: str) -> float:
     """Convert a timestamp such as `2026-03-01T12:00:00Z` to Unix seconds. Fractions of a second are allowed.
 
     Raises:
         TypeError, ValueError: it is not such a time.
     """
+    return _parse_time(text)
+
+
+@lru_cache(maxsize=256)  # a pod is often created, bound and started in one second, and then keeps one float for all
+def _parse_time(text: str) -> float:
     moment = datetime.fromisoformat(text)
     if moment.tzinfo is None:
         moment = moment.replace(tzinfo=UTC)  # the API always writes Z; a time without a zone can only be meant as UTC
@@ -186,7 +190,7 @@ def unix_seconds(text: str) -> float:
 
 def unix_seconds_or_none(text: str | None) -> float | None:
     """Convert a timestamp to Unix seconds, or return None if it is absent, null or empty."""
-    return unix_seconds(text) if text else None
+    return _parse_time(text) if text else None
 
 
 def rfc3339(seconds: float) -> str:
