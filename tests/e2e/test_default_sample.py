@@ -111,7 +111,7 @@ def test_without_the_right_a_replacement_finds_its_node_in_a_later_sample(placin
 
 
 @pytest.mark.usefixtures("right_to_nominate")
-def test_planned_pod_is_nominated_to_its_node(plans: Planning) -> None:
+def test_planned_pod_reaches_a_node_that_its_first_sample_lacks(plans: Planning) -> None:
     """Every other node would take the moved pod, but is about to be removed, so the plan wants the last one."""
     scene = plans.scene
     policy = plans.policy(eviction={"minReadyReplicas": 0}) | {"steering": STEERING, "enforce": [scene.namespace]}
@@ -134,5 +134,6 @@ def test_planned_pod_is_nominated_to_its_node(plans: Planning) -> None:
     assert plans.told_of(plan)[0] == "Completed"
     plans.wait_on("moved", target)
     plans.wait_on("late", full)
-    assert extender.metric(NOMINATIONS, result="nominated") >= 1
+    # The plan's own eviction and binding retry the pod, so a later sample may have its node before the nomination.
+    assert extender.metric("bayplan_extender_refused_nodes_total", reason="sample")
     assert not extender.metric(NOMINATIONS, result="failed")
