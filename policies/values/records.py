@@ -15,14 +15,14 @@ from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping
 from functools import cache, cached_property, wraps
 from itertools import filterfalse
-from operator import attrgetter, is_
+from operator import attrgetter
 from typing import Any, Final, TypeAlias, TypeVar
 
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.indexer import Changes, Indexer, changed_keys, index_by
 
-Key = TypeVar("Key", bound=Hashable)
-Summary = TypeVar("Summary")
+_Key = TypeVar("_Key", bound=Hashable)
+_Summary = TypeVar("_Summary")
 _Test: TypeAlias = Callable[[EvictionRecord], bool]
 _Ordered: TypeAlias = tuple[EvictionRecord, ...]
 
@@ -84,22 +84,22 @@ class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot ha
         """Return the records that are dated later than a time, and also the older ones that pass a test."""
         return self.until(after, among=besides) + self.after(after)
 
-    def grouped(self, key: Callable[[EvictionRecord], Key]) -> Mapping[Key, _Ordered]:
+    def grouped(self, key: Callable[[EvictionRecord], _Key]) -> Mapping[_Key, _Ordered]:
         """Return the records in groups, for example by node."""
         return self.derive(_grouped, key)
 
-    def derive(self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
+    def derive(self, compute: Callable[..., _Summary], *arguments: Hashable) -> _Summary:
         """Return `compute(self, *arguments)`, which is computed once for this version and must not be changed."""
         key = compute, arguments
         if key not in self._derived:
             self._derived[key] = compute(self, *arguments)
-        summary: Summary = self._derived[key]
+        summary: _Summary = self._derived[key]
         return summary
 
     def replaced_by(self, records: Iterable[EvictionRecord]) -> "Records":
-        """Return the next version, which has exactly these records. It is this one if they are the same objects."""
+        """Return the next version, which has exactly these records. It is this one if nothing has changed."""
         newer = Records(records)
-        if len(newer) == len(self) and all(map(is_, newer, self)):
+        if newer == self:
             return self
         known = self._indexer
         present = _by_name(newer)
@@ -171,34 +171,34 @@ def _keeping_order(test: _Test) -> Callable[[_Ordered | None, Changes[EvictionRe
     return advance
 
 
-class _Groups(Mapping[Key, _Ordered]):
+class _Groups(Mapping[_Key, _Ordered]):
     """Groups of records, each of which is sorted when it is first asked for."""
 
-    def __init__(self, groups: Mapping[tuple[Key], Mapping[str, EvictionRecord]]) -> None:
+    def __init__(self, groups: Mapping[tuple[_Key], Mapping[str, EvictionRecord]]) -> None:
         self._groups = groups
-        self._sorted: dict[Key, _Ordered] = {}
+        self._sorted: dict[_Key, _Ordered] = {}
 
-    def __getitem__(self, key: Key) -> _Ordered:
+    def __getitem__(self, key: _Key) -> _Ordered:
         if key not in self._sorted:
             self._sorted[key] = _oldest_first(self._groups[(key,)].values())
         return self._sorted[key]
 
-    def get(self, key: Key, default: Any = None) -> Any:  # noqa: ANN401  # `Mapping.get` has several signatures
+    def get(self, key: _Key, default: Any = None) -> Any:  # noqa: ANN401  # `Mapping.get` has several signatures
         """Most pods have no record, and the inherited method would raise and catch a `KeyError` for each."""
         return self[key] if (key,) in self._groups else default
 
-    def __iter__(self) -> Iterator[Key]:
+    def __iter__(self) -> Iterator[_Key]:
         return (key for (key,) in self._groups)
 
     def __len__(self) -> int:
         return len(self._groups)
 
 
-def _grouped(records: Records, key: Callable[[EvictionRecord], Key]) -> _Groups[Key]:
+def _grouped(records: Records, key: Callable[[EvictionRecord], _Key]) -> _Groups[_Key]:
     return _Groups(index_by(records._indexer, _wrapped(key)))  # noqa: SLF001  # a part of `Records`
 
 
 @cache
-def _wrapped(key: Callable[[EvictionRecord], Key]) -> Callable[[EvictionRecord], tuple[Key]]:
+def _wrapped(key: Callable[[EvictionRecord], _Key]) -> Callable[[EvictionRecord], tuple[_Key]]:
     """Put a key into a tuple. An `Indexer` would leave out the group None, such as the records of bare pods."""
     return wraps(key)(lambda record: (key(record),))

@@ -31,6 +31,7 @@ from policies.values.pods import HostPort
 from policies.values.resources import CPU, Resources
 from policies.values.surges import Cause, Surge, SurgePhase
 from sources.kube.decode_fields import resources, rfc3339, unix_seconds, unix_seconds_or_none
+from sources.kube.trimming import parsed
 
 GROUP: Final = "bayplan.dev"
 VERSION: Final = "v1alpha1"
@@ -205,7 +206,9 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
     Raises:
         KeyError, TypeError, ValueError: the object is not a record.
     """
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+    metadata = raw["metadata"]
+    spec = parsed(raw["spec"])
+    status = parsed(raw.get("status")) or {}
     pod = spec["pod"]
     began, ended = unix_seconds(metadata["creationTimestamp"]), status.get("endedAt")
     return EvictionRecord(

@@ -1,4 +1,4 @@
-"""Parse large lists (pods, nodes, controllers), keeping only the fields that the decoders read.
+"""Parse large lists (pods, nodes, controllers, eviction records), keeping only the fields that the decoders read.
 
 Nine tenths of such a list are `managedFields`, environments, probes and images. msgspec skips them without making an
 object. If a decoder starts to read another field, add that field here; `test_trimming.py` checks this.
@@ -10,14 +10,18 @@ from functools import cache
 from typing import Any, Final, TypeAlias, TypedDict
 
 import msgspec
+import orjson
 
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.decode_pods import STORAGE_SOURCES
 
 # The fields to keep of an object, or of each object in an array. None keeps a value whole.
-Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | None"
+# `Raw` keeps it as JSON text, which the decoder reads with `parsed`.
+Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | None"
 
 _KIND: Final = re.compile(rb'\{"kind":"(\w+)List"')
+# A list of custom resources has its keys in alphabetical order, so the first item is the first to name the kind.
+_CUSTOM_KIND: Final = re.compile(rb'\{"apiVersion":"[^"]+","items":\[\{"apiVersion":"[^"]+","kind":"(\w+)"')
 
 
 def _keep(whole: str, **parts: Fields) -> Fields:
@@ -123,12 +127,15 @@ _JOB: Final = {
         "completionTime active succeeded failed terminating uncountedTerminatedPods", conditions=[_keep("type status")]
     ),
 }
+# The whole ledger is listed every minute, and only the few records with a new resource version are decoded.
+_RECORD: Final[Fields] = {"metadata": _METADATA, "spec": msgspec.Raw, "status": msgspec.Raw}
 KEPT: Final[Mapping[str, Fields]] = {
     "Pod": _POD,
     "Node": _NODE,
     **dict.fromkeys((DEPLOYMENT.name, DAEMON_SET.name), _CONTROLLER),
     **dict.fromkeys((REPLICA_SET.name, STATEFUL_SET.name), _POD_CONTROLLER),
     JOB.name: _JOB,
+    "EvictionRecord": _RECORD,
 }
 
 
@@ -137,7 +144,7 @@ def trimmed_list(payload: bytes) -> dict[str, Any] | None:
 
     Returns None for an unsupported kind or an unexpected shape. The caller then parses the page in full.
     """
-    head = _KIND.match(payload)
+    head = _KIND.match(payload) or _CUSTOM_KIND.match(payload)
     kind = head[1].decode() if head else ""
     if kind not in KEPT or is_one_cordoned_node(payload):
         return None
@@ -145,6 +152,11 @@ def trimmed_list(payload: bytes) -> dict[str, Any] | None:
         return _decoder(kind).decode(payload)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
         return None
+
+
+def parsed(part: Any) -> Any:  # noqa: ANN401  # any JSON value
+    """Return a part of an object, which a trimmed list may have left as JSON text."""
+    return orjson.loads(bytes(part)) if isinstance(part, msgspec.Raw) else part
 
 
 def is_one_cordoned_node(payload: bytes) -> bool:
@@ -161,6 +173,8 @@ def _decoder(kind: str) -> "msgspec.json.Decoder[dict[str, Any]]":
 def _type_of(fields: Fields) -> Any:  # noqa: ANN401  # a type that is made at run time
     if fields is None:
         return Any
+    if isinstance(fields, type):
+        return fields
     if isinstance(fields, list):
         return list[_type_of(fields[0])] | None  # type: ignore[misc]
     members = {name: _type_of(part) for name, part in fields.items()}

@@ -14,6 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 import requests
 import yaml
@@ -28,7 +29,9 @@ from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import never, wait_until
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
+from sources.kube.client import connect
 from sources.kube.custom_resources import decode_record, encode_record, encode_record_status, records_path
+from sources.kube.listing import list_raw
 from tests import manifests
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene
@@ -201,6 +204,9 @@ def test_record_comes_back_from_the_server_as_it_was_written(base: Layout) -> No
     table = base.plane.kubectl("-n", NAMESPACE, "get", "evrec")
     assert table.split()[:9] == ["NAME", "NAMESPACE", "POD", "NODE", "RULE", "STATE", "LANDING", "SURGE", "AGE"]
     assert "Moved" in table
+    (listed,) = list_raw(connect(base.plane.admin_kubeconfig, trim=True), records_path(NAMESPACE)).items
+    assert isinstance(listed["spec"], msgspec.Raw), "the services should parse only the records that have changed"
+    assert decode_record(listed) == decode_record(patched)
 
 
 def without_server_fields(record: EvictionRecord) -> EvictionRecord:

@@ -1,10 +1,17 @@
 """Trimmed lists keep every field that a decoder looks for."""
 
+import random
+
+import msgspec
 import orjson
 import pytest
 
 from sources.kube import listing
+from sources.kube.custom_resources import decode_record, encode_record
+from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.trimming import KEPT, trimmed_list
+from tests.descheduler.builders import make_record
+from tests.ledgers import random_record
 from tests.raw import OLD, raw_deployment, raw_node, raw_pod, raw_stateful_set
 
 RESOURCES = {"requests": {"cpu": "1"}, "limits": {"cpu": "2"}}
@@ -113,3 +120,33 @@ def test_the_page_keeps_its_metadata_and_loses_what_nothing_reads():
 )
 def test_anything_else_is_left_to_be_parsed_whole(payload):
     assert trimmed_list(payload) is None
+
+
+def records_page(*items):
+    """Return a list of custom resources, whose keys the API server sorts."""
+    body = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "EvictionRecordList", "metadata": {}, "items": items}
+    return orjson.dumps(body, option=orjson.OPT_SORT_KEYS)
+
+
+def stored_record(record):
+    raw = encode_record(record, "bayplan-system")
+    raw["metadata"] |= {"creationTimestamp": OLD, "resourceVersion": "7", "managedFields": [{}]}
+    return raw
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_record_is_parsed_only_when_it_is_decoded(seed):
+    raw = stored_record(random_record("a", random.Random(seed)))
+
+    (trimmed,) = trimmed_list(records_page(raw))["items"]
+
+    assert isinstance(trimmed["spec"], msgspec.Raw)
+    assert decode_record(trimmed) == decode_record(raw)
+
+
+@pytest.mark.parametrize("spec", [None, "text", {}])
+def test_a_malformed_record_is_still_malformed(spec):
+    (trimmed,) = trimmed_list(records_page(stored_record(make_record()) | {"spec": spec}))["items"]
+
+    with pytest.raises(MalformedObject):
+        decode_checked(decode_record, trimmed)
