@@ -33,7 +33,14 @@ from policies.model.policy import Policy, with_rate_windows
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
 from policies.scope import is_unbound
-from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate_use_of, full_capacity, recent_bindings
+from policies.scoring.assumed_load import (
+    LoadEstimator,
+    PodTransition,
+    estimate_use_of,
+    estimate_use_of_all,
+    full_capacity,
+    recent_bindings,
+)
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import Anchors, coverage
@@ -286,9 +293,10 @@ def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[
     Ratios are needed for newly bound pods, so other namespaces get none. But an optional move may take any pod, whose
     own use is not read.
     """
-    any_pod = any(rule.enabled and rule.needs_destination for rule in seen.policy.rules.values())
+    if any(rule.enabled and rule.needs_destination for rule in seen.policy.rules.values()):
+        return estimate_use_of_all(seen.cluster.pods, history, signals=seen.policy.signals)
     namespaces = {turn.pod.namespace for turn in turns}
-    neighbours = [pod for pod in seen.bound_pods if any_pod or pod.namespace in namespaces] if turns or any_pod else []
+    neighbours = [pod for pod in seen.bound_pods if pod.namespace in namespaces] if turns else []
     return estimate_use_of(seen.bound_pods.by_node, history, signals=seen.policy.signals, ratios_for=neighbours)
 
 
@@ -481,8 +489,8 @@ def collect_measurements(
     """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
     if state.analysis is None:
         return NOTHING_MEASURED
-    bound, history = state.analysis.bound_pods, state.history_with(workloads)
-    expected = estimate_use_of(bound.by_node, history, signals=state.policy.signals, ratios_for=[*bound])
+    history = state.history_with(workloads)
+    expected = estimate_use_of_all(state.analysis.cluster.pods, history, signals=state.policy.signals)
     return LoadMeasurements(
         standings=state.standings,
         use={name: use_by_uid(state.analysis, name, grid) for name, grid in pods.items()},

@@ -262,6 +262,8 @@ class LedgerArchive:
 
     def without(self, name: str) -> "LedgerArchive":
         """Return the archive without the period of one record, which has been changed or deleted."""
+        if name not in self._by_name:
+            return self
         kept = {period: some for period, some in self.periods.items() if all(one.name != name for one in some)}
         return LedgerArchive(kept, self.listed_at)
 

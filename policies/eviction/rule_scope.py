@@ -24,8 +24,13 @@ class CompiledRuleScope:
     @staticmethod
     def of(scope: RuleScope, view: ClusterIndex) -> "CompiledRuleScope":
         """Compile a scope once per snapshot."""
+
+        def build() -> CompiledRuleScope:
+            # With `view` itself, the two would refer to each other, and keep the snapshot until a garbage collection.
+            return CompiledRuleScope(scope, ClusterIndex(view.cluster, ()))
+
         # The cached value keeps `scope` alive, so its id is not reused.
-        return view.memo((CompiledRuleScope, id(scope)), lambda: CompiledRuleScope(scope, view))
+        return view.memo((CompiledRuleScope, id(scope)), build)
 
     def excluded_by(self, pod: Pod) -> str | None:
         """Return the field of the scope that excludes a pod, or None if the pod is in scope."""

@@ -6,9 +6,11 @@
 """
 
 import math
+import sys
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import chain
 from typing import Final, NamedTuple, TypeAlias
 
@@ -19,8 +21,11 @@ from policies.model.signals import Signals
 from policies.model.workload_names import SHORTEST_CUT, full_names
 from policies.scope import workload_of
 from policies.scoring.expected_use import ExpectedUse, ReplicaUse
+from policies.scoring.goals import live_workload
 from policies.scoring.resource_scores import Anchors, Saturation, amount, capacity, per_unit
 from policies.values.cluster import Node
+from policies.values.index import bound_node
+from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.resources import PODS
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, UseHistory
@@ -385,30 +390,53 @@ def estimate_use_of(
 
     Adding up requests is the costly part, so it is done only for the workloads whose pods are all in `ratios_for`.
     """
-    has_history = any(readings.history is not None for readings in history.resources.values())
     totals = requested_by_workload(ratios_for)
+    return _estimate_use(
+        history, signals, totals=totals, pods=ratios_for, list_workloads=lambda: workloads_by_node(by_node)
+    )
+
+
+def estimate_use_of_all(pods: Mapping[str, Pod], history: SignalHistory, *, signals: Signals) -> ExpectedUse:
+    """Return the expected use of every workload, given a snapshot's pods. Only those that changed are added up anew."""
+    by_workload = summarise(pods, live_workload, _requested_if_bound)
+    totals = {workload: amounts for requested in by_workload.values() for workload, amounts in requested.items()}
+    bound = chain.from_iterable(summarise(pods, bound_node, tuple).values())
+    list_workloads = partial(summarise, pods, bound_node, _workloads_of)
+    return _estimate_use(history, signals, totals=totals, pods=bound, list_workloads=list_workloads)
+
+
+def _requested_if_bound(pods: Collection[Pod]) -> Requested:
+    return requested_by_workload(filter(bound_node, pods))
+
+
+def _estimate_use(
+    history: SignalHistory,
+    signals: Signals,
+    *,
+    totals: Requested,
+    pods: Iterable[Pod],
+    list_workloads: Callable[[], Mapping[str, Sequence[str]]],
+) -> ExpectedUse:
+    """`totals` has the requests of `pods`, and `list_workloads` returns the workloads of all pods by node."""
+    has_history = any(readings.history is not None for readings in history.resources.values())
     may_share = any(len(name) > SHORTEST_CUT for name in totals)  # its measured name, with a workload elsewhere
-    everyone = workloads_by_node(by_node) if has_history or may_share else {}
+    everyone = list_workloads() if has_history or may_share else {}
     residents = everyone if has_history else {}
     replicas = Counter(chain.from_iterable(everyone.values()))
     requested = {**{name: {PODS: count} for name, count in replicas.items()}, **totals}
     if not requested:
         return ExpectedUse()
-    turns = recent_bindings(ratios_for, signals=signals, now=float(history.times[-1]))
+    turns = recent_bindings(pods, signals=signals, now=float(history.times[-1]))
     return replace(estimate_use(history, signals=signals, requested=requested, turns=turns), residents=residents)
 
 
 def workloads_by_node(by_node: Mapping[str, Sequence[Pod]]) -> Mapping[str, Sequence[str]]:
     """Return the workload of each pod on each node."""
-    known: dict[int, str] = {}  # the pods of one template share their owner, so each is named once
+    return {node: _workloads_of(pods) for node, pods in by_node.items()}
 
-    def name(pod: Pod) -> str:
-        workload = workload_of(pod)
-        if pod.owner is not None and pod.owner.uid:  # without a UID, other namespaces could share it
-            known[id(pod.owner)] = workload
-        return workload
 
-    return {node: [known.get(id(pod.owner)) or name(pod) for pod in pods] for node, pods in by_node.items()}
+def _workloads_of(pods: Collection[Pod]) -> Sequence[str]:
+    return [sys.intern(workload_of(pod)) for pod in pods]  # so that replicas share one string
 
 
 def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:

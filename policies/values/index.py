@@ -154,6 +154,10 @@ class ClusterIndex:
             self._memos[key] = compute()
         return cast("Item", self._memos[key])
 
+    def derive(self, compute: Callable[..., Item], *arguments: Hashable) -> Item:
+        """Return `compute(pods, *arguments)`. Later snapshots reuse it until a pod changes."""
+        return self._pods.derive(compute, *arguments)
+
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from the given cluster and records, and so can be reused."""
         return self.cluster is cluster and self._given_records is records

@@ -154,11 +154,12 @@ class _Namespace:
 
 @dataclass(frozen=True, slots=True)
 class _Resolved:
-    """The namespaces and each owner's pods in one snapshot, and the workloads of the pods."""
+    """The namespaces and each owner's pods in one snapshot, and what they resolve to."""
 
     namespaces: Mapping[str, _Namespace]
     owned: Mapping[_OwnerKey, Mapping[str, Pod]]
     refs: Indexer[WorkloadRef]
+    workloads: dict[WorkloadRef, Workload]
 
 
 class WorkloadResolver:
@@ -168,7 +169,7 @@ class WorkloadResolver:
     """
 
     def __init__(self) -> None:
-        self._last = _Resolved({}, {}, Indexer({}))
+        self._last = _Resolved({}, {}, Indexer({}), {})
 
     @cached_property
     def devices(self) -> DeviceCounter:
@@ -178,12 +179,15 @@ class WorkloadResolver:
     def resolve(self, stores: Stores) -> tuple[dict[WorkloadRef, Workload], Indexer[WorkloadRef]]:
         """Return all workloads, and the workload of each pod that its controller would recreate."""
         last, namespaces = self._last, self._by_namespace(stores)
-        workloads: dict[WorkloadRef, Workload] = {}
-        for one in namespaces.values():
-            workloads |= one.workloads
+        changed = {*changed_keys(namespaces, last.namespaces), *(last.namespaces.keys() - namespaces.keys())}
         owned = index_by(stores.get(cluster.PODS, {}), _owner_key)
+        if owned is last.owned and not changed:
+            return last.workloads, last.refs
+        workloads: dict[WorkloadRef, Workload] = {}
+        for namespace in namespaces.values():
+            workloads |= namespace.workloads
         due = [*changed_keys(owned, last.owned), *filterfalse(owned.__contains__, last.owned)]
-        if changed := {*changed_keys(namespaces, last.namespaces), *(last.namespaces.keys() - namespaces.keys())}:
+        if changed:
             due += [owner for owner in owned if owner[0] in changed]
         changes: dict[str, WorkloadRef | None] = {}
         pods: list[Pod] = []
@@ -194,7 +198,7 @@ class WorkloadResolver:
             pods += map(now.__getitem__, uids)
         changes |= _replicas(pods, partial(_find, stores), workloads)
         refs = last.refs.updated({uid: ref for uid, ref in changes.items() if ref != last.refs.get(uid)})
-        self._last = _Resolved(namespaces, owned, refs)
+        self._last = _Resolved(namespaces, owned, refs, workloads)
         return workloads, refs
 
     def _by_namespace(self, stores: Stores) -> Mapping[str, _Namespace]:

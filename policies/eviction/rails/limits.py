@@ -1,7 +1,7 @@
 """Rails that enforce a budget: time windows, victims per node, rolling limits and PodDisruptionBudgets."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
@@ -176,20 +176,15 @@ def sized_for_key(limit: Limit, key: LimitKey, view: ClusterIndex) -> Limit:
     if limit.scope == "workload":
         workload = view.cluster.workloads.get(key) if isinstance(key, WorkloadRef) else None
         return limit.for_size(0 if workload is None else workload.wanted or 0)
-    return limit.for_size(_count_pods(limit, view)[key])
+    return limit.for_size(view.derive(_count_pods, limit.scope)[key])
 
 
-def _count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
-    """Count the live, bound pods under each key of a limit."""
-
-    def count() -> Counter[LimitKey]:
-        pods = view.cluster.pods
-        if limit.scope == "namespace":
-            return Counter({name: len(group) for name, group in index_by(pods, _namespace_if_bound).items()})
-        counts = Counter[LimitKey]({name: len(group) for name, group in index_by(pods, bound_node).items()})
-        return counts if limit.scope == "node" else Counter({None: counts.total()})
-
-    return view.memo((_count_pods, limit.scope), count)
+def _count_pods(pods: Mapping[str, Pod], scope: str) -> Counter[LimitKey]:
+    """Count the live, bound pods under each key of a limit with this scope."""
+    if scope == "namespace":
+        return Counter({name: len(group) for name, group in index_by(pods, _namespace_if_bound).items()})
+    counts = Counter[LimitKey]({name: len(group) for name, group in index_by(pods, bound_node).items()})
+    return counts if scope == "node" else Counter({None: counts.total()})
 
 
 def _namespace_if_bound(pod: Pod) -> str | None:

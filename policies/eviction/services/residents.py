@@ -40,10 +40,10 @@ def residents_of(forecast: "ClusterForecast") -> _Residents:
 
 
 def _find_residents(forecast: "ClusterForecast") -> _Residents:
-    context, rows, known = forecast.context, forecast.occupancy.rows.row, forecast.context.tolerances
-
-    # The memo keeps the tolerances, so that no others can get their id.
-    _, present = context.view.memo((_Residents, id(known)), lambda: (known, _present_residents(forecast)))
+    known = forecast.context.tolerances
+    rows = forecast.occupancy.rows.row
+    inputs = forecast.context.cluster.pods, known
+    present = forecast.occupancy.rows.last(_Residents, inputs, lambda: _present_residents(forecast))
     leaving = forecast.departing | forecast.occupancy.leaving
     stays = ~np.fromiter(map(leaving.__contains__, present.uids.tolist()), np.bool_)
     coming = [

@@ -1,5 +1,7 @@
 """What all rules share: their own scope, and limits that grow with size."""
 
+import weakref
+
 import pytest
 
 from policies.eviction.rails.limits import check_limits
@@ -7,6 +9,7 @@ from policies.eviction.rule_scope import CompiledRuleScope
 from policies.model.eviction import Limit
 from policies.model.rules.base import RuleScope
 from policies.values.index import ClusterIndex
+from sources.runtime import COLLECTOR
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
 
@@ -66,3 +69,14 @@ def test_bare_pods_are_not_each_others_replicas():
     scope = CompiledRuleScope(RuleScope(min_replicas=2), ClusterIndex(make_cluster(pods=pods), ()))
 
     assert scope.excluded_by(pods[0]) == "minReplicas"
+
+
+def test_a_compiled_scope_does_not_keep_its_snapshot_until_a_garbage_collection():
+    view = ClusterIndex(make_cluster(), ())
+    alive = weakref.ref(view)
+
+    with COLLECTOR.paused():
+        CompiledRuleScope.of(RuleScope(), view)
+        del view
+
+        assert alive() is None
