@@ -531,6 +531,7 @@ class ClusterWatch:
 
     def current_pods(self) -> DecodedList[Any] | None:
         """Return the pods as a list would, or None if they have to be listed."""
+        self._shared_pods = None  # a check must not see older pods than the plan did
         return self._reflectors[cluster.PODS].caught_up()
 
     def _stores(self, *, pods: Indexer[Any] | None = None) -> dict[str, Indexer[Any]]:

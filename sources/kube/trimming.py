@@ -21,7 +21,8 @@ Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | N
 
 _KIND: Final = re.compile(rb'\{"kind":"(\w+)List"')
 # A list of custom resources has its keys in alphabetical order, so the first item is the first to name the kind.
-_CUSTOM_KIND: Final = re.compile(rb'\{"apiVersion":"[^"]+","items":\[\{"apiVersion":"[^"]+","kind":"(\w+)"')
+# Only our own group matches, because other projects reuse names such as StatefulSet for kinds with other fields.
+_CUSTOM_KIND: Final = re.compile(rb'\{"apiVersion":"bayplan\.dev/\w+","items":\[\{"apiVersion":"[^"]+","kind":"(\w+)"')
 
 
 def _keep(whole: str, **parts: Fields) -> Fields:

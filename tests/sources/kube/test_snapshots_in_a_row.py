@@ -109,11 +109,12 @@ def test_checks_within_a_second_share_only_the_pods_that_the_move_does_not_depen
     assert cluster.nodes_with_pods() == set()
 
 
-def test_a_check_never_sees_older_pods_than_the_decision(monkeypatch):
+@pytest.mark.parametrize("read_for_decision", ["snapshot", "current_pods"])
+def test_a_check_never_sees_older_pods_than_the_decision(monkeypatch, read_for_decision):
     cluster = _LargeCluster(monkeypatch)
     cluster.nodes_with_pods()
     cluster.remove_pods()
-    cluster.watch.snapshot()
+    getattr(cluster.watch, read_for_decision)()
 
     assert cluster.nodes_with_pods() == set()
 

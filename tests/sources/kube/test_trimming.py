@@ -128,6 +128,14 @@ def records_page(*items):
     return orjson.dumps(body, option=orjson.OPT_SORT_KEYS)
 
 
+def test_custom_resource_with_the_name_of_a_built_in_kind_is_not_trimmed():
+    version = "apps.kruise.io/v1beta1"
+    item = {"apiVersion": version, "kind": "StatefulSet", "metadata": {"name": "db"}, "spec": {"reserveOrdinals": [1]}}
+    body = {"apiVersion": version, "kind": "StatefulSetList", "metadata": {}, "items": [item]}
+
+    assert trimmed_list(orjson.dumps(body, option=orjson.OPT_SORT_KEYS)) is None
+
+
 def stored_record(record):
     raw = encode_record(record, "bayplan-system")
     raw["metadata"] |= {"creationTimestamp": OLD, "resourceVersion": "7", "managedFields": [{}]}
