@@ -131,8 +131,10 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         flags += ["--set drains.enabled=true"] * gains_from_drains(assessment)
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
     examples = f", such as {','.join(names)}" if (names := _namespaces(assessment)) else ""
+    # Under an older preset, kube-scheduler must search every node. So its file has to be made for that policy.
+    policy_file = written if has_mode and layout.name is Layout.HOST else None
     return [
-        *_writing_values(given),
+        *_writing_values(given, policy_file),
         *_opening_prometheus(layout, given),
         *_preparing(layout, given),
         helm_command(verb, *flags, namespace=namespace),
@@ -142,12 +144,13 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     ]
 
 
-def _writing_values(given: Invocation) -> Iterator[str]:
+def _writing_values(given: Invocation, policy_file: Path | None) -> Iterator[str]:
     file = shlex.quote(str(given.values))
     if not given.wrote_values:
         registry = "REGISTRY" if given.lacks_registry else given.registry
         images = "" if registry is None else f" --registry {shlex.quote(registry)}"
-        again = shlex.join(["bayplan", "assess", *given.arguments])
+        policy_option = [] if policy_file is None else ["--policy", str(policy_file)]
+        again = shlex.join(["bayplan", "assess", *given.arguments, *policy_option])
         yield f"{again}{given.cluster_options()} --write-values {file}{images}"
     elif given.lacks_registry:
         yield f"# FIRST fill in image.registry in {printable(file)}, or no pod of Bayplan can start"

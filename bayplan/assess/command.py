@@ -44,7 +44,7 @@ from bayplan.options import (
     whole_option,
 )
 from bayplan.policy import checked_prometheus_url
-from bayplan.policy_choice import ChosenPolicy, given_policy
+from bayplan.policy_choice import ChosenPolicy, Origin, given_policy
 from bayplan.terminal import echo, echo_document
 from policies.model.fields import duration_text
 from policies.model.loading import load_preset
@@ -249,7 +249,10 @@ def _warnings(assessment: Assessment, given: Invocation, *, wrote_policy: bool, 
     if wrote_policy and chosen.name != assessment.writes:
         yield f"this assessment is for {chosen}, but --write-policy writes another policy"
     elif installs and not wrote_policy and chosen.name != PRESET:
-        yield f"this assessment is for {chosen}, but --write-values writes the preset {PRESET}"
+        warning = f"this assessment is for {chosen}, but --write-values writes the preset {PRESET}"
+        if chosen.origin is Origin.FILE:
+            warning += f". To install your file instead, give Helm --set-file policyText={chosen.name}"
+        yield warning
     if given.wrote_values and (chosen.installed or chosen.installations):
         yield f"{given.values} has none of the installation's own settings: copy those you need from `helm get values`"
     if given.wrote_values and given.lacks_registry:

@@ -38,7 +38,7 @@ _CHECK_FIRST: Final = (
     "--kubeconfig: with a wrong path in clientConnection.kubeconfig, kube-scheduler does not start.",
     "--profiling, --contention-profiling: copy them to enableProfiling and enableContentionProfiling.",
     "--kube-api-qps, --kube-api-burst, --kube-api-content-type: copy them to clientConnection.qps, burst, contentType.",
-    "If it has --config already, add only extenders and any percentageOfNodesToScore to that file.",
+    "If it has --config already, add only extenders to that file, and percentageOfNodesToScore if it is printed.",
 )
 
 
@@ -125,7 +125,7 @@ def describe_cost(*, all_nodes: bool) -> str:
         cost = "weighs every node, needs over three times the CPU time, and reaches about 30% of its top bind rate"
     else:
         cost = "needs about twice the CPU time, and reaches about 40% of its top bind rate"
-    return f"with the extender, a kube-scheduler for 1,000 nodes {cost}; the layout webhook avoids that"
+    return f"with the extender, kube-scheduler {cost}, as measured at 1,000 nodes; the layout webhook avoids that"
 
 
 def _file_for(flags: Flags, distribution: Distribution | None) -> SchedulerFile:

@@ -1,9 +1,12 @@
 """`assess` leaves the cluster's own kube-scheduler its default sample where that is safe, and says what it costs."""
 
+import shlex
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from bayplan.cli import main
 from tests.bayplan.test_assess_layout import STATIC
 from tests.bayplan.test_assess_values import write, written  # noqa: F401  # a fixture
 from tests.raw import raw_node
@@ -47,6 +50,22 @@ def test_policy_that_needs_every_node_gets_them_and_no_right(write, policy):
     assert "percentageOfNodesToScore: 100" in screen
     assert "over three times the CPU time" in screen
     assert "nominate" not in written().get("extender", {})
+
+
+def test_printed_step_after_writing_an_older_policy_lets_kube_scheduler_search_every_node(write):
+    write(cluster(101), HOST)
+    Path("values.yaml").unlink()
+    first = CliRunner().invoke(
+        main, ["assess", "saved.json", HOST, "--write-policy=policy.yaml", "--registry=r.example/team"]
+    )
+    (step,) = (line for line in first.stdout.splitlines() if line.strip().startswith("bayplan assess "))
+
+    second = CliRunner().invoke(main, shlex.split(step)[1:])
+
+    assert "preset: recommended " in Path("policy.yaml").read_text().replace("\n", " ")
+    assert "percentageOfNodesToScore: 100" in screen_of(second)
+    assert "nominate" not in written().get("extender", {})
+    assert "--set-file policyText=policy.yaml" in second.stderr
 
 
 def test_layout_without_the_extender_gets_no_right(write):
