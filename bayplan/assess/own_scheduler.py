@@ -124,7 +124,7 @@ def describe_cost(*, all_nodes: bool) -> str:
     if all_nodes:
         cost = "weighs every node, needs over three times the CPU time, and reaches about 30% of its top bind rate"
     else:
-        cost = "needs about twice the CPU time, and reaches about 40% of its top bind rate"
+        cost = "needs about twice the CPU time, and reaches about 45% of its top bind rate"
     return f"with the extender, kube-scheduler {cost}, as measured at 1,000 nodes; the layout webhook avoids that"
 
 
