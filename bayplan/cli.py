@@ -115,11 +115,13 @@ _TASKS: Final = {
         "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
     },
     "Stop and undo": {
-        "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
-        "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
-        "give-back": LazyCommand("bayplan.give_back", "give_back", "Return detached pods to their ReplicaSets."),
+        "pause": LazyCommand("bayplan.controls.pause", "pause", "Pause all evictions, including those made by plans."),
+        "resume": LazyCommand("bayplan.controls.pause", "resume", "Resume evictions after a pause."),
+        "give-back": LazyCommand(
+            "bayplan.controls.give_back", "give_back", "Return detached pods to their ReplicaSets."
+        ),
         "enrolment": LazyCommand(
-            "bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."
+            "bayplan.controls.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."
         ),
     },
     "Make room, or run fewer nodes": {
@@ -127,7 +129,7 @@ _TASKS: Final = {
     },
     "Write and try a policy": {
         "policy": LazyCommand(
-            "bayplan.policy", "policy", "Validate or import a policy, or print a preset or the schema."
+            "bayplan.policy.command", "policy", "Validate or import a policy, or print a preset or the schema."
         ),
         "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
         "record": LazyCommand(
@@ -136,19 +138,21 @@ _TASKS: Final = {
         "replay": LazyCommand(
             "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
         ),
-        "snapshot": LazyCommand("bayplan.live", "snapshot", "Save the cluster's state for offline analysis."),
+        "snapshot": LazyCommand("bayplan.cluster.access", "snapshot", "Save the cluster's state for offline analysis."),
         "trace": LazyCommand(
             "bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."
         ),
     },
     "Run a service (the chart does this for you)": {
         "descheduler": LazyCommand(
-            "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
+            "bayplan.services.descheduler", "descheduler", "Evict pods that would run better on another node."
         ),
         "extender": LazyCommand(
-            "bayplan.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
+            "bayplan.services.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
         ),
-        "webhook": LazyCommand("bayplan.webhook", "webhook", "Serve the admission webhooks for drains and steering."),
+        "webhook": LazyCommand(
+            "bayplan.services.webhook", "webhook", "Serve the admission webhooks for drains and steering."
+        ),
     },
 }
 COMMANDS: Final = {name: lazy for commands in _TASKS.values() for name, lazy in commands.items()}
@@ -176,10 +180,10 @@ def run() -> None:
 
 
 PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {
-    "solve": LazyCommand("bayplan.plan_solve", "solve", "Compute a plan for a snapshot or a live cluster (dry run)."),
-    "replay": LazyCommand("bayplan.plan_solve", "replay", "Run the solver again on a saved problem."),
-    "show": LazyCommand("bayplan.plan_show", "show", "Show the cluster's plans and their progress."),
-    "abort": LazyCommand("bayplan.plan_abort", "abort", "Stop a plan before its next eviction."),
+    "solve": LazyCommand("bayplan.plan.solve", "solve", "Compute a plan for a snapshot or a live cluster (dry run)."),
+    "replay": LazyCommand("bayplan.plan.solve", "replay", "Run the solver again on a saved problem."),
+    "show": LazyCommand("bayplan.plan.show", "show", "Show the cluster's plans and their progress."),
+    "abort": LazyCommand("bayplan.plan.abort", "abort", "Stop a plan before its next eviction."),
 }
 
 

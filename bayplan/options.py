@@ -11,7 +11,7 @@ from typing import Any, Final, TypeVar
 
 import click
 
-from bayplan.logs import LogFormat, LogLevel
+from bayplan.services.logs import LogFormat, LogLevel
 from policies.model.fields import seconds
 from policies.model.presets import preset_names
 

@@ -15,7 +15,7 @@ from bayplan.exits import ClusterUnreachable
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import kube_context, kubeconfig_option, namespace_option
 from bayplan.terminal import echo
-from extender.admin import AdminServer
+from extender.http.admin import AdminServer
 from extender.page.live import error_response, loopback_blueprint
 from sources.kube.api import ApiError, Forbidden, Unreachable
 from sources.kube.client import KubeClient, connect

@@ -16,7 +16,7 @@ from rich.table import Table
 
 from bayplan.exits import BadSnapshot, NotInstalled
 from bayplan.options import POLICY_NAME, duration, policy_file
-from bayplan.policy_choice import given_policy
+from bayplan.policy.choice import given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.policy import DEFAULT_SCHEDULER, Policy

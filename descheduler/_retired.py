@@ -1,6 +1,6 @@
 """Functions of earlier releases that Bayplan itself no longer uses."""
 
-from descheduler.moves.undoing import reattach
+from descheduler.moves.surge.undo import reattach
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.runtime import SystemClock

@@ -18,8 +18,8 @@ from policies.values.pods import Phase, Pod
 from policies.values.workload_kinds import find_mark
 from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
-from sources.kube.decode_fields import MalformedObject, decode_checked
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.fields import MalformedObject, decode_checked
+from sources.kube.decode.pods import decode_lean_pod
 
 BUDGET_CAUSE: Final = "DisruptionBudget"
 # The values of `details.kind` for a budget: the resource name in the singular (403) or plural (404, 409).

@@ -10,7 +10,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.metrics_core import Metric
 from prometheus_client.registry import Collector
 
-from extender.memory import ReplicaState
+from extender.replica_state import ReplicaState
 from policies.values.signals import Freshness
 from policies.values.status import STALE, CauseKind, State
 from sources.policy_file import PolicyFile

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
-from extender.plans import PlanTracker
+from extender.plans.tracker import PlanTracker
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.runtime import Clock
 

@@ -14,38 +14,38 @@ from typing import Any, Final
 
 from flask import Flask
 
-from extender.admin import AdminServer, Readiness, create_admin_app
-from extender.app import create_app
-from extender.budget import is_kept_in_vain
-from extender.decisions import ExtenderHandler, HandlerState, explain
+from extender.caches import CompiledPolicy
 from extender.gauges import Gauges
+from extender.handler import ExtenderHandler, HandlerState, explain
+from extender.http.admin import AdminServer, Readiness, create_admin_app
+from extender.http.app import create_app
 from extender.idling import Idler
 from extender.lease import PlanAcknowledgement
-from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
+from extender.own_pdb import is_kept_in_vain
 from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
-from extender.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
-from extender.standby import SchedulerLease, Standby
-from extender.state import CompiledPolicy
-from extender.veto_waking import VetoWaker
-from extender.waking import OwnPod, Waker
+from extender.replica_state import ReplicaState, WatchDispatcher, watched_kinds
+from extender.scores.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
+from extender.scores.standby import SchedulerLease, Standby
+from extender.waiting.requeue import OwnPod, Waker
+from extender.waiting.requeue_after_veto import VetoWaker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.placement.verdicts import describe_nodes
+from policies.placement.explanation import describe_nodes
 from policies.scope import owners
 from policies.values.cluster import NODES, PLANS, PODS, RECORDS, SLOTS
 from policies.values.messages import RemarkCause, cause_of, prefixed, with_cause
 from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.listing import LEAN_PODS, WatchedKind
 from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector, GuardedCollector
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
-from sources.signals.opening import keeps_reader
+from sources.signals.factory import keeps_reader
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory

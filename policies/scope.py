@@ -452,3 +452,8 @@ def nodes_with_series(history: SignalHistory) -> frozenset[str]:
         if present:
             found.append(frozenset(map(grid.objects.__getitem__, present)))
     return frozenset.intersection(*found) if found else frozenset()
+
+
+def live_workload(pod: Pod) -> str | None:
+    """Return the name of a pod's workload, or None if the pod has ended."""
+    return None if pod.ended else workload_of(pod)

@@ -11,7 +11,7 @@ from simulator.memory import WORKING_SET
 from simulator.prometheus import Scraper, SimulatedPrometheus, SimulatedScrape, simulated_reader
 from sources.kube.api import ApiResponse, StatusError
 from sources.signals.combined import CombinedReader
-from sources.signals.kept_usage import KeptUsageReader
+from sources.signals.metrics_server_history import KeptUsageReader
 from sources.signals.reader import InventoryProvider, OpenReader
 
 

@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
+from extender.caches import CompiledPolicy
 from extender.page.document import render_document
 from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader, describe_pod
 from extender.page.timeline import Json
-from extender.polling import Poller, Sources
-from extender.state import CompiledPolicy
+from extender.replica_state import ReplicaState, WatchDispatcher, watched_kinds
+from extender.scores.polling import Poller, Sources
 from policies.values.cluster import SLOTS
 from simulator.cluster import SimulatedCluster
 from simulator.kube.server import NonBlockingApi

@@ -16,12 +16,12 @@ from typing import Any, Final, Protocol
 
 import numpy as np
 
-from extender.polling import SubprocessSignalReader
-from extender.signal_reader import ReadServer
+from extender.scores.polling import SubprocessSignalReader
+from extender.scores.reader_process import ReadServer
+from policies.buoyancy.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.model.fields import seconds
 from policies.model.objectives import RANGES
 from policies.model.policy import Policy
-from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats
@@ -49,9 +49,9 @@ from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.recordings.objectives import RecordedGoalReader
 from sources.runtime import Clock
-from sources.signals.known_histograms import ISTIO_METRIC
-from sources.signals.latency_queries import RANGE_LABEL, title_of
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.calm_nodes import ScreeningReader
+from sources.signals.prometheus.reader import PrometheusReader
+from sources.signals.promql.screening_queries import lighter_form, screened_signal
 from sources.signals.queries import (
     QueryFailure,
     RunQuery,
@@ -63,10 +63,10 @@ from sources.signals.queries import (
     pod_pressure_query,
 )
 from sources.signals.reader import InventoryProvider
-from sources.signals.screening import ScreeningReader
-from sources.signals.screening_queries import lighter_form, screened_signal
 from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
+from sources.signals.slo.known_histograms import ISTIO_METRIC
+from sources.signals.slo.latency_queries import RANGE_LABEL, title_of
 
 LATENCY: Final = "latency"
 _WAITS: Final = f"{CPU}.waits"

@@ -13,7 +13,7 @@ from descheduler.solver.consolidation.solving import consolidate
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution, Stop
-from extender.polling import SignalSourceConfig, Sources
+from extender.scores.polling import SignalSourceConfig, Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from policies.model.plan import Plan
 from policies.model.policy import Policy

@@ -27,7 +27,7 @@ _OUTAGES: Final = frozenset(
         "builtins.TimeoutError",
         "policies.model.document.PolicyErrors",
         "sources.kube.api.ApiError",
-        "sources.kube.decode_fields.MalformedObject",
+        "sources.kube.decode.fields.MalformedObject",
         "sources.kubelet.client.KubeletError",
         "sources.prometheus.responses.QueryError",
     }
@@ -36,7 +36,7 @@ _OUTAGES: Final = frozenset(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Crash:
-    """How a task crashed, such as `TypeError in extender/node_scores.py:120`.
+    """How a task crashed, such as `TypeError in extender/scores/cache.py:120`.
 
     Anybody may see `task` and `error`. `message` is the exception's own text, which may name pods.
     """

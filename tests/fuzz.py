@@ -16,7 +16,7 @@ from pathlib import Path
 import numpy as np
 import orjson
 
-from extender.packed_names import IndexedNames
+from extender.http.packed_names import IndexedNames
 from policies.model.fields import duration_text, seconds
 from policies.values.resources import QuantityError, milli, parse_quantity
 from sources.recordings.reading import read_recording
@@ -90,7 +90,7 @@ def main():
 
     check, seeds = TARGETS[sys.argv[1]]
     ours = (
-        "extender.packed_names",
+        "extender.http.packed_names",
         "policies.model.fields",
         "policies.values.resources",
         "sources.recordings",

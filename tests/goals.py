@@ -5,11 +5,11 @@ from dataclasses import replace
 import yaml
 
 from policies.model.loading import load
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.pods import LATENCY
 from sources.prometheus.responses import Series
-from sources.signals.latency_queries import title_of
 from sources.signals.reader import Inventory
+from sources.signals.slo.latency_queries import title_of
 from tests.builders import make_cluster, make_node, make_pod
 from tests.recordings import ConstantPrometheus
 

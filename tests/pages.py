@@ -7,8 +7,8 @@ from contextlib import contextmanager
 
 from flask import Flask
 
-from bayplan.policy import preset_text
-from extender.admin import AdminServer
+from bayplan.policy.command import preset_text
+from extender.http.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from simulator.cluster import SimulatedCluster, deployment, node

@@ -7,7 +7,7 @@ from unittest import mock
 import yaml
 
 from controlplane.processes import Command
-from descheduler.cycle.steps import Cycle
+from descheduler.cycle.cycle import Cycle
 from simulator.cluster import SimulatedCluster, node
 from simulator.prometheus import SimulatedPrometheus
 from sources.prometheus.responses import SourceUnreachable

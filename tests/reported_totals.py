@@ -1,7 +1,7 @@
 """Made-up daily totals, and the DeschedulerReport that has them."""
 
 from policies.values.totals import DAY, NO_NAMESPACE, Account, Figure, Row, Totals, day_of
-from sources.kube.totals import DAILY_TOTALS, encode_account
+from sources.kube.report.totals import DAILY_TOTALS, encode_account
 
 
 def totals_of(rows, *, now, days=60):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from extender.packed_names import IndexedNames
+from extender.http.packed_names import IndexedNames
 from tests.fuzz import TARGETS
 
 

@@ -1,7 +1,7 @@
 """Reads the daily totals of a simulated cluster."""
 
 from simulator.services import OWN
-from sources.kube.totals import decode_daily_totals
+from sources.kube.report.totals import decode_daily_totals
 
 
 def totals_in(server, *, observed=False):

@@ -20,18 +20,18 @@ from bayplan.assess.proposals import Proposals, propose_settings
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
 from bayplan.assess.workloads import WorkloadRow, WorkloadTable
-from bayplan.consolidation import pins_by_rail
 from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.policy_choice import ASSESSED_PRESET, ChosenPolicy, Origin
+from bayplan.plan.consolidation import pins_by_rail
+from bayplan.policy.choice import ASSESSED_PRESET, ChosenPolicy, Origin
 from bayplan.terminal import Task, progress
-from policies.eviction.rules.registry import rules_for
-from policies.eviction.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import may_have_work_sign
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
 from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import builds_on
 from policies.model.rules.expected_overload import ExpectedOverloadRule
-from policies.scoring.goals import find_unreadable_goals
+from policies.rules.registry import rules_for
+from policies.slo.latency_objectives import find_unreadable_goals
 from policies.values.cluster import PDBS, WorkloadRef
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count

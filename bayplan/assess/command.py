@@ -27,9 +27,9 @@ from bayplan.assess.reading import read_cluster, read_files, with_saved_installa
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.assess.values_text import is_unedited, write_values_text
+from bayplan.cluster.access import ClusterAccess, cluster_connection
 from bayplan.exits import Exit
 from bayplan.helm import VALUES_FILE, own_kubeconfig
-from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
@@ -43,8 +43,8 @@ from bayplan.options import (
     refuse_overwriting,
     whole_option,
 )
-from bayplan.policy import checked_prometheus_url
-from bayplan.policy_choice import ChosenPolicy, Origin, given_policy
+from bayplan.policy.choice import ChosenPolicy, Origin, given_policy
+from bayplan.policy.command import checked_prometheus_url
 from bayplan.terminal import echo, echo_document
 from policies.model.fields import duration_text
 from policies.model.loading import load_preset

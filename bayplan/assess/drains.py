@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Final
 
-from bayplan.providers import is_replaced_first
+from bayplan.cluster.providers import is_replaced_first
 from policies.drains.added_nodes import AddedNodes
 from policies.drains.eligibility import find_drain_halt, why_out_of_scope
 from policies.drains.preview import DrainPreviewer, Effect, Outcome, PodPreview

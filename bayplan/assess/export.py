@@ -22,7 +22,7 @@ from bayplan.assess.summary import summarise
 from bayplan.assess.workloads import WorkloadRow
 from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.values.formatting import printable
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 
 _Cell: TypeAlias = str | float | None
 _MIB: Final = 2**20

@@ -10,12 +10,12 @@ import numpy as np
 from bayplan.assess.inputs import AssessInputs, policy_of
 from bayplan.assess.pins import without_futile_overrides
 from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.policy_choice import ChosenPolicy
+from bayplan.policy.choice import ChosenPolicy
 from descheduler.consolidation.dry_run import consolidate_snapshot
+from policies.consolidation.immovable import goes_with_node
 from policies.eviction.context import preview_context
 from policies.eviction.rails.order import under_plan
 from policies.model.policy import Policy
-from policies.plans.consolidation.immovable import goes_with_node
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count, name_some

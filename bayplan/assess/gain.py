@@ -8,10 +8,10 @@ import numpy as np
 
 from bayplan.assess.overload import Workloads
 from bayplan.assess.pods import admitting_nodes
+from policies.buoyancy.expected_overload import risk_model
+from policies.buoyancy.saturation import Flags
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
-from policies.scoring.overload import risk_model
-from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU, MEMORY, PODS
 from policies.values.signals import Floats

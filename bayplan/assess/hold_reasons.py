@@ -4,15 +4,15 @@ from typing import Final
 
 from bayplan.assess.remedies import seems_to_keep_data
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import keeps_checkpoints, why_job_stays
+from policies.eviction.rails.checkpoints import keeps_checkpoints, why_job_stays
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.eviction.rails.pod import JOB, SCOPE
-from policies.eviction.rails.state import find_second_writer, is_single
+from policies.eviction.rails.rolling_update import find_sign
+from policies.eviction.rails.stateful import find_second_writer, is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
+from policies.eviction.rails.two_copies import pod_objections
 from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
-from policies.eviction.rolling_update import find_sign
-from policies.eviction.verdict.copies import pod_objections
 from policies.model.policy import Policy
 from policies.scope import opts_out, why_not_opted_in
 from policies.values.cluster import Cluster, Workload

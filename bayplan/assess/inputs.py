@@ -9,14 +9,14 @@ from typing import Final, Literal
 from bayplan.assess.overload import Overload
 from bayplan.assess.surroundings import Surroundings
 from bayplan.exits import BadSnapshot
-from bayplan.policy_choice import ChosenPolicy, Origin
+from bayplan.policy.choice import ChosenPolicy, Origin
 from policies.model.policy import Policy, with_prometheus
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster
 from policies.values.formatting import printable
 from policies.values.resources import CPU
 from sources.input_files import InputError
-from sources.kube.decode_fields import describe_fault
+from sources.kube.decode.fields import describe_fault
 from sources.prometheus.client import PrometheusSource
 from sources.signals.past_use import PresentUse, PrometheusUse, UseSource
 from sources.snapshots.archives import read_or_open

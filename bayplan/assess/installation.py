@@ -6,8 +6,8 @@ from typing import Final
 
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.overload import Overload
-from bayplan.live_signals import NoExtenderError, read_measurements
-from bayplan.policy_choice import ChosenPolicy
+from bayplan.cluster.signals import NoExtenderError, read_measurements
+from bayplan.policy.choice import ChosenPolicy
 from bayplan.status.reading import StatusReader
 from policies.model.policy import Policy
 from policies.values.resources import CPU

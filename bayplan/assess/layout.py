@@ -20,10 +20,16 @@ from bayplan.assess.fitting.platforms import Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
+from bayplan.cluster.providers import find_provider, runs_own_scheduler
+from bayplan.cluster.schedulers import (
+    ALWAYS_SEARCHED,
+    GKE_SCHEDULER,
+    FoundScheduler,
+    describe_admission,
+    find_schedulers,
+)
 from bayplan.doctor.versions import SUPPORTED
 from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.providers import find_provider, runs_own_scheduler
-from bayplan.schedulers import ALWAYS_SEARCHED, GKE_SCHEDULER, FoundScheduler, describe_admission, find_schedulers
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.scope import SYSTEM_PRIORITY, is_fargate

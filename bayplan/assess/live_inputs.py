@@ -9,8 +9,8 @@ from typing import Final
 from bayplan.assess.fitting.prometheus_access import check_access
 from bayplan.assess.inputs import MALFORMED, QUERY_TIMEOUT, AssessInputs, prometheus_inputs, with_snapshot
 from bayplan.assess.surroundings import Surroundings
+from bayplan.cluster.signals import connect_prometheus, open_prometheus
 from bayplan.exits import require_listed
-from bayplan.live_signals import connect_prometheus, open_prometheus
 from bayplan.options import DEFAULT_NAMESPACE, in_pod
 from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Cluster
@@ -23,7 +23,7 @@ from sources.prometheus.responses import QueryError
 from sources.runtime import SystemClock
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.past_use import PresentUse, PrometheusUse
-from sources.signals.prometheus_reader import QuerySource
+from sources.signals.prometheus.reader import QuerySource
 from sources.snapshots.snapshot import Snapshot
 
 _MOST_TRIED: Final = 6  # Services that look like a Prometheus

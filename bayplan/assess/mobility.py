@@ -10,14 +10,14 @@ from bayplan.assess import hold_reasons
 from bayplan.assess.releases import Release, find_releases
 from bayplan.assess.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out
 from bayplan.options import DEFAULT_NAMESPACE
+from policies.consolidation.immovable import goes_with_node
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import NEEDS_SURGE, Trait, rails_with, under_plan
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.work import WORK_IN_PROGRESS
+from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
-from policies.plans.consolidation.immovable import goes_with_node
 from policies.scope import is_fargate
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
@@ -28,7 +28,7 @@ _ADVISE_AN_OVERRIDE: Final = (LOCAL_STORAGE, WORK_IN_PROGRESS)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Hold:
+class ProtectedPods:
     """The pods that stay for the same reasons, and their names. `rail` is the first that refuses them.
 
     `remedy` lets all of them move. It is None if no known change does.
@@ -48,7 +48,7 @@ class Mobility:
 
     pods: int
     movable: int
-    holds: tuple[Hold, ...]
+    holds: tuple[ProtectedPods, ...]
     releases: tuple[Release, ...] = ()
 
 
@@ -144,7 +144,9 @@ class PodVerdicts:
             way_out = self.ways_out[pod.uid]
             names[refusal.rail, way_out.reason, way_out.remedy].append(str(pod))
         holds = [
-            Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
+            ProtectedPods(
+                rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods))
+            )
             for (rail, reason, remedy), pods in names.items()
         ]
         holds.sort(key=lambda hold: (-hold.pods, hold.remedy is None, hold.reason))

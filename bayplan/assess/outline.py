@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, sections
-from bayplan.policy_choice import Origin
-from bayplan.schedulers import describe_admission
+from bayplan.cluster.schedulers import describe_admission
+from bayplan.policy.choice import Origin
 from policies.values.formatting import format_count, format_share
 
 

@@ -7,9 +7,9 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.saturation import Flags
+from policies.consolidation.immovable import goes_with_node
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.rules.registry import RuleInput, rules_for
-from policies.eviction.rules.stuck import why_stuck
 from policies.eviction.verdict.nodes import nodes_of_other_platforms
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
@@ -17,9 +17,9 @@ from policies.feasibility.violations.anti_affinity import AntiAffinityCheck
 from policies.feasibility.violations.listing import DEFAULT_CHECKS, list_violations
 from policies.feasibility.violations.of_nodes import NodeAffinityCheck, TaintCheck
 from policies.model.loading import load
-from policies.plans.consolidation.immovable import goes_with_node
+from policies.rules.registry import RuleInput, rules_for
+from policies.rules.repair.stuck import why_stuck
 from policies.scope import is_serverless
-from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration

@@ -16,8 +16,8 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.storage import LOCAL_STORAGE, kept_volumes
 from policies.eviction.remedies import with_surge
-from policies.eviction.rules.registry import typical_candidate
 from policies.model.scratch import MountMatch
+from policies.rules.registry import typical_candidate
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 from policies.values.workload_kinds import DEPLOYMENT

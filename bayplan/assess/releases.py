@@ -6,11 +6,11 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.storage import kept_volumes
-from policies.eviction.rules.registry import typical_candidate
+from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
 from policies.model.scratch import MountMatch
+from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod
 
 CHOICES: Final = (("injected",), ("memory",), ("injected", "memory"))

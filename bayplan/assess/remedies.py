@@ -2,7 +2,7 @@
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import storage
-from policies.eviction.rules.registry import typical_candidate
+from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod, has_lasting_volume
 from policies.values.state_signs import DATA_WORDS
 

@@ -12,9 +12,9 @@ from bayplan.assess.drains import HARMS
 from bayplan.assess.layout import Layout
 from bayplan.assess.overload import nodes_ever_overloaded
 from bayplan.assess.workloads import Method, WorkloadRow
+from policies.consolidation.pins import UNMEASURED
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
-from policies.plans.consolidation.pins import UNMEASURED
 from policies.totals.wording import in_words
 from policies.values.consolidation import Consolidation, StayReason
 from policies.values.formatting import format_count, format_number, format_share, name_some

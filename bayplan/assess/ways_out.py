@@ -9,17 +9,17 @@ from typing import Final
 
 from bayplan.assess.hold_reasons import ASK_OWNER, FEW_REPLICAS, describe_hold, must_share_volume
 from bayplan.assess.remedies import seems_to_keep_data
+from policies.consolidation.last_pods import release_volumes
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.pod import JOB, VETOES
-from policies.eviction.rails.state import is_single
+from policies.eviction.rails.stateful import is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.remedies import LIFTED_BY_OPT_IN, condition_to_move, opt_in_command, opted_in, with_surge
-from policies.eviction.rules.registry import typical_candidate
-from policies.plans.consolidation.last_pods import release_volumes
+from policies.explain.evaluation import lasting_refusals
+from policies.rules.registry import typical_candidate
 from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.pods import MOVE_FOR_LOAD, SAFE_VOLUMES, Pod
 from policies.values.surges import SURGE

@@ -11,13 +11,13 @@ from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.health import NOT_READY, Health
-from bayplan.assess.mobility import Hold
+from bayplan.assess.mobility import ProtectedPods
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
 from bayplan.assess.summary import why_gain_is_open
 from bayplan.assess.workloads import WorkloadRow
-from bayplan.consolidation import describe_gain, headline, pins_by_rail
+from bayplan.plan.consolidation import describe_gain, headline, pins_by_rail
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
 from policies.totals.wording import in_hours
@@ -287,7 +287,7 @@ def _harm(pods: Mapping[str, int]) -> str:
     return text + (f", {unknown} not known" if unknown else "")
 
 
-def _hold(hold: Hold) -> Detail:
+def _hold(hold: ProtectedPods) -> Detail:
     notes = [hold.remedy] if hold.remedy else []
     return Detail(f"{hold.pods} kept by {hold.reason}", f", such as {hold.example}", notes, kept_pods=hold.pods)
 

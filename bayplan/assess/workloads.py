@@ -15,19 +15,19 @@ from bayplan.assess.remedies import loses_data, seems_to_keep_data
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import Usage
 from bayplan.assess.ways_out import OVERRIDABLE, find_dead_end
+from policies.consolidation.immovable import goes_with_node
 from policies.drains.preview import Outcome
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import BARE
-from policies.eviction.rails.state import is_single, written_volumes
+from policies.eviction.rails.rolling_update import is_stateless, unreleased_volumes, waits_instead_of_probe
+from policies.eviction.rails.stateful import is_single, written_volumes
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.rails.workload import READY_FLOOR
-from policies.eviction.rolling_update import is_stateless, unreleased_volumes, waits_instead_of_probe
-from policies.eviction.rules.registry import typical_candidate
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
-from policies.plans.consolidation.immovable import goes_with_node
+from policies.rules.registry import typical_candidate
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.pods import Pod, is_stateful, live_pods

@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from bayplan.doctor.findings import CannotCheckError, Finding, Severity, note
 from bayplan.doctor.installation import InstallationReader
-from policies.plans.consolidation.nodes import why_never_emptied
+from policies.consolidation.nodes import why_never_emptied
 from policies.scope import excluded_nodes
 from policies.values.cluster import NODES, Node
 from sources.kube.api import ApiError

@@ -9,6 +9,8 @@ from typing import Any, Final, TypeAlias
 
 import click
 
+from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.schedulers import FoundScheduler, find_schedulers
 from bayplan.doctor import (
     consolidation,
     crds,
@@ -48,11 +50,9 @@ from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unc
 from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
 from bayplan.doctor.query_load import QueryLoad
-from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option, output_option
-from bayplan.policy import checked_prometheus_url
-from bayplan.powers import describe_lists, lists_of
-from bayplan.schedulers import FoundScheduler, find_schedulers
+from bayplan.policy.command import checked_prometheus_url
+from bayplan.policy.powers import describe_lists, lists_of
 from bayplan.terminal import echo, echo_document
 from policies.values.cluster import PODS
 from sources.kube.api import ApiError, Forbidden

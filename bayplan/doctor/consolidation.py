@@ -12,8 +12,8 @@ from bayplan.doctor.rights import NeededRight, is_allowed
 from bayplan.importing.finding import find_policies
 from bayplan.importing.profiles import read_profiles
 from bayplan.importing.settings import CannotImportError, Settings
-from policies.plans.consolidation.local_data import nodes_with_data, why_data_is_not_located
-from policies.plans.consolidation.nodes import is_control_plane
+from policies.consolidation.local_data import nodes_with_data, why_data_is_not_located
+from policies.consolidation.nodes import is_control_plane
 from policies.values.cluster import CLAIMS, CLOSED_TAINT, VOLUMES, Node, is_closed
 from policies.values.handover import NODE_POOL, OpenCause, closed_until, is_being_removed, rests_until
 from policies.values.pods import DO_NOT_DISRUPT, OPENED_BECAUSE, SCALE_DOWN_DISABLED

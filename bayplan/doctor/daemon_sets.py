@@ -13,7 +13,7 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import live_pods
 from policies.values.taints import belongs_to_drain
 from policies.values.workload_kinds import DAEMON_SET, traits_of
-from sources.kube.decode_fields import pod_constraints
+from sources.kube.decode.fields import pod_constraints
 from sources.kube.listing import list_raw
 
 _TOLERATION: Final = f"{{key: {CLOSED_TAINT.key}, operator: Exists, effect: {CLOSED_TAINT.effect}}}"

@@ -16,7 +16,7 @@ from policies.scope import protected_namespaces
 from policies.values.drains import PROBE_POD
 from policies.values.messages import IdleCause, cause_of, decode_message
 from sources.kube.api import NotFound, StatusError, may_evict
-from sources.kube.decode_fields import label_selector
+from sources.kube.decode.fields import label_selector
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"

@@ -13,8 +13,8 @@ from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import API_VERSION
-from sources.kube.fence import FENCE_PATH, is_extended
 from sources.kube.holds import decode_hold
+from sources.kube.surge.fence import FENCE_PATH, is_extended
 from sources.signals.reader import first_and_count
 
 CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"

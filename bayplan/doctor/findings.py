@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Final
 
+from bayplan.cluster.schedulers import FoundScheduler
 from bayplan.doctor.repeats import say_once
 from bayplan.exits import Exit
-from bayplan.schedulers import FoundScheduler
 from policies.values.formatting import name_some
 
 OWN_FAULT: Final = "this is a fault of Bayplan, not of your set-up; please report it with the traceback from the log"

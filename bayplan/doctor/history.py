@@ -9,10 +9,10 @@ import numpy as np
 from bayplan.doctor.findings import Finding, note, warning
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
-from sources.signals.narrowing import NarrowingReader
-from sources.signals.prometheus_reader import QuerySource
+from sources.signals.prometheus.large_clusters import SparingSource
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.prometheus.reader import QuerySource
 from sources.signals.reader import Inventory
-from sources.signals.sparing import SparingSource
 
 _HOUR: Final = 3600
 

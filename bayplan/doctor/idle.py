@@ -15,18 +15,18 @@ from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader,
 from bayplan.doctor.scheduler import lacks_entry
 from bayplan.doctor.versions import lacks_enrolment
 from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, cluster_flags, helm_command
-from policies.eviction.rules.registry import rules_for
 from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import load, load_preset
 from policies.model.presets import builds_on
+from policies.rules.registry import rules_for
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.messages import RemarkCause, cause_of
 from policies.values.pods import DEFAULT_SCHEDULER
 from policies.values.workload_kinds import CRON_JOB, DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.api import ApiError
-from sources.kube.decode_fields import MalformedObject
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.fields import MalformedObject
+from sources.kube.decode.pods import decode_pod
 from sources.kube.listing import list_raw
 from sources.prometheus.service import find_service
 

@@ -21,7 +21,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.workload_kinds import traits_named
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, ServerTime, TimedApi
-from sources.kube.decode_fields import label_selector, unix_seconds
+from sources.kube.decode.fields import label_selector, unix_seconds
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas
 from sources.kube.listing import list_cluster, list_raw

@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
+from bayplan.cluster.schedulers import describe_admission, find_schedulers
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import SCHEDULER, InstallationReader
-from bayplan.schedulers import describe_admission, find_schedulers
 from policies.scope import PodScope, opted_in_namespaces, opts_out
 from policies.values.cluster import PODS
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS

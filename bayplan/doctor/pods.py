@@ -9,11 +9,11 @@ from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, w
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import READY_FLOOR
+from policies.explain.evaluation import lasting_refusals
 from policies.scope import PodScope, labelled_namespaces, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal

@@ -10,8 +10,8 @@ from bayplan.doctor.services import longest_gap
 from descheduler.reporting import reporter
 from sources.kube.api import ApiError
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import unix_seconds_or_none
-from sources.kube.run_usage import decode_run_usage
+from sources.kube.decode.fields import unix_seconds_or_none
+from sources.kube.report.prometheus_usage import decode_run_usage
 from sources.prometheus.usage import QueryUsage
 
 _SETTLED_AFTER: Final = 1800.0  # seconds; until then, the counts include the first read of the history

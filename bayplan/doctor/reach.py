@@ -14,7 +14,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import protected_namespaces
 from sources.kube.api import Forbidden
-from sources.kube.fence import REACH
+from sources.kube.surge.fence import REACH
 
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _ACCOUNT: Final = "bayplan-descheduler"

@@ -33,10 +33,10 @@ from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.steering import CONFIGURATION
 from sources.kube.api import Forbidden
-from sources.kube.fence import FENCE
 from sources.kube.leases import PAUSE
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
 from sources.kube.scale_ups import STATUS_NAME
+from sources.kube.surge.fence import FENCE
 from sources.kube.workload_index import INDEXED_KINDS
 
 _REVIEWS: Final = "/apis/authorization.k8s.io/v1/subjectaccessreviews"

@@ -22,7 +22,7 @@ from bayplan.exits import Exit
 from descheduler.reporting import reporter
 from policies.model.fields import duration_text, seconds
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import unix_seconds
+from sources.kube.decode.fields import unix_seconds
 
 _STARTS_WITHIN: Final = 60.0
 _LEAST_OVERDUE: Final = 600.0

@@ -5,12 +5,12 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Final
 
+from bayplan.cluster.signals import open_prometheus
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.history import check_history
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, NEW_POLICY, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
-from bayplan.live_signals import open_prometheus
-from bayplan.policy_live import probe_signals
+from bayplan.policy.live_check import probe_signals
 from policies._compat.reports import was_about_signals
 from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_prometheus
@@ -18,12 +18,12 @@ from policies.scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import printable
 from policies.values.messages import RemarkCause, cause_of
-from sources.kube.decode_fields import unix_seconds
+from sources.kube.decode.fields import unix_seconds
 from sources.kube.listing import list_raw
 from sources.prometheus.responses import QueryError
 from sources.signals import queries
 from sources.signals.probing import NO_NODE_PRESSURE, Report
-from sources.signals.prometheus_reader import QuerySource
+from sources.signals.prometheus.reader import QuerySource
 from sources.signals.reader import Inventory, first_and_count
 
 _MAX_OFFSET: Final = 10.0

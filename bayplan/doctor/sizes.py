@@ -16,7 +16,7 @@ from bayplan.doctor.installation import (
 )
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import format_count
-from sources.kube.decode_fields import resources
+from sources.kube.decode.fields import resources
 
 
 class _Row(NamedTuple):

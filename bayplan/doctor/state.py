@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import Final
 
+from bayplan.cluster.installations import cause_kind
 from bayplan.doctor.findings import OWN_FAULT, Finding, note, warning
 from bayplan.doctor.installation import NEW_POLICY, InstallationReader, Raw
-from bayplan.installations import cause_kind
 from descheduler.reporting import reporter
 from policies.values.status import CauseKind, State, is_starting
 from sources.kube import leases

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from typing import Final
 
+from bayplan.cluster.schedulers import ALWAYS_SEARCHED, find_schedulers
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import INSTALL_GATES, SCHEDULER, InstallationReader
 from bayplan.doctor.scope_fixes import webhook_steps
-from bayplan.schedulers import ALWAYS_SEARCHED, find_schedulers
-from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from policies.eviction.reservations import LandedOn, landed_on
 from policies.scope import PodScope, labelled_namespaces, next_scheduler, was_enrolled, why_not_opted_in
 from policies.values.cluster import NODES, PODS
@@ -76,7 +76,7 @@ def check_gates(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_landings(installation: InstallationReader) -> Iterator[Finding]:
     """Report steered replacements that landed on no checked node, or a cluster so large that they will."""
-    keeper = LedgerKeeper(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
+    keeper = LedgerStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
     try:
         records = sorted(keeper.read().records, key=lambda one: -one.at)
     except LedgerUnreadable as problem:

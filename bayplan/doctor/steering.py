@@ -25,7 +25,7 @@ from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
-from sources.kube.decode_fields import label_selector
+from sources.kube.decode.fields import label_selector
 from sources.kube.enrolment import PROBED_NAMESPACES, labels_after_admission
 from sources.kube.leases import STEERING_PREFIX, read_controls
 from sources.signals.reader import first_and_count

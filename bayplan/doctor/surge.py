@@ -12,7 +12,7 @@ from policies._compat import messages as earlier
 from policies.values.messages import PatchCause, cause_of, decode_message
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
-from sources.kube.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, REACH, is_extended
+from sources.kube.surge.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, REACH, is_extended
 from sources.signals.reader import first_and_count
 
 _FENCED_ACCOUNT: Final = "bayplan-descheduler"

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
+from bayplan.cluster.faults import Fault, find_faults
 from bayplan.doctor.findings import OWN_FAULT, Finding, error, warning
 from bayplan.doctor.installation import InstallationReader
-from bayplan.faults import Fault, find_faults
 
 
 def check_tasks(installation: InstallationReader, *, service: str) -> Iterator[Finding]:

@@ -5,14 +5,14 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
+from bayplan.cluster.providers import find_provider
 from bayplan.doctor.caller_peers import AGENT, AGENT_LABELS, CallPaths, left_out, propose_peers
 from bayplan.doctor.findings import CannotCheckError, Finding, note, warning
 from bayplan.doctor.installation import STEERING, WEBHOOK, InstallationReader, InstalledContainer, Raw, title_of
-from bayplan.providers import find_provider
 from sources.kube.api import ApiError, Forbidden
-from sources.kube.decode_fields import label_selector
-from sources.kube.fence import CILIUM_PATH
+from sources.kube.decode.fields import label_selector
 from sources.kube.listing import list_raw, raw_pages
+from sources.kube.surge.fence import CILIUM_PATH
 
 _SECTIONS: Final = {WEBHOOK: "drains", STEERING: "steering"}  # in the chart's values
 _API_SERVERS: Final = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"

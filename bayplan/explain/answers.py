@@ -21,19 +21,19 @@ from bayplan.explain.services import explain_services
 from bayplan.explain.steering import explain_sampling, explain_steering
 from bayplan.terminal import echo
 from descheduler.reporting.reporter import in_shares, top_users
+from policies.buoyancy.saturation import above
 from policies.eviction.benefit import describe_effect, verdict_of
-from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
-from policies.eviction.own_limits import limit_troubles
 from policies.eviction.reservations import landed_on
-from policies.eviction.rule_reasons import why_not_proposed
-from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
-from policies.eviction.rules.objectives import soft_limit
-from policies.eviction.what_if import nearest_changes
-from policies.plans.ties import describe_growth, tie_of
+from policies.explain.evaluation import EvictionCase, EvictionVerdict, judge_eviction
+from policies.explain.rule_reasons import why_not_proposed
+from policies.explain.what_if import nearest_changes
+from policies.plans.node_bound_pods import describe_growth, tie_of
 from policies.plans.unheld import is_unheld, why_out_of_reach
+from policies.rules.analysis import SignalAnalysis, pod_scores
+from policies.rules.load.throttling import limit_troubles
 from policies.scope import PodScope
-from policies.scoring.resource_scores import above
-from policies.scoring.slack import slacks_of
+from policies.slo.evaluation import soft_limit
+from policies.slo.slack import slacks_of
 from policies.values.cluster import RECORDS
 from policies.values.evictions import Action, Candidate, EvictionRecord, Verdict
 from policies.values.pods import Pod
@@ -41,7 +41,7 @@ from policies.values.resources import CPU
 from policies.values.signals import Traces
 from policies.values.steering import STEERED_TO
 from sources.kube.custom_resources import encode_benefit
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 
 MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its node
 

@@ -11,11 +11,11 @@ from typing import Final
 import click
 import orjson
 
+from bayplan.cluster.access import cluster_connection
 from bayplan.exits import BadSnapshot
 from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, Json, LiveInputs, SavedInputs
 from bayplan.explain.printing import render
-from bayplan.live import cluster_connection
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     check_whole,
@@ -25,7 +25,7 @@ from bayplan.options import (
     policy_option,
     whole_option,
 )
-from bayplan.policy_choice import NoInstalledPolicy
+from bayplan.policy.choice import NoInstalledPolicy
 from bayplan.terminal import echo, echo_document, progress
 from sources.kube.api import Forbidden
 from sources.runtime import COLLECTOR

@@ -5,16 +5,16 @@ import threading
 from bayplan.explain.inputs import Inputs, Json, SavedInputs
 from descheduler.consolidation.dry_run import consolidate_snapshot, pin_as_dict
 from descheduler.consolidation.survey import ConsolidationInput, Survey
+from policies.consolidation.immovable import goes_with_node
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.intents import NO_DESTINATION
-from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.observed import for_consolidation
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Stay, StayReason
 from policies.values.formatting import format_count
 from policies.values.handover import closed_until, format_time
 from policies.values.pods import Pod
-from sources.kube.consolidation_report import decode_consolidation
+from sources.kube.report.consolidation import decode_consolidation
 
 
 def explain_pin(context: EvictionContext, pod: Pod) -> Json:

@@ -8,7 +8,7 @@ from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.live_drains import ROOM
 from policies.drains.eligibility import find_drain_halt, is_observed
 from policies.drains.preview import Outcome, kubectl_flags
-from policies.eviction.obstacles import EvictionCase
+from policies.explain.evaluation import EvictionCase
 from policies.values.pods import Pod
 
 

@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from bayplan.explain.inputs import Json
-from policies.eviction.obstacles import EvictionCase, lasting_refusals
 from policies.eviction.rails.pod import SCOPE
+from policies.explain.evaluation import EvictionCase, lasting_refusals
 from policies.scope import is_fargate
 from policies.values.pods import Pod
 

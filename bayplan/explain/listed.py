@@ -3,11 +3,11 @@
 from dataclasses import replace
 from typing import Any
 
-from policies.eviction.obstacles import EvictionCase
+from policies.explain.evaluation import EvictionCase
 from policies.model.document import path_text
 from policies.model.enforcing import barring_setting, describe_reach
 from policies.model.policy import Policy
-from policies.plans.ties import tie_of
+from policies.plans.node_bound_pods import tie_of
 from policies.values.pods import Pod
 
 

@@ -7,18 +7,18 @@ from functools import partial
 from typing import Final
 
 from descheduler.drains.starting import SharedReads
-from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.obstacles import EvictionCase
+from policies.explain.evaluation import EvictionCase
 from policies.feasibility.occupancy import Occupancy
 from policies.values.cluster import NODES, PODS
 from policies.values.pods import Owner, Pod
 from sources.kube import listing
 from sources.kube.api import ApiError
 from sources.kube.client import KubeClient
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kube.related import ObjectQuery, RelatedObjects
 from sources.runtime import SystemClock
 

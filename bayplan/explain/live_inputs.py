@@ -8,16 +8,16 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Any, TypeAlias
 
+from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
+from bayplan.cluster.signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
 from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable
 from bayplan.explain.live_drains import LiveDrainPreviewer
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.explain.namespaced import NamespaceReader
-from bayplan.holds import HELD_EVICTIONS, read_holds
-from bayplan.live_signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
-from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
+from bayplan.policy.choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
 from descheduler.cycle.work_meter import cores_in
-from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
-from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
+from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
@@ -25,17 +25,17 @@ from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.obstacles import EvictionCase
-from policies.eviction.own_limits import pods_to_check_for_pressure
 from policies.eviction.rails.failed_starts import may_stop_cluster
-from policies.eviction.rules import violations
-from policies.eviction.rules.analysis import troubled_source_nodes
-from policies.eviction.rules.registry import rules_for
-from policies.eviction.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.explain.evaluation import EvictionCase
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
+from policies.rules.analysis import troubled_source_nodes
+from policies.rules.load.throttling import pods_to_check_for_pressure
+from policies.rules.registry import rules_for
+from policies.rules.repair import violations
 from policies.scope import next_scheduler, nodes_with_series
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
@@ -53,16 +53,16 @@ from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound, ask_server_time
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import heartbeat_prefix, read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
-from sources.kube.sightings import decode_since
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.misplaced_since import decode_since
+from sources.kube.report.slo_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
-from sources.signals.narrowing import NarrowedQueryRunner
-from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.prometheus.narrowing import NarrowedQueryRunner
+from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, pod_use_failure
 
 Json: TypeAlias = dict[str, Any]
@@ -132,7 +132,7 @@ class LiveInputs:
     def records(self) -> tuple[EvictionRecord, ...]:
         """The eviction records, or an empty collection if they cannot be read."""
         try:
-            return LedgerKeeper(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
+            return LedgerStore(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
         except LedgerUnreadable as error:
             self.missing[RECORDS] = str(error)
             return ()

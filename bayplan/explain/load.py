@@ -6,18 +6,18 @@ from contextlib import closing
 from functools import partial
 from typing import Any
 
+from policies.buoyancy.saturation import Saturation, compute_saturation, per_unit
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import Saturation, compute_saturation, per_unit
 from policies.values.cluster import Node
 from policies.values.formatting import format_duration, format_number, format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from sources.kube.api import KubeApi, ask_server_time
-from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.decode.fields import unix_seconds_or_none
+from sources.signals.factory import open_load
 from sources.signals.metrics_server import read_pod_usage
-from sources.signals.narrowing import NarrowedQueryRunner
-from sources.signals.opening import open_load
-from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.prometheus.narrowing import NarrowedQueryRunner
+from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, OpenReader
 
 

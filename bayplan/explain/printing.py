@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from bayplan.explain.load import describe_load, describe_user
 from bayplan.explain.namespaced_printing import describe_moves, describe_past, describe_state
-from bayplan.policy_choice import ASSESSED_PRESET, Origin
+from bayplan.policy.choice import ASSESSED_PRESET, Origin
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
 from policies.model.fields import duration_text

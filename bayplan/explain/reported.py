@@ -5,12 +5,12 @@ from typing import Any
 
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import describe_load, full_shares, measured_pressure, measured_scores, newest_pressure
-from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.limits import LIMITS
-from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.explain.evaluation import EvictionCase
+from policies.rules.registry import RuleInput, rules_for
 from policies.values.evictions import RecordState
 from policies.values.pods import Pod
-from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.decode.fields import unix_seconds_or_none
 
 
 class ServiceFindings:

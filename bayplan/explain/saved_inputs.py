@@ -10,20 +10,20 @@ from typing import Any, Final
 import click
 import numpy as np
 
+from bayplan.cluster.held_evictions import HELD_EVICTIONS
 from bayplan.exits import NotInstalled
 from bayplan.explain.live_drains import ROOM
 from bayplan.explain.live_inputs import Json, eviction_context
-from bayplan.holds import HELD_EVICTIONS
-from bayplan.policy_choice import given_policy
+from bayplan.policy.choice import given_policy
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
-from policies.eviction.obstacles import EvictionCase
+from policies.explain.evaluation import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
+from policies.placement.explanation import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.placement.saved_ranking import rank_snapshot
-from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.scope import next_scheduler
 from policies.values.cluster import NODES, Cluster
 from policies.values.controls import Controls
@@ -35,7 +35,7 @@ from policies.values.recent_cpu import assume_steady
 from policies.values.resources import CPU
 from policies.values.signals import Traces
 from policies.values.tolerances import NO_TOLERANCES
-from sources.kube.decode_fields import describe_fault
+from sources.kube.decode.fields import describe_fault
 from sources.runtime import SystemClock
 from sources.snapshots.snapshot import Snapshot
 
@@ -195,7 +195,7 @@ class SavedInputs:
         """Compute a plan for the snapshot, and say where it would place a pending pod or why it would not."""
         if self.snapshot.partial:
             return [_NOT_JUDGED]
-        from bayplan.plan_solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
+        from bayplan.plan.solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 
         policy, stop = self.loaded.policy, threading.Event()

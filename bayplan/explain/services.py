@@ -6,7 +6,7 @@ from functools import partial
 from bayplan.explain.inputs import Inputs, Json
 from extender.page.services import ServiceDescriber
 from policies.scope import service_of, workload_of
-from policies.scoring.goals import find_unreadable_goals
+from policies.slo.latency_objectives import find_unreadable_goals
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod, live_pods
 

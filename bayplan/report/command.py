@@ -8,9 +8,9 @@ from typing import Any
 
 import click
 
+from bayplan.cluster.access import cluster_connection
 from bayplan.doctor.installation import InstallationReader
 from bayplan.exits import ClusterUnreachable
-from bayplan.live import cluster_connection
 from bayplan.options import html_option, kubeconfig_option, namespace_option, output_option, refuse_overwriting
 from bayplan.report.period import parse_since, period_in
 from bayplan.report.printing import report_html, report_lines
@@ -19,7 +19,7 @@ from descheduler.reporting import reporter
 from policies.totals.wording import USUAL_DAYS
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import get_page
-from sources.kube.totals import DAILY_TOTALS
+from sources.kube.report.totals import DAILY_TOTALS
 from sources.output_files import write_whole
 
 

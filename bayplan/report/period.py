@@ -10,8 +10,8 @@ from typing import Any, Final
 from policies.model.fields import seconds
 from policies.totals.wording import ESTIMATED, USUAL_DAYS, Balance, Figures, balances, in_utc, known_figures
 from policies.values.totals import DAY, KEPT_DAYS, NO_NAMESPACE, OTHER_NAMESPACES, Figure, Totals, day_of
-from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
-from sources.kube.totals import decode_daily_totals
+from sources.kube.decode.fields import rfc3339, unix_seconds_or_none
+from sources.kube.report.totals import decode_daily_totals
 
 _DAYS_IN: Final = {"h|hours?": 1 / 24, "d|days?": 1, "w|weeks?": 7, "mo|months?": 30, "y|years?": 365}
 

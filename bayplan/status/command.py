@@ -8,8 +8,8 @@ from typing import Final
 import click
 import orjson
 
+from bayplan.cluster.access import cluster_connection
 from bayplan.exits import ClusterUnreachable
-from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option, output_option
 from bayplan.status.printing import render
 from bayplan.status.reading import StatusReader

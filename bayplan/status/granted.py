@@ -7,7 +7,7 @@ from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import DESCHEDULER, STEERING, InstallationReader
 from bayplan.doctor.reach import compare_lists, read_reach
 from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed, surge_namespaces
-from bayplan.powers import RIGHTS, Right
+from bayplan.policy.powers import RIGHTS, Right
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces
 from policies.values.enrolment import ENROLL

@@ -7,7 +7,7 @@ from typing import Any, Final
 from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
 from policies.values.evictions import Action, EvictionRecord, Landing, RecordState, Verdict
 from policies.values.plans import Plan
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 
 _MOST_FINISHED: Final = 20
 _OUTCOMES: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not judged"}

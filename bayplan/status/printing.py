@@ -4,16 +4,16 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
+from bayplan.cluster.held_evictions import HELD_EVICTIONS
 from bayplan.explain.load import describe_load, describe_user
 from bayplan.explain.printing import columns, service_cells
-from bayplan.holds import HELD_EVICTIONS
-from bayplan.powers import describe_powers
+from bayplan.policy.powers import describe_powers
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.totals.wording import Balance
 from policies.values.formatting import format_count, format_duration, format_share, name_some
 from policies.values.messages import naming
 from policies.values.status import STALE, State
-from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
+from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
 
 _Json: TypeAlias = Mapping[str, Any]
 MOST_LINES: Final = 25

@@ -11,6 +11,9 @@ from typing import Final, TypeVar
 
 import click
 
+from bayplan.cluster.faults import FaultSearch, find_faults
+from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
+from bayplan.cluster.installations import has_leader
 from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.reach import STILL_OBSERVING
@@ -25,10 +28,7 @@ from bayplan.explain.load import (
     newest_scores,
     reported_users,
 )
-from bayplan.faults import FaultSearch, find_faults
-from bayplan.holds import HELD_EVICTIONS, read_holds
-from bayplan.installations import has_leader
-from bayplan.powers import powers_of
+from bayplan.policy.powers import powers_of
 from bayplan.report.period import period_in
 from bayplan.status.granted import (
     enrolled_namespaces,
@@ -38,18 +38,18 @@ from bayplan.status.granted import (
     steered_namespaces,
 )
 from bayplan.status.moves import describe_moves, describe_plan
-from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies._compat import messages as earlier
+from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes
-from policies.scoring.resource_scores import above
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import EvictionRecord
@@ -58,10 +58,10 @@ from sources.kube import leases, listing
 from sources.kube.api import ApiError, StatusError, Unauthorized
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import MalformedObject, rfc3339, unix_seconds_or_none
+from sources.kube.decode.fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
 _NOT_RUNNING: Final = "not-running"
@@ -154,7 +154,7 @@ class StatusReader:
 
     def _records(self) -> tuple[EvictionRecord, ...]:
         api, clock = self._installation.api, self._installation.clock
-        return LedgerKeeper(api, namespace=self._namespace, writer="", clock=clock).read().records
+        return LedgerStore(api, namespace=self._namespace, writer="", clock=clock).read().records
 
     def _pause(self) -> Pause | None:
         lease = self._installation.find(leases.leases_path(self._namespace, leases.PAUSE))

@@ -13,9 +13,9 @@ import click
 
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.interrupts import interruptible, stop_on_signals
-from bayplan.logs import LogFormat, LogLevel, set_up_logging
 from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
-from bayplan.policy_choice import ASSESSED_PRESET, given_policy
+from bayplan.policy.choice import ASSESSED_PRESET, given_policy
+from bayplan.services.logs import LogFormat, LogLevel, set_up_logging
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows

@@ -30,7 +30,7 @@ from simulator.trials.comparison import (
     wait_text,
 )
 from simulator.trials.outcome import TrialOutcome
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 
 _MAX_ITEMS: Final = 20  # per section of the text output; the JSON output is complete
 _NOTABLE_CHANGE: Final = 0.05  # of the recorded overload

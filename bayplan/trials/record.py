@@ -11,10 +11,10 @@ from typing import Final
 
 import click
 
+from bayplan.cluster.access import check_destination, cluster_connection
 from bayplan.exits import Exit, require_listed
 from bayplan.explain.live_inputs import LiveInputs
 from bayplan.interrupts import interruptible, stop_on_signals
-from bayplan.live import check_destination, cluster_connection
 from bayplan.options import (
     POLICY_NAME,
     duration,
@@ -27,7 +27,7 @@ from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.policy import Policy
 from sources.kube.client import KubeClient
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.informers import ClusterWatch
 from sources.kube.listing import list_cluster
 from sources.recordings.format import MAX_DURATION

@@ -13,14 +13,14 @@ import numpy as np
 
 from descheduler.consolidation.problem import PosedConsolidation, intent_of
 from descheduler.consolidation.survey import Survey, pinned
-from descheduler.plans.constraints import schedulable_nodes
+from descheduler.plans.problem.constraints import schedulable_nodes
 from descheduler.solver.consolidation.cluster import Reals, covers
 from descheduler.solver.consolidation.problem import Consolidation
-from descheduler.solver.consolidation.ties import Ties
+from descheduler.solver.consolidation.ties import PodConstraints
+from policies.consolidation.pins import pin_by
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.eviction.verdict.nodes import closed_nodes
 from policies.feasibility.occupancy import Mask
-from policies.plans.consolidation.pins import pin_by
 from policies.values.consolidation import Stay, StayReason
 from policies.values.evictions import Refusal
 from policies.values.formatting import format_share
@@ -71,7 +71,7 @@ def find_causes(posed: PosedConsolidation, found: Consolidation, nodes: Collecti
     }
 
 
-def _ties_of(items: set[int], posed: PosedConsolidation, found: Consolidation) -> Ties:
+def _ties_of(items: set[int], posed: PosedConsolidation, found: Consolidation) -> PodConstraints:
     """Return the constraints that concern some pods, as they stand after the moves."""
     problem = posed.problem.problem
     problem = replace(
@@ -80,7 +80,7 @@ def _ties_of(items: set[int], posed: PosedConsolidation, found: Consolidation) -
         separations=tuple(one for one in problem.separations if not items.isdisjoint(chain(one.carriers, one.others))),
     )
     home = [item.node or 0 for item in problem.items]
-    ties = Ties(problem, home)
+    ties = PodConstraints(problem, home)
     for move in found.moves:
         ties.change(move.item, home[move.item], move.site)
     for area in ties.areas:
@@ -95,7 +95,9 @@ class _Trial:
     Arrays of room have a row for each of the solver's resources, and a column for each node.
     """
 
-    def __init__(self, posed: PosedConsolidation, found: Consolidation, where: Sequence[int], ties: Ties) -> None:
+    def __init__(
+        self, posed: PosedConsolidation, found: Consolidation, where: Sequence[int], ties: PodConstraints
+    ) -> None:
         self._posed, self._ties, self._pods = posed, ties, posed.layout.pods
         problem = posed.problem.problem
         self._schedulable, self._intent = schedulable_nodes(posed.layout), intent_of(posed.survey)

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from typing import Any, Final
 
-from descheduler.consolidation.finding import ConsolidationInput, find_consolidation
 from descheduler.consolidation.gains import find_gains
+from descheduler.consolidation.search import ConsolidationInput, find_consolidation
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.solver.solution import Stop
 from policies.eviction.context import preview_context

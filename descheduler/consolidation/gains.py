@@ -5,12 +5,12 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import Final
 
-from descheduler.consolidation.finding import find_consolidation
+from descheduler.consolidation.search import find_consolidation
 from descheduler.consolidation.survey import ConsolidationInput
 from descheduler.solver.solution import Stop
+from policies.consolidation.limits import under_consolidation
+from policies.consolidation.remedies import Remedies
 from policies.model.fields import duration_text
-from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.consolidation.remedies import Remedies
 from policies.values.consolidation import Consolidation, PinGain, Remedy
 from policies.values.pods import Pod
 

@@ -6,15 +6,15 @@ from dataclasses import dataclass, field
 from statistics import fmean
 from typing import Final, NamedTuple
 
-from descheduler.plans.layout import Amounts, ProblemLayout
 from descheduler.plans.measurements import LoadMeasurements
+from descheduler.plans.problem.items import Amounts, ProblemLayout
+from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.headroom import spare_load
+from policies.buoyancy.ranking import rate_node
+from policies.buoyancy.saturation import Anchors, amount, per_unit
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import is_fully_measured
-from policies.eviction.verdict.headroom import spare_load
 from policies.scope import workload_of
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.ranking import rate_node
-from policies.scoring.resource_scores import Anchors, amount, per_unit
 from policies.values.pods import Pod
 
 AT_THE_PEAK: Final = " at the peak"  # ends the names of the solver's extra resources

@@ -14,8 +14,8 @@ from typing import Final, TypeVar
 import numpy as np
 
 from descheduler.consolidation.zones import guard_zones
-from descheduler.plans.constraints import spreads
-from descheduler.plans.layout import ProblemLayout, grouped
+from descheduler.plans.problem.constraints import spreads
+from descheduler.plans.problem.items import ProblemLayout, grouped
 from descheduler.solver.problem import PodAntiAffinity, Spread
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.feasibility import preferences

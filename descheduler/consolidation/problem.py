@@ -11,10 +11,10 @@ import numpy as np
 from descheduler.consolidation.load import AT_THE_PEAK
 from descheduler.consolidation.placement import PlacementGuards
 from descheduler.consolidation.survey import Survey
-from descheduler.plans import constraints
-from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, grown_resources, replacement_amounts
-from descheduler.plans.problem import item_of
-from descheduler.plans.service_limits import ServiceLimits
+from descheduler.plans.problem import constraints
+from descheduler.plans.problem.builder import item_of
+from descheduler.plans.problem.items import Amounts, ProblemLayout, ResourceDemand, grown_resources, replacement_amounts
+from descheduler.plans.problem.slo_limits import ServiceLimits
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Problem, Site
 from policies.eviction.verdict.intents import CONSOLIDATE, Intent

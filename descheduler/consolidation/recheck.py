@@ -12,10 +12,10 @@ from descheduler.plans.measurements import LoadMeasurements
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.consolidation import check_consolidation
 from descheduler.solver.consolidation import problem as solved
+from policies.consolidation import spare_room
+from policies.consolidation.pins import is_leaving
 from policies.eviction.context import EvictionContext
 from policies.feasibility.occupancy import Amounts, Occupancy
-from policies.plans.consolidation import spare
-from policies.plans.consolidation.pins import is_leaving
 from policies.values.consolidation import Move, StayReason
 from policies.values.evictions import Refusal, Scope
 from policies.values.resources import CPU
@@ -35,7 +35,7 @@ def check_moves(
     nodes: Collection[str],
     *,
     measured: LoadMeasurements,
-    when_found: spare.FreeRoom | None = None,
+    when_found: spare_room.FreeRoom | None = None,
 ) -> Refusal | None:
     """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's rail is a `StayReason`.
 
@@ -60,7 +60,7 @@ def check_moves(
         )
 
 
-def _free_before(survey: Survey, when_found: spare.FreeRoom) -> dict[str, Amounts]:
+def _free_before(survey: Survey, when_found: spare_room.FreeRoom) -> dict[str, Amounts]:
     """Return `Survey.free` as it was when the moves were found, and today's where that is not known."""
     free, rows = survey.free(survey.occupancy), survey.occupancy.rows.row
     for name in free.keys() & when_found.keys():
@@ -131,17 +131,19 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move], before: Mapping[str
 def _check_rollouts(survey: Survey, after: Occupancy, before: Mapping[str, Amounts]) -> Refusal | None:
     free_today, free_after = survey.free(survey.occupancy), survey.free(after)
     for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
-        for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open, before=before).items():
-            if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
+        for requests, workload in spare_room.largest_extra_pods(
+            pool, free_today, among=survey.open, before=before
+        ).items():
+            if not (spare_room.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
                 message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
                 return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)
     return None
 
 
 def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None:
-    waiting, fullest = spare.pods_without_node(survey.context, survey.out_of_service), -after.free(CPU)
+    waiting, fullest = spare_room.pods_without_node(survey.context, survey.out_of_service), -after.free(CPU)
     fit_today, fit_after = (
-        {str(pod) for pod, _, fits in spare.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
+        {str(pod) for pod, _, fits in spare_room.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
         for one in (survey.occupancy, after)
     )
     if len(fit_after) >= len(fit_today):

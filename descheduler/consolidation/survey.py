@@ -8,17 +8,14 @@ import numpy as np
 
 from descheduler.consolidation.load import PeakLoad
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
-from descheduler.plans.partition import PodPartition, check_shared_volumes, expected_replacements
-from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import WorkloadOnNode
-from policies.feasibility.occupancy import Amounts, Mask, Occupancy
-from policies.plans.consolidation import spare
-from policies.plans.consolidation.daemons import DaemonBudgets, daemon_share_limit, why_daemons_fill
-from policies.plans.consolidation.immovable import goes_with_node
-from policies.plans.consolidation.last_pods import NOT_DRAINED, why_too_full_to_drain
-from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.consolidation.local_data import nodes_with_data, why_data_is_unknown
-from policies.plans.consolidation.nodes import (
+from descheduler.plans.problem.partition import PodPartition, check_shared_volumes, expected_replacements
+from policies.consolidation import spare_room
+from policies.consolidation.daemons import DaemonBudgets, daemon_share_limit, why_daemons_fill
+from policies.consolidation.immovable import goes_with_node
+from policies.consolidation.last_pods import NOT_DRAINED, why_too_full_to_drain
+from policies.consolidation.limits import under_consolidation
+from policies.consolidation.local_data import nodes_with_data, why_data_is_unknown
+from policies.consolidation.nodes import (
     evened_out_by,
     why_never_emptied,
     why_not_yet,
@@ -26,7 +23,10 @@ from policies.plans.consolidation.nodes import (
     why_runs_control_plane,
     why_too_full,
 )
-from policies.plans.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
+from policies.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import WorkloadOnNode
+from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.values.consolidation import Pin, Remedy, Stay, StayReason
 from policies.values.evictions import Refusal
 from policies.values.handover import is_deletion_candidate
@@ -92,12 +92,12 @@ class Survey:
         self.serving = ~named({*self.out_of_service, *leaving, *(self.load.congested - question.must_empty)})
         evened_out = {name for name, node in nodes.items() if evened_out_by(node, context.policy)}
         self.refusing = {*evened_out, *question.avoid, *question.must_empty}
-        self.pools = spare.find_pools(context, self.occupancy, among=self.serving)
+        self.pools = spare_room.find_pools(context, self.occupancy, among=self.serving)
         self._finder = PinFinder(context, resting=question.resting)
         self._finder.by_drain.update(uid for uid, remedy in question.lifted.items() if remedy.by_drain)
         self._movable = [*self._judge_pods(moving)]
         self._keep_data()
-        for node, requests, message in spare.kept_places(context):
+        for node, requests, message in spare_room.kept_places(context):
             self.reserved[node] = self.reserved.get(node, NOTHING) + requests
             self._keep(node, StayReason.KEPT_ROOM, message)
         for name in nodes.keys() - question.must_empty - self.stays.keys():
@@ -216,8 +216,8 @@ class Survey:
             self._reserve_for_rollouts(today)
 
     def _reserve_for_pods_without_node(self) -> None:
-        pods = spare.pods_without_node(self.context, self.out_of_service)
-        for pod, node, _ in spare.place_pods(pods, self.occupancy, among=self.open, rank=self._rank()):
+        pods = spare_room.pods_without_node(self.context, self.out_of_service)
+        for pod, node, _ in spare_room.place_pods(pods, self.occupancy, among=self.open, rank=self._rank()):
             self.coming.append(ExpectedPod.like(pod, node=node, replaces=pod.uid))
             self._keep(node, StayReason.NEEDED, f"it keeps room for {pod}, which needs a node")
         for pod in self.coming:
@@ -228,11 +228,13 @@ class Survey:
         """Set room aside in each pool for the largest pod that a rollout could add today."""
         free, rows = self.free(self.occupancy), self.occupancy.rows
         for pool in self.pools:
-            for requests, workload in spare.largest_extra_pods(pool, today, among=self.open).items():
+            for requests, workload in spare_room.largest_extra_pods(pool, today, among=self.open).items():
                 rank = self._rank() + _STAYS_ANYWAY * rows.named(self.for_rollouts)
-                rank += 3 * _STAYS_ANYWAY * spare.fitting_nodes(requests, free)  # beside the pending pods, if possible
-                fitting = spare.fitting_nodes(requests, today) & pool.nodes & self.open
-                node = rows.nodes[spare.highest(rank, fitting)].name
+                rank += (
+                    3 * _STAYS_ANYWAY * spare_room.fitting_nodes(requests, free)
+                )  # beside the pending pods, if possible
+                fitting = spare_room.fitting_nodes(requests, today) & pool.nodes & self.open
+                node = rows.nodes[spare_room.highest(rank, fitting)].name
                 self.for_rollouts[node] = self.for_rollouts.get(node, NOTHING).largest_with(requests)
                 if pool.nodes.sum() > 1:  # else the solver has the better reason: its pods have nowhere to go
                     self._keep(node, StayReason.MARGIN, f"it keeps room for the extra pod of a rollout of {workload}")

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from descheduler.plans.layout import ProblemLayout, grouped
+from descheduler.plans.problem.items import ProblemLayout, grouped
 from descheduler.solver.problem import PodAntiAffinity
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.preferences import ZONE

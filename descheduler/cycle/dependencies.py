@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.plans.measurements import LoadMeasurements
@@ -12,9 +12,9 @@ from descheduler.plans.requests import PlanRequest
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
-from policies.eviction.rules.registry import RULES, Rule
+from policies.consolidation.slo_misses import Miss
 from policies.model.loading import LoadedPolicy
-from policies.plans.consolidation.misses import Miss
+from policies.rules.registry import RULES, Rule
 from policies.values.cluster import Cluster
 from policies.values.drains import EvictionHold
 from policies.values.plans import Plan
@@ -49,7 +49,7 @@ class CycleDependencies:
     api: KubeApi
     clusters: ClusterSource
     signals: Callable[[LoadedPolicy, Inventory], SignalReader]
-    keeper: LedgerKeeper
+    keeper: LedgerStore
     reporter: Reporter
     events: EventWriter
     metrics: Metrics

@@ -29,7 +29,7 @@ _STEP_SECONDS: Final = 0.25
 
 
 @dataclass(slots=True, kw_only=True)
-class EnrolmentKeeper:
+class EnrolmentController:
     """Turns enrolment on or off in each cycle, according to the policy and the second scheduler's health.
 
     Only the leader writes. `wait` sleeps, and returns True if the process is stopping.

@@ -6,9 +6,9 @@ from itertools import compress
 from typing import Final
 
 from descheduler.cycle.state import CycleState, settling_time, slack_after_moves
+from policies.buoyancy.contention import without_departed
 from policies.eviction.benefit import MeasuredUse
-from policies.eviction.rules.analysis import SignalAnalysis, arithmetic
-from policies.scoring.contention import without_departed
+from policies.rules.analysis import SignalAnalysis, arithmetic
 from policies.totals.adding import add_rows
 from policies.totals.following import Readings, recent_moves
 from policies.totals.gains import count_gains

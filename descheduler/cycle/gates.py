@@ -7,7 +7,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import PODS, Cluster
 from policies.values.steering import NOMINATED_WITHIN, STEERED_TO
 from sources.kube.api import ApiError, KubeApi
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kube.gates import lift_gate, list_gated
 
 _LOG: Final = logging.getLogger("descheduler.gates")

@@ -6,7 +6,7 @@ from functools import partial
 from typing import TypeAlias
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
-from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on_one_clock
+from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, on_one_clock
 from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.reporting import reporter
@@ -21,7 +21,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, NotFound, ask_server_time
 from sources.kube.custom_resources import reports_path
 from sources.kube.enrolment import EnrolmentReader
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
 from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
@@ -77,7 +77,7 @@ def _tolerances(api: KubeApi, namespace: str) -> tuple[Tolerances, dict[str, str
 def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnreadable:
     """Return the ledger, which is empty if the EvictionRecord CRD is not installed."""
     try:
-        return LedgerKeeper(api, namespace=namespace, writer="", clock=clock).read()
+        return LedgerStore(api, namespace=namespace, writer="", clock=clock).read()
     except LedgerUnreadable as error:
         return Ledger(records=Records(), now=0.0) if isinstance(error.__cause__, NotFound) else error
 

@@ -5,17 +5,17 @@ from functools import partial
 
 from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.cycle.sharing import SharedSignals
+from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements, without_destination
 from descheduler.plans.measurements import Confirmation
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
-from policies.eviction.rules.registry import rules_for
-from policies.eviction.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
 from policies.eviction.swaps import Swap, turn_at
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.rules.registry import rules_for
+from policies.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
 from policies.values.evictions import Outcome, Victim
 
 

@@ -7,17 +7,17 @@ import math
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 
-from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.cycle.newest_samples import NewestSamples
 from descheduler.cycle.state import CycleState, propose
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from descheduler.moves import evicting
+from policies.buoyancy.saturation import Saturation
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.registry import Rule, rules_for
-from policies.eviction.rules.unchanged_load import NO_LONGER_PROPOSED, OLDEST_CONFIRMED, LoadSinceDecision, can_confirm
 from policies.eviction.verdict.judging import recheck
-from policies.plans.claimed import PlanClaims
-from policies.scoring.resource_scores import Saturation
+from policies.plans.beside_moves import PlanClaims
+from policies.rules.registry import Rule, rules_for
+from policies.rules.unchanged_load import NO_LONGER_PROPOSED, OLDEST_CONFIRMED, LoadSinceDecision, can_confirm
 from policies.values.cluster import Cluster
 from policies.values.evictions import Proposal, Refusal, Victim
 from policies.values.pods import Pod

@@ -28,7 +28,7 @@ class ScoredNodes:
 
     def describe(self, *, now: float) -> dict[str, Any]:
         """Return what the extender's `/nodes` would, or an `error` if the scores are stale."""
-        from policies.placement.verdicts import describe_standings  # noqa: PLC0415  # a single run never needs it
+        from policies.placement.explanation import describe_standings  # noqa: PLC0415  # a single run never needs it
 
         policy, age = self.loaded.policy, now - self.at
         if age > policy.signals.stale_after:

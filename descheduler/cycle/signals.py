@@ -12,8 +12,8 @@ from functools import partial
 from itertools import islice
 from typing import Any, Final
 
-from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.gains import node_use
+from descheduler.cycle.newest_samples import NewestSamples
 from descheduler.cycle.state import (
     CycleState,
     Landed,
@@ -26,15 +26,19 @@ from descheduler.cycle.state import (
     without_signals,
 )
 from descheduler.cycle.work_meter import WorkMeter
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
+from policies.buoyancy.departed_load import has_left
+from policies.buoyancy.memory_growth import GROWTH_SPAN
+from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.eviction import benefit
-from policies.eviction.arrivals import find_arrivals, overloading_surges
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import Samples
-from policies.eviction.memory import GROWTH_SPAN
-from policies.eviction.own_limits import pods_to_check_for_pressure
-from policies.eviction.rules.analysis import (
+from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.verdict.intents import intent_of
+from policies.model.loading import LoadedPolicy
+from policies.model.policy import memory_rules
+from policies.rules.analysis import (
     build_candidate,
     memory_sources,
     past_memory_failure,
@@ -45,15 +49,11 @@ from policies.eviction.rules.analysis import (
     with_memory,
     with_pod_use,
 )
-from policies.eviction.rules.departures import has_left
-from policies.eviction.rules.objectives import LiveBoundPods
-from policies.eviction.rules.registry import RULES, Rule
-from policies.eviction.verdict.intents import intent_of
-from policies.eviction.work_in_progress import may_have_work_sign
-from policies.model.loading import LoadedPolicy
-from policies.model.policy import memory_rules
-from policies.scoring.goals import Goals, find_goals
-from policies.scoring.resource_scores import Saturation, compute_saturation
+from policies.rules.load.arriving_load import find_arrivals, overloading_surges
+from policies.rules.load.throttling import pods_to_check_for_pressure
+from policies.rules.registry import RULES, Rule
+from policies.slo.evaluation import LiveBoundPods
+from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
 from policies.values.formatting import format_duration

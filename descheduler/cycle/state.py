@@ -12,28 +12,10 @@ from typing import Any, Final, TypeAlias
 import numpy as np
 
 from descheduler.ledger import verifying
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
-from policies.eviction.arrivals import load_to_come
-from policies.eviction.benefit import MeasuredUse
-from policies.eviction.context import EvictionContext, SurgeLookups, live_context
-from policies.eviction.known_load import UNKNOWN_LOAD, KnownLoad, Samples
-from policies.eviction.placeholders import idle_workloads
-from policies.eviction.rails.limits import check_node_limits
-from policies.eviction.rails.order import first_halt
-from policies.eviction.rails.workload import check_source_node
-from policies.eviction.rules import analysis, buoyancy, departures, memory, objectives
-from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
-from policies.eviction.rules.objectives import LiveBoundPods
-from policies.eviction.rules.registry import Rule, RuleInput, rules_for
-from policies.eviction.unlisted import is_observed_node
-from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
-from policies.model.objectives import AVERAGED_OVER, RANGES
-from policies.model.policy import Policy, with_rate_windows
-from policies.model.rules.expected_overload import ExpectedOverloadRule
-from policies.model.rules.memory import MemoryRule
-from policies.scope import is_unbound
-from policies.scoring.assumed_load import (
+from policies.buoyancy import departed_load
+from policies.buoyancy.assumed_load import (
     LoadEstimator,
     PodTransition,
     estimate_use_of,
@@ -41,9 +23,30 @@ from policies.scoring.assumed_load import (
     full_capacity,
     recent_bindings,
 )
-from policies.scoring.expected_use import ExpectedUse
-from policies.scoring.node_scores import score_nodes
-from policies.scoring.resource_scores import Anchors, coverage
+from policies.buoyancy.expected_use import ExpectedUse
+from policies.buoyancy.node_scores import score_nodes
+from policies.buoyancy.saturation import Anchors, coverage
+from policies.eviction.benefit import MeasuredUse
+from policies.eviction.context import EvictionContext, SurgeLookups, live_context
+from policies.eviction.known_load import UNKNOWN_LOAD, KnownLoad, Samples
+from policies.eviction.observed_namespaces import is_observed_node
+from policies.eviction.placeholders import idle_workloads
+from policies.eviction.rails.limits import check_node_limits
+from policies.eviction.rails.order import first_halt
+from policies.eviction.rails.workload import check_source_node
+from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
+from policies.model.objectives import AVERAGED_OVER, RANGES
+from policies.model.policy import Policy, with_rate_windows
+from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.memory import MemoryRule
+from policies.rules import analysis
+from policies.rules.analysis import SignalAnalysis, pod_scores
+from policies.rules.load import memory, overloaded_nodes
+from policies.rules.load.arriving_load import load_to_come
+from policies.rules.registry import Rule, RuleInput, rules_for
+from policies.scope import is_unbound
+from policies.slo import evaluation
+from policies.slo.evaluation import LiveBoundPods
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
@@ -64,7 +67,7 @@ _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 
 
 class _NoLookups:
-    """For a state without an API server. `Mover.prepare` looks for itself before any surge starts."""
+    """For a state without an API server. `SurgeRunner.prepare` looks for itself before any surge starts."""
 
     def obstacle(self, _pod: Pod, /) -> None:
         return None
@@ -165,9 +168,11 @@ class CycleState:
         """The inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
         since = self.cluster.now - self.policy.debounce - settling_time(self.policy)
         if self.analysis is None:
-            return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
+            return Inventory(
+                nodes=self.cluster.nodes, pods=departed_load.possible_departures(self.cluster, since=since)
+            )
         return Inventory(
-            nodes=self.cluster.nodes, pods=departures.DepartedSince(self.analysis.bound_pods.by_name, since)
+            nodes=self.cluster.nodes, pods=departed_load.DepartedSince(self.analysis.bound_pods.by_name, since)
         )
 
     @property
@@ -179,7 +184,7 @@ class CycleState:
         nodes = _nodes_of(_unmeasured(self))
         if self.analysis is not None:
             nodes |= analysis.nodes_of_concern(self.analysis)
-        return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
+        return TraceScope(nodes=nodes, pods=departed_load.leaving_pods(self.cluster, nodes))
 
     def passing_over(self, outcomes: Iterable[Outcome]) -> "CycleState":
         """Return the state in which the rules for nodes skip those of these outcomes, unless memory is running out."""
@@ -322,7 +327,7 @@ def _standings(
     return score_nodes(
         analysis.present_saturation(seen),
         include_slack=seen.policy.included_slack,
-        slacks=objectives.node_slacks(seen.objectives),
+        slacks=evaluation.node_slacks(seen.objectives),
         loads=analysis.with_memory_growth(seen, loads),
     )
 
@@ -355,7 +360,7 @@ def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistorySc
     moves = (record for record in recent if record.counts or record.surging)
     return HistoryScope(
         moving=_nodes_of(moves),
-        slo_evaluations=objectives.evaluations_averaged(policy),
+        slo_evaluations=evaluation.evaluations_averaged(policy),
         undecided=partial(analysis.undecided, cluster=cluster, records=ledger.records, policy=policy),
     )
 
@@ -388,7 +393,7 @@ def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: E
 def rules_for_nodes(policy: Policy) -> list[Rule]:
     """Return the rules that relieve overloaded nodes."""
     kinds = MemoryRule, ExpectedOverloadRule
-    return [one for one in rules_for(policy) if one.name == buoyancy.NAME or isinstance(one.settings, kinds)]
+    return [one for one in rules_for(policy) if one.name == overloaded_nodes.NAME or isinstance(one.settings, kinds)]
 
 
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
@@ -404,7 +409,11 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
         anyone = Candidate(pod=pod, node=proposal.node or "", rule=proposal.rule, reason="", needs_extender=False)
         asked = observer if state.policy.observes_others and is_observed_node(anyone.node, context) else context
         if refusal := check_source_node(anyone, asked) or check_node_limits(anyone, asked):
-            own = proposal.refusal if proposal.refusal and proposal.refusal.rail != buoyancy.NO_CANDIDATE else None
+            own = (
+                proposal.refusal
+                if proposal.refusal and proposal.refusal.rail != overloaded_nodes.NO_CANDIDATE
+                else None
+            )
             outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, asked) or refusal)))
         else:
             others.add(proposal.node)
@@ -431,7 +440,7 @@ def slack_after_moves(state: CycleState) -> Mapping[str, float]:
     """Return the slack by which moves are judged, by pod UID. A workload's own series counts for each of its pods."""
     if state.analysis is None:
         return {}
-    slack = dict(objectives.slack_by_pod(state.analysis.objectives))
+    slack = dict(evaluation.slack_by_pod(state.analysis.objectives))
     for objective in state.analysis.objectives:
         if objective.slo.per == "workload" and state.policy.protects_services:
             for subject, average in zip(objective.subjects, objective.verdicts.average.tolist(), strict=True):
@@ -442,7 +451,7 @@ def slack_after_moves(state: CycleState) -> Mapping[str, float]:
 
 def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:
     due = verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
-    return [record for record in due if departures.has_left(record, state.cluster)]
+    return [record for record in due if departed_load.has_left(record, state.cluster)]
 
 
 def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:

@@ -11,6 +11,7 @@ from descheduler.cycle.state import CycleState
 from descheduler.evictor import AnswerKind
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
+from policies.buoyancy.contention import evaluations_over
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, find_lagging_replica, is_paused
 from policies.eviction.rails.failed_starts import stopped_namespaces
@@ -18,13 +19,13 @@ from policies.eviction.rails.history import resting_rules
 from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
 from policies.eviction.rails.order import cluster_halts, state_under
 from policies.eviction.reservations import landed_on
-from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.analysis import SignalAnalysis
-from policies.eviction.surge_steps import surge_of
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
+from policies.rules.analysis import SignalAnalysis
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from policies.scope import opted_in_namespaces
-from policies.scoring.contention import evaluations_over
+from policies.surge.state_machine import surge_of
 from policies.values.cluster import ready_for
 from policies.values.evictions import EvictionRecord, Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
@@ -39,7 +40,7 @@ from sources.signals.reader import first_and_count
 _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 
 
-_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, buoyancy.NO_HISTORY: CauseKind.NO_HISTORY}  # by rail
+_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, overloaded_nodes.NO_HISTORY: CauseKind.NO_HISTORY}  # by rail
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
 _MOST_NAMED: Final = 10
 _FIRST_SAMPLES: Final = 180.0  # seconds until a new node's exporters run and have been scraped twice
@@ -161,12 +162,12 @@ def _unmeasured_nodes(analysis: SignalAnalysis) -> Refusal | None:
 
     Moves for load still wait for their first samples. But nothing is wrong, so the state is not `blind`.
     """
-    refusal = buoyancy.blind_spot(analysis)
+    refusal = overloaded_nodes.blind_spot(analysis)
     if refusal is None:
         return None
     cluster = analysis.cluster
     new_nodes = {name for name, node in cluster.nodes.items() if ready_for(node, cluster.now) <= _FIRST_SAMPLES}
-    return refusal if buoyancy.blind_spot(analysis, ignoring=new_nodes) else None
+    return refusal if overloaded_nodes.blind_spot(analysis, ignoring=new_nodes) else None
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:

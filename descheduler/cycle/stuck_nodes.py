@@ -6,12 +6,12 @@ from typing import Final, NamedTuple
 
 from descheduler.cycle.state import CycleState, rules_for_nodes
 from policies.eviction.context import EvictionContext
-from policies.eviction.own_limits import OWN_LIMIT
 from policies.eviction.rails.order import RAIL_NAMED
-from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes
-from policies.eviction.rules.buoyancy import NO_HISTORY, THIN_COVERAGE
-from policies.eviction.rules.memory import PAGE_CACHE
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
+from policies.rules.analysis import SignalAnalysis, overloaded_nodes
+from policies.rules.load.memory import PAGE_CACHE
+from policies.rules.load.overloaded_nodes import NO_HISTORY, THIN_COVERAGE
+from policies.rules.load.throttling import OWN_LIMIT
 from policies.values.evictions import Candidate, ObstacleKind, Outcome
 
 # In calm steps: from when on a node waits for one, and from when on for several.

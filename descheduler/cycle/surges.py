@@ -7,17 +7,17 @@ from dataclasses import replace
 from typing import Final
 
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
-from descheduler.moves import detaching
-from descheduler.moves.surging import LastCheck, Mover
-from policies.eviction import surge_steps
+from descheduler.ledger.store import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.moves.surge import patches
+from descheduler.moves.surge.runner import LastCheck, SurgeRunner
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.needless_surges import may_become_needless, needless_surges
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rules.registry import rules_for
-from policies.eviction.surge_steps import surge_of
 from policies.model.loading import LoadedPolicy
+from policies.rules.registry import rules_for
+from policies.surge import state_machine
+from policies.surge.needless import may_become_needless, needless_surges
+from policies.surge.state_machine import surge_of
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.indexer import select
@@ -35,7 +35,7 @@ def _is_detached(pod: Pod) -> bool:
     return pod.detached is not None
 
 
-class CycleMoves:
+class CycleSurges:
     """Advances the surges that are not part of a running plan.
 
     `load` is what the last cycle knew of the signals. `measure_again` adds a pod's newest usage to its last check.
@@ -48,7 +48,7 @@ class CycleMoves:
         measure_again: Callable[[Pod, EvictionContext, LoadedPolicy], EvictionContext] | None = None,
     ) -> None:
         self._measure_again = measure_again
-        self.mover = Mover(
+        self.mover = SurgeRunner(
             deps.api,
             keeper=deps.keeper,
             clock=deps.clock,
@@ -145,7 +145,7 @@ class CycleMoves:
             return
         try:
             known = cluster is not None and PODS not in cluster.unreadable
-            pods = select(cluster.pods, _is_detached) if cluster and known else detaching.list_detached(self._deps.api)
+            pods = select(cluster.pods, _is_detached) if cluster and known else patches.list_detached(self._deps.api)
         except ApiError as error:
             _LOG.debug("failed to list the detached pods: %s", error)
             return
@@ -177,7 +177,7 @@ class CycleMoves:
     def _is_halted(self) -> bool:
         policy = self._deps.policy().policy
         observing, controls = not policy.moves_pods, self._deps.controls.read(policy)
-        return surge_steps.is_halted(
+        return state_machine.is_halted(
             live_context(
                 Cluster(now=0.0),
                 policy,
@@ -228,4 +228,4 @@ class CycleMoves:
             return context
         if self._measure_again is not None:
             context = self._measure_again(candidate.pod, context, self._deps.policy())
-        return surge_steps.last_refusal(candidate, context)
+        return state_machine.last_refusal(candidate, context)

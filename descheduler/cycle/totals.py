@@ -14,7 +14,7 @@ from policies.values.records import is_observed
 from policies.values.totals import Account
 
 
-class TotalsKeeper:
+class TotalsCounter:
     """Offers all records, holds and plans, so that it makes up for a write that failed or a leader that was killed."""
 
     def __init__(self, deps: CycleDependencies) -> None:

@@ -1,17 +1,18 @@
 """Measures the recent CPU usage of the pods that have a sign of work in progress.
 
-This module decides nothing. `policies/eviction/work_in_progress.py` says which pods those are, and when one is idle.
+This module decides nothing. `policies/eviction/rails/work_in_progress.py` says which pods those are,
+and when one is idle.
 """
 
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from policies.eviction.work_in_progress import is_busy, may_have_work_sign
+from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.saturation import Anchors
+from policies.eviction.rails.work_in_progress import is_busy, may_have_work_sign
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import Anchors
 from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.recent_cpu import IDLE_FOR, RecentCpu, summarise_cpu

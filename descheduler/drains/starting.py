@@ -5,8 +5,8 @@ from contextlib import suppress
 from http import HTTPStatus
 from typing import Any, Final
 
-from descheduler.moves import detaching
-from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.moves.surge import patches
+from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.drains.autoscalers import uncounting_annotations
 from policies.drains.deadlines import identify_drainer
 from policies.model.drains import Drains
@@ -14,8 +14,8 @@ from policies.values.drains import Drainer, EvictionHold, mark_of
 from policies.values.pods import Pod
 from policies.values.surges import SURGE
 from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound, StatusError
-from sources.kube.decode import decode_cordoner, decode_node
-from sources.kube.decode_fields import decode_checked
+from sources.kube.decode.fields import decode_checked
+from sources.kube.decode.objects import decode_cordoner, decode_node
 from sources.runtime import Clock
 
 _SHARED_FOR: Final = 2.0  # seconds
@@ -72,19 +72,19 @@ class SurgeStarter:
 
         The pod may stay detached up to `until`, if that is after the hold's deadline.
         """
-        raw = detaching.read_pod(self._api, pod)
-        if raw is None or not detaching.is_attached(raw) or raw["metadata"].get("deletionTimestamp"):
+        raw = patches.read_pod(self._api, pod)
+        if raw is None or not patches.is_attached(raw) or raw["metadata"].get("deletionTimestamp"):
             return None
         if (raw["metadata"].get("annotations") or {}).get(SURGE) != pod.annotations.get(SURGE):
             return None
         if (why := self._obstacles.look_around(pod, raw, patching=True)) is not None:
             return why
-        stand_in = detaching.read_stand_in(self._api, pod)
+        stand_in = patches.read_stand_in(self._api, pod)
         if not self._leads():
             return None
         try:
             with suppress(Conflict, NotFound):
-                detaching.detach(
+                patches.detach(
                     self._api,
                     raw,
                     move=mark_of(pod.uid, namespace=self._namespace),

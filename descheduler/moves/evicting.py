@@ -14,14 +14,14 @@ from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
 from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
-from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, name_for
-from descheduler.moves.surging import Mover
-from policies.eviction import surge_steps
+from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, name_for
+from descheduler.moves.surge.runner import SurgeRunner
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.slow_starts import time_to_start
 from policies.plans.purposes.base import PlanPurpose
+from policies.surge import state_machine
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import (
     Action,
@@ -51,7 +51,7 @@ LEDGER: Final = "ledger"
 STOPPING: Final = "stopping"
 STALE: Final = "stale-decision"
 POLICY: Final = "policy-changed"
-PLAN_ACTIVE: Final = surge_steps.PLAN_ACTIVE
+PLAN_ACTIVE: Final = state_machine.PLAN_ACTIVE
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 
 
@@ -115,7 +115,7 @@ class EvictionOptions:
     good_for: float
     draft: Callable[[Victim], EvictionRecord]
     waited_for: Collection[str] = rails_with(Trait.EVICTION_WAITS)
-    mover: Mover | None = None
+    mover: SurgeRunner | None = None
     plan: str = ""
     announce: Callable[[EvictionRecord], bool] = lambda _: False
     confirm: Callable[[EvictionRecord], Refusal | None] = lambda _: None
@@ -130,7 +130,7 @@ class EvictionDependencies:
     the decision; the new one may forbid evictions. `lock` is held from the last check until the record is written.
     """
 
-    keeper: LedgerKeeper
+    keeper: LedgerStore
     leads: Callable[[], bool]
     stopping: Callable[[], bool]
     outdated: Callable[[], bool]
@@ -294,7 +294,7 @@ class _PendingEviction:
         prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan, records=ledger.records)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
-            return surge_steps.in_phase(prepared, SurgePhase.OBSERVED)
+            return state_machine.in_phase(prepared, SurgePhase.OBSERVED)
         return prepared
 
     def _call(self) -> EvictionAnswer | Refusal:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from itertools import filterfalse
 from typing import Any, Final, Protocol
 
-from descheduler.ledger.keeper import Ledger, on_one_clock
+from descheduler.ledger.store import Ledger, on_one_clock
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import NO_EXTENDER, READABLE
@@ -33,7 +33,7 @@ from sources.kube.enrolment import PROBED_NAMESPACES, EnrolmentReader, admission
 from sources.kube.informers import ClusterWatch
 from sources.kube.leases import heartbeat_prefix, read_controls, replicas_without_reservation
 from sources.kube.refreshing import RefreshTarget, refresh, with_changes
-from sources.kube.steering import why_unreached
+from sources.kube.steering_probe import why_unreached
 from sources.kube.workloads import ScaleReader, Stores, WorkloadResolver, assemble_cluster, controller_refs
 from sources.runtime import COLLECTOR, Clock
 
@@ -303,5 +303,5 @@ class ContextReader:
             controls=controls.read(policy),
             records=ledger.records,
             load=load,
-            lookups=None,  # `Mover.prepare` asks anew before a surge starts
+            lookups=None,  # `SurgeRunner.prepare` asks anew before a surge starts
         )

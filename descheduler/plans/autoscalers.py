@@ -6,12 +6,12 @@ from dataclasses import replace
 from typing import Final
 
 from policies.model.policy import Policy
-from policies.plans.autoscalers import check_autoscaler, cluster_autoscaler_namespaces, find_waits, may_get_a_node
+from policies.plans.autoscalers import check_autoscaler, find_waits, may_get_a_node
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
 from policies.values.plans import Plan
 from policies.values.pods import Pod
-from policies.values.scale_ups import AutoscalerWait, ScaleUps
+from policies.values.scale_ups import AutoscalerWait, ScaleUps, cluster_autoscaler_namespaces
 from sources.kube.api import KubeApi
 from sources.kube.scale_ups import ScaleUpReader
 from sources.runtime import Clock

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from descheduler.moves.rereading import WatchedClusters
-from descheduler.plans.context import ClusterReader, ReadCluster
+from descheduler.plans.dependencies import ClusterReader, ReadCluster
 from policies.model.policy import Policy
 from policies.plans.pod_tracker import PlanPodTracker, same_for_progress
 from policies.values import cluster
@@ -21,7 +21,7 @@ from policies.values.workload_kinds import WATCHED
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
 from sources.kube.catching_up import LONG_LIST
-from sources.kube.decode_controllers import PodController
+from sources.kube.decode.controllers import PodController
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange
 from sources.kube.workloads import ScaleReader, assemble_cluster, controller_refs

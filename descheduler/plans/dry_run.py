@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 from typing import Final, Literal
 
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.posing import ComputedPlan, SolveInput
-from descheduler.plans.solving import PendingExplanation, PlanSolver
-from descheduler.plans.turns import first_turn, leaves_unheld_pods
-from descheduler.plans.why_not import explain
+from descheduler.plans.problem.by_purpose import ComputedPlan, SolveInput
+from descheduler.plans.solve.request_solver import PendingExplanation, PlanSolver
+from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
+from descheduler.plans.solve.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import preview_context
 from policies.eviction.kept_room import KeptRoom, kept_room
@@ -16,9 +16,9 @@ from policies.eviction.known_load import KnownLoad, Samples
 from policies.model.enforcing import enforcing_in
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
+from policies.plans.kept_room import moves_left, why_not_quiet
 from policies.plans.observed import as_if_listed, describe_unlisted, unlisted_in
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS, UNHELD_PODS
-from policies.plans.room import moves_left, why_not_quiet
 from policies.values.plans import Plan
 from policies.values.recent_cpu import assume_steady
 from policies.values.tolerances import NO_TOLERANCES

@@ -5,12 +5,12 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
+from policies.buoyancy.expected_use import ExpectedUse
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.placeholders import IDLE_CORES, is_among
 from policies.model.loading import LoadedPolicy
 from policies.scope import workload_of
-from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.resources import CPU

@@ -5,15 +5,12 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from descheduler.plans import outcome
-from descheduler.plans.posing import NOTHING_PENDING
+from descheduler.plans.observed_namespaces import UnlistedFindings
+from descheduler.plans.problem.by_purpose import NOTHING_PENDING
 from descheduler.plans.requests import PlanRequest
-from descheduler.plans.solving import (
-    PlannerState,
-    PlanningResult,
-)
-from descheduler.plans.turns import has_other_turn
-from descheduler.plans.unlisted import UnlistedFindings
-from descheduler.plans.why_not import left_out_among, waiting
+from descheduler.plans.solve.request_solver import PlannerState, PlanningResult
+from descheduler.plans.solve.solve_order import has_other_turn
+from descheduler.plans.solve.why_not import left_out_among, waiting
 from policies.model.loading import LoadedPolicy
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from descheduler.plans.context import PlanDependencies
+from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.store import closed
 from descheduler.reporting.events import Notice, about_pod
 from policies.plans.observed import describe_unlisted

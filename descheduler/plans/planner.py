@@ -9,19 +9,19 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
-from descheduler.ledger.keeper import Ledger, LedgerUnreadable
-from descheduler.plans import installation, outcome
-from descheduler.plans.context import PlanDependencies
-from descheduler.plans.execution import PlanExecutor
-from descheduler.plans.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
+from descheduler.ledger.store import Ledger, LedgerUnreadable
+from descheduler.plans import outcome
+from descheduler.plans.dependencies import PlanDependencies
+from descheduler.plans.execution import installation
+from descheduler.plans.execution.executor import PlanExecutor
+from descheduler.plans.execution.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
 from descheduler.plans.measurements import LastCycle
 from descheduler.plans.no_plan import NoPlanReporter
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
-from descheduler.plans.posing import SAME_STATE, ComputedPlan
+from descheduler.plans.problem.by_purpose import SAME_STATE, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, StopOnRequest
-from descheduler.plans.rivals import RivalSearch
-from descheduler.plans.solving import (
+from descheduler.plans.solve.request_solver import (
     BUSY,
     CANCELLED,
     OBSERVED,
@@ -37,9 +37,10 @@ from descheduler.plans.solving import (
     RequestSolver,
     good_until,
 )
+from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
+from descheduler.plans.solve.why_not import explain
 from descheduler.plans.store import closed
-from descheduler.plans.turns import first_turn, leaves_unheld_pods
-from descheduler.plans.why_not import explain
+from descheduler.plans.urgent_search import RivalSearch
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt

@@ -11,11 +11,11 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.plans.dry_run import PricePoint, RoomDryRun, price_point
-from descheduler.plans.partition import NOT_PLACED
-from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
-from descheduler.plans.problem import BuiltProblem
-from descheduler.plans.solving import PendingExplanation
-from descheduler.plans.why_not import as_fields, waiting
+from descheduler.plans.problem.builder import BuiltProblem
+from descheduler.plans.problem.by_purpose import NOTHING_PENDING, ComputedPlan
+from descheduler.plans.problem.partition import NOT_PLACED
+from descheduler.plans.solve.request_solver import PendingExplanation
+from descheduler.plans.solve.why_not import as_fields, waiting
 from descheduler.solver.solution import Proof, Solution
 from policies.plans.purposes.registry import purpose_of
 from policies.values.evictions import Refusal

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from descheduler.plans import outcome
-from descheduler.plans.context import PlanDependencies
-from descheduler.plans.keeping import end_abandoned_keepers
+from descheduler.plans.dependencies import PlanDependencies
+from descheduler.plans.execution.keeper_jobs import end_abandoned_keepers
 from descheduler.plans.store import closed
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy

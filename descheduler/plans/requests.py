@@ -11,10 +11,10 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.pacing import SearchPace
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.node_bound_pods import tie_of
 from policies.plans.observed import observes_beside
 from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
-from policies.plans.ties import tie_of
 from policies.values import cluster
 from policies.values.plans import RELIEF, RULE, UNHELD
 from policies.values.pods import Pod

@@ -9,15 +9,15 @@ from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
-from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper
+from descheduler.ledger.store import EmptyLedgerStore, LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import StopTracker
-from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
+from descheduler.plans.dependencies import ClusterReader, PlanDependencies, PlanMetrics
+from descheduler.plans.extender_leases import Replicas
 from descheduler.plans.pacing import SearchPace
 from descheduler.plans.planner import Planner
-from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers, waiting_in_scope
-from descheduler.plans.solving import (
+from descheduler.plans.solve.request_solver import (
     BUSY,
     OBSERVED,
     RESTING,
@@ -27,7 +27,7 @@ from descheduler.plans.solving import (
     PlanSolver,
     RequestSolver,
 )
-from descheduler.plans.store import PlanStore, SlotKeeper
+from descheduler.plans.store import PlanSlotStore, PlanStore
 from descheduler.reporting.events import EventWriter, MutedEventWriter
 from descheduler.reporting.reporter import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
@@ -220,7 +220,7 @@ class PlanService:
         self._opening = threading.Lock()
         self._solved_at = 0.0
         self.queue = PlanRequestQueue()
-        self.slot = SlotKeeper(setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock)
+        self.slot = PlanSlotStore(setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock)
         self.replicas = Replicas(
             setting.api,
             namespace=setting.namespace,
@@ -256,7 +256,7 @@ class PlanService:
             replicas=self.replicas,
             keeper_image=setting.keeper_image,
             # A separate writer ID, or the cycles would settle a record whose eviction a plan is about to request.
-            keeper=(LedgerKeeper if setting.installed else EmptyLedgerKeeper)(
+            keeper=(LedgerStore if setting.installed else EmptyLedgerStore)(
                 setting.api,
                 namespace=setting.namespace,
                 writer=f"{setting.holder}/plan",

@@ -10,7 +10,7 @@ from typing import Final
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
-from sources.kube.decode_fields import ListDecoder, MalformedObject, decode_checked
+from sources.kube.decode.fields import ListDecoder, MalformedObject, decode_checked
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.planning.store")
@@ -200,7 +200,7 @@ class SlotTaken(Exception):  # noqa: N818  # named after the condition
     """Another process's plan is in the slot."""
 
 
-class SlotKeeper:
+class PlanSlotStore:
     """Takes, renews and frees a namespace's slot for one process (`holder`). Thread-safe.
 
     Writes are serialised by a lock and carry the resourceVersion that was read, so two processes cannot both take the

@@ -6,9 +6,9 @@ from typing import Final
 
 from descheduler.plans.requests import PlanRequest
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.violations import CHECKS
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.plans.purposes.violations import MendViolations, MisplacedPod
+from policies.rules.repair.violations import CHECKS
 from policies.values.evictions import Outcome
 from policies.values.plans import VIOLATIONS
 

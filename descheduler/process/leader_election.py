@@ -14,7 +14,7 @@ from typing import Any, Final
 
 from sources.kube import api
 from sources.kube.api import ApiError, Conflict, KubeApi
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")

@@ -10,11 +10,11 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision, describe_surge
-from policies.eviction.surge_steps import surge_of
-from sources.kube.decode_fields import rfc3339
+from policies.surge.state_machine import surge_of
+from sources.kube.decode.fields import rfc3339
 
 if TYPE_CHECKING:
-    from descheduler.plans.solving import PlanningResult
+    from descheduler.plans.solve.request_solver import PlanningResult
     from policies.values.evictions import EvictionRecord
 
 _STYLES: Final = {

@@ -15,16 +15,16 @@ from pathlib import Path
 from threading import Event
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from descheduler.consolidation import closing
-from descheduler.consolidation.handover import HandoverDependencies, HandoverKeeper
+from descheduler.consolidation import patches
+from descheduler.consolidation.closed_nodes import ClosedNodeController, HandoverDependencies
+from descheduler.cycle.cycle import Cycle
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.cycle.enrolment import EnrolmentKeeper
-from descheduler.cycle.steps import Cycle
-from descheduler.drains.keeper import HoldDependencies, HoldKeeper
-from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper, crd_is_missing
+from descheduler.cycle.enrolment import EnrolmentController
+from descheduler.drains.controller import DrainController, HoldDependencies
+from descheduler.ledger.store import EmptyLedgerStore, LedgerStore, crd_is_missing
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ControlsReader, ListedClusters, StopTracker, WatchedClusters
-from descheduler.moves.undoing import Undoer
+from descheduler.moves.surge.undo import Undoer
 from descheduler.plans.requests import PlanRequestQueue
 from descheduler.process.leader_election import Elector, LeaseSettings
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
@@ -33,10 +33,10 @@ from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.events import EventWriter, MutedEventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
+from policies.buoyancy.saturation import Measured
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
-from policies.scoring.resource_scores import Measured
 from policies.values import cluster
 from policies.values.handover import OpenCause
 from policies.values.messages import RemarkCause, cause_of
@@ -53,16 +53,16 @@ from sources.liveness import Liveness
 from sources.prometheus.health_metric import collecting
 from sources.prometheus.usage import METER
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
-from sources.signals.opening import keeps_reader
+from sources.signals.factory import keeps_reader
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory, OpenReader
 from sources.signals.stores import StoringReader
 
 if TYPE_CHECKING:
-    from descheduler.consolidation.emptying import Consolidator
+    from descheduler.consolidation.controller import Consolidator
     from descheduler.plans.service import OpenSolver, PlanService, Task
-    from descheduler.plans.solving import PlanningResult, RequestSolver
+    from descheduler.plans.solve.request_solver import PlanningResult, RequestSolver
 
 _LOG: Final = logging.getLogger("descheduler.running")
 # Retries may hold up the loop for one interval or this many seconds, whichever is longer. That covers the Eviction
@@ -97,7 +97,7 @@ class CycleRunner:
     """
 
     cycle: Cycle
-    keeper: LedgerKeeper
+    keeper: LedgerStore
     elector: Elector
     policy: Callable[[], LoadedPolicy]
     metrics: Metrics
@@ -200,13 +200,13 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     try:
         if elector.take(threading.Event().wait):
             Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
-            keeper = LedgerKeeper(api, namespace=namespace, writer=holder, clock=SystemClock())
+            keeper = LedgerStore(api, namespace=namespace, writer=holder, clock=SystemClock())
             undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=elector.leads)
             undoer.give_back_all("the policy was rejected")
             clock, wait = SystemClock(), threading.Event().wait
-            EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=elector.leads, wait=wait).fail_open()
+            EnrolmentController(api=api, namespace=namespace, clock=clock, leads=elector.leads, wait=wait).fail_open()
             if elector.leads():
-                closing.open_all(api, OpenCause.POLICY_REJECTED, at=clock.now())
+                patches.open_all(api, OpenCause.POLICY_REJECTED, at=clock.now())
     finally:
         elector.release()
 
@@ -293,9 +293,7 @@ class Process:
             clock=setting.clock,
             seed=setting.seed,
         )
-        self._keeper = LedgerKeeper(
-            setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
-        )
+        self._keeper = LedgerStore(setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock)
         self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
@@ -304,7 +302,7 @@ class Process:
         self._cycle: Cycle | None = None
         self._plans: PlanService | None = None
         self.handover = self._keep_handovers(None)
-        self.holds: HoldKeeper | None = None
+        self.holds: DrainController | None = None
         self._consolidator: Consolidator | None = None
         self.planned: PlanningResult | None = None
         self._reader: tuple[LoadedPolicy, OpenReader] | None = None
@@ -357,7 +355,7 @@ class Process:
                 + ("eviction.mode: observe" if loaded.policy.enforce is None else "enforce: []")
             )
         self.installed = False
-        self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
+        self._keeper = EmptyLedgerStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
         plans = self._planning(None) if enabled_purposes(loaded.policy) else None
         runner = self._runner(ListedClusters(setting.api, setting.clock), plans)
         try:
@@ -580,12 +578,12 @@ class Process:
         return plans
 
     def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
-        from descheduler.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
+        from descheduler.consolidation.controller import Consolidator  # noqa: PLC0415  # few policies need it
 
         self._consolidator = self._consolidator or Consolidator(self.handover)
         return self._consolidator.serve(inquiry)
 
-    def _keep_handovers(self, watch: ClusterWatch | None) -> HandoverKeeper:
+    def _keep_handovers(self, watch: ClusterWatch | None) -> ClosedNodeController:
         setting = self.setting
         api, namespace, clock = setting.api, setting.namespace, setting.clock
         deps = HandoverDependencies(
@@ -602,9 +600,9 @@ class Process:
             stopping=setting.stop.is_set,
             policy=lambda: setting.policy.current.policy,
         )
-        return HandoverKeeper(deps)
+        return ClosedNodeController(deps)
 
-    def _keep_holds(self, watch: ClusterWatch) -> HoldKeeper:
+    def _keep_holds(self, watch: ClusterWatch) -> DrainController:
         setting = self.setting
         deps = HoldDependencies(
             api=setting.api,
@@ -616,7 +614,7 @@ class Process:
             leads=self.elector.leads,
             policy=lambda: setting.policy.current.policy,
         )
-        return HoldKeeper(deps)
+        return DrainController(deps)
 
     def _controls(self) -> ControlsReader:
         setting = self.setting

@@ -15,8 +15,8 @@ from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
 from policies.eviction.rails.limits import LIMITS
-from policies.eviction.rules.analysis import SignalAnalysis
-from policies.eviction.surge_steps import surge_of
+from policies.rules.analysis import SignalAnalysis
+from policies.surge.state_machine import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Benefit,

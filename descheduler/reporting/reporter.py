@@ -18,8 +18,8 @@ import numpy as np
 
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
 from descheduler.reporting.totals import Count, with_totals
+from policies.buoyancy.saturation import Saturation, above, amount
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import Saturation, above, amount
 from policies.totals.adding import add_entries
 from policies.totals.moves import count_plan, count_removable
 from policies.values.handover import ClosedNode, ConsolidationReport
@@ -33,13 +33,13 @@ from policies.values.tolerances import Tolerances
 from policies.values.totals import Entry, Totals
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
-from sources.kube.consolidation_report import encode_closed, encode_consolidation
 from sources.kube.custom_resources import encode_plan_status
-from sources.kube.decode_fields import rfc3339, unix_seconds, unix_seconds_or_none
-from sources.kube.run_usage import RUN_USAGE, decode_run_usage, encode_run_usage
-from sources.kube.sightings import MISPLACED_SINCE, decode_sightings
-from sources.kube.tolerances import TOLERANCES, decode_last_use, decode_tolerances
-from sources.kube.totals import DAILY_TOTALS, decode_daily_totals
+from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
+from sources.kube.report.consolidation import encode_closed, encode_consolidation
+from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sightings
+from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
+from sources.kube.report.slo_limits import TOLERANCES, decode_last_use, decode_tolerances
+from sources.kube.report.totals import DAILY_TOTALS, decode_daily_totals
 from sources.prometheus.usage import METER
 from sources.runtime import Clock, SystemClock
 

@@ -8,7 +8,7 @@ from typing import Any, Final, TypeAlias
 from policies.totals.adding import open_account, with_fewer_marks, with_fewer_names
 from policies.values.gains import Followed
 from policies.values.totals import Account
-from sources.kube.totals import DAILY_TOTALS, decode_account, encode_account
+from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
 _MOST_BYTES: Final = 96 * 1024  # an object's annotations may have 256 KiB

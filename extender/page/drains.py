@@ -3,8 +3,8 @@
 import threading
 from typing import Final
 
-from extender.memory import ReplicaState
 from extender.page.timeline import Json
+from extender.replica_state import ReplicaState
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.summary import describe_holds
 from policies.model.policy import Policy

@@ -10,15 +10,15 @@ from itertools import islice, repeat
 from operator import attrgetter
 from typing import Final, NamedTuple, TypeVar
 
-from extender.memory import ReplicaState
 from extender.page import timeline
 from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
+from extender.replica_state import ReplicaState
 from policies.model.enforcing import describe_reach
 from policies.model.policy import Policy
-from policies.plans.ties import describe_growth
+from policies.plans.node_bound_pods import describe_growth
 from policies.scope import workload_of
 from policies.totals.wording import describe_usual_period
 from policies.values.cluster import Node, why_unusable

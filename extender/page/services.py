@@ -8,9 +8,9 @@ from operator import attrgetter
 from typing import Any, Final
 
 from extender.page.timeline import Json
-from policies.eviction.rules import soft_slo
 from policies.model.policy import Policy
 from policies.model.rules.objectives import ObjectivesRule
+from policies.rules.slo import soft_slo
 from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_share, name_some
 from policies.values.service_states import ServiceState, describe_evidence, describe_service, state_of

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, TypeAlias
 
-from extender.state import ReportStatus
+from extender.caches import ReportStatus
 from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
 from policies.eviction.rails.limits import frees_at, limit_usage
 from policies.eviction.rails.order import Trait, rails_with

@@ -1,12 +1,13 @@
 """Keeps the import paths of earlier releases working: an old name gives the new object and a DeprecationWarning.
 
-`moved.txt` is read only when an import would fail. This is in the lowest package so that all others can install it.
+`moved.txt` has one line for a module that has moved, and one for each name that went elsewhere or was renamed.
+It is read only when an import would fail. This is in the lowest package so that all others can install it.
 """
 
 import importlib
 import sys
 import warnings
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from functools import cache, partial
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
@@ -61,22 +62,43 @@ class _ModuleLoader(SourceFileLoader):
 
 
 class _RemovedModuleLoader(SourceFileLoader):
-    """Creates a stand-in for a removed module, with only the names listed in `moved.txt`."""
+    """Creates a stand-in for a removed module, which looks every name up in its new place."""
 
     def exec_module(self, module: ModuleType) -> None:
-        prefix = f"{self.name}:"
-        names = [old.removeprefix(prefix) for old in moved() if old.startswith(prefix)]
-        vars(module).update(__all__=names, __getattr__=partial(_resolve, self.name))
+        vars(module)["__getattr__"] = partial(_resolve, self.name)
         if not any(old.startswith(f"{self.name}.") for old in moved()):
             del module.__path__  # not a package; a package would be asked for each name twice, and warn twice
 
 
 def _resolve(module: str, name: str, *, path: Sequence[str] | None = None) -> object:
+    if name == "__all__" and module in moved():  # for `from module import *`
+        return _old_names(module)
     # `from package import module` asks for the attribute first, which must not read the table.
     is_module = path is not None and PathFinder.find_spec(f"{module}.{name}", path) is not None
-    new = None if name.startswith("_") or is_module else moved().get(f"{module}:{name}")
-    if new is None:
+    place = None if name.startswith("_") or is_module else _new_place(module, name)
+    if place is None:
         raise AttributeError(f"module {module!r} has no attribute {name!r}")
-    new_module, new_name = new.split(":")
+    new_module, new_name = place.split(":")
     warnings.warn(f"{module}.{name} is now {new_module}.{new_name}", DeprecationWarning, stacklevel=2)
     return getattr(importlib.import_module(new_module), new_name)
+
+
+def _new_place(module: str, name: str) -> str | None:
+    """Return where an old name is now, as `module:name`, or None if it is nowhere."""
+    if place := moved().get(f"{module}:{name}"):
+        return place
+    is_old_submodule = f"{module}.{name}" in moved()  # Python imports that next
+    if is_old_submodule or name not in _names_after_move(module):
+        return None
+    return f"{moved()[module]}:{name}"
+
+
+def _old_names(module: str) -> list[str]:
+    prefix = f"{module}:"
+    listed = [old.removeprefix(prefix) for old in moved() if old.startswith(prefix)]
+    return [*listed, *(name for name in _names_after_move(module) if not name.startswith("_"))]
+
+
+def _names_after_move(module: str) -> Collection[str]:
+    new_module = moved().get(module)
+    return () if new_module is None else vars(importlib.import_module(new_module))

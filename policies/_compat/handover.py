@@ -1,6 +1,7 @@
 """Keeps `handover` of `Planner` and `PlanServiceSettings` working.
 
-`renamed.txt` passes the keyword on as `controllers`. Here its value, a `HandoverKeeper` or None, becomes a controller.
+`renamed.txt` passes the keyword on as `controllers`. Here its value, a `ClosedNodeController` or None, becomes
+an entry of those.
 """
 
 # ruff: noqa: ANN401  # the classes are of a higher layer, which this one must not import
@@ -47,7 +48,7 @@ def _convert(owner: Any) -> None:
         return
     controllers = _Controllers()
     if handover is not None:
-        emptying = importlib.import_module("descheduler.consolidation.emptying")
+        emptying = importlib.import_module("descheduler.consolidation.controller")
         controllers.handover, controllers["consolidation"] = handover, emptying.Consolidator(handover).serve
     object.__setattr__(owner, "controllers", controllers)  # the settings are frozen
 

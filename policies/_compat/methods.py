@@ -16,9 +16,9 @@ def add_retired_methods(module: ModuleType) -> None:
         module.KnownLoad.context = _context
     elif module.__name__ == "policies.eviction.context":
         module.EvictionContext.crowded_nodes = _crowded_nodes
-    elif module.__name__ == "descheduler.moves.surging":
-        module.Mover.inform = _inform
-    elif module.__name__ == "sources.signals.latency_queries":
+    elif module.__name__ == "descheduler.moves.surge.runner":
+        module.SurgeRunner.inform = _inform
+    elif module.__name__ == "sources.signals.slo.latency_queries":
         module.PodMetric.last_bound = _last_bound
 
 
@@ -36,7 +36,7 @@ def _crowded_nodes(self: Any, candidate: Any) -> list[str]:
 
 
 def _inform(self: Any, context: Any) -> Any:
-    warnings.warn("Mover.inform is now the argument `lookups` of live_context", DeprecationWarning, stacklevel=2)
+    warnings.warn("SurgeRunner.inform is now the argument `lookups` of live_context", DeprecationWarning, stacklevel=2)
     return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self.find_autoscaler)
 
 

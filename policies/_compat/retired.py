@@ -9,8 +9,8 @@ from numpy.typing import NDArray
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.rails.surge import find_obstacle
-from policies.eviction.surge_history import why_grown, why_leader_only
-from policies.eviction.verdict.method import release_for_plan
+from policies.eviction.rails.surge_history import why_grown, why_leader_only
+from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.values.cluster import Workload
 from policies.values.evictions import (
     DEFAULT_GRACE,

@@ -12,7 +12,7 @@ from policies.drains.notices import is_draining, notice_of, shutdown_time, spare
 from policies.drains.room import SHORT_OF_ROOM
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
-from policies.eviction.verdict.copies import why_never_evicted
+from policies.eviction.rails.two_copies import why_never_evicted
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, EvictionRequest, HoldPhase, PassCause
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod

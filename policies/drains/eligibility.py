@@ -13,8 +13,8 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
 from policies.eviction.rails import surge
 from policies.eviction.rails.pod import check_protected
-from policies.eviction.rails.state import is_single, opts_in
-from policies.eviction.verdict.copies import check_copies, detached_labels, why_budget_is_short
+from policies.eviction.rails.stateful import is_single, opts_in
+from policies.eviction.rails.two_copies import check_copies, detached_labels, why_budget_is_short
 from policies.eviction.verdict.intents import DRAIN
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy

@@ -15,9 +15,9 @@ from policies.drains.deadlines import deadline_of, end_by_notice, end_of_surge, 
 from policies.drains.new_nodes import why_no_node_comes
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
+from policies.eviction.rails.two_copies import why_budget_is_short
 from policies.eviction.slow_starts import is_on_its_way, last_start, wait_for_new_pod
-from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
-from policies.eviction.verdict.copies import why_budget_is_short
+from policies.surge.state_machine import UNSCHEDULABLE_FOR
 from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord, Verification

@@ -19,8 +19,8 @@ from policies.drains.notices import is_doomed, notice_of, spare_time
 from policies.drains.room import SHORT_OF_ROOM, OpenRoom, demand_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
+from policies.eviction.rails.two_copies import why_never_evicted
 from policies.eviction.slow_starts import quickest_start
-from policies.eviction.verdict.copies import why_never_evicted
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import beside_original

@@ -9,11 +9,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from policies.buoyancy.contention import NOTABLE_SHARE
+from policies.buoyancy.expected_overload import SMALL_SHARE
+from policies.buoyancy.saturation import capacity_ratio
 from policies.model.policy import Policy
 from policies.model.rules.load import SOFT_SLO
-from policies.scoring.contention import NOTABLE_SHARE
-from policies.scoring.overload import SMALL_SHARE
-from policies.scoring.resource_scores import capacity_ratio
 from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
 from policies.values.formatting import format_duration, format_share

@@ -12,13 +12,13 @@ from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final, TypeAlias
 
+from policies.buoyancy.headroom import spare_load
+from policies.buoyancy.saturation import above, below
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
-from policies.eviction.rules.analysis import is_evictable_kind
-from policies.eviction.verdict.headroom import spare_load
-from policies.scoring.resource_scores import above, below
+from policies.eviction.rails.pod import is_evictable_kind
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
 from policies.values.formatting import format_share
 

@@ -6,6 +6,7 @@ from functools import cached_property
 from itertools import filterfalse
 from typing import Any, Protocol
 
+from policies.buoyancy.expected_use import ExpectedUse
 from policies.eviction.known_load import KnownLoad, Samples
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
@@ -13,7 +14,6 @@ from policies.feasibility.replacement import Replacements
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.scope import PodScope, left_out_nodes, service_of
-from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Refusal, Urgency, Victim

@@ -7,18 +7,18 @@ from typing import Any, TypeVar, cast
 
 import numpy as np
 
+from policies.buoyancy.assumed_load import with_load
+from policies.buoyancy.headroom import BatchMoveScores, headroom_with
+from policies.buoyancy.node_scores import Standings
+from policies.buoyancy.ranking import rate_node
+from policies.buoyancy.saturation import Anchors, capacity
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.slow_starts import starts_slowly
-from policies.eviction.verdict.headroom import BatchMoveScores, headroom_with
 from policies.feasibility.occupancy import Codes, Mask, Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.scope import workload_of
-from policies.scoring.assumed_load import with_load
-from policies.scoring.node_scores import Standings
-from policies.scoring.ranking import rate_node
-from policies.scoring.resource_scores import Anchors, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Action, Candidate, EvictionRecord, Victim
 from policies.values.pods import Pod

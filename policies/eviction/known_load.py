@@ -5,9 +5,9 @@ from collections.abc import Collection, Container, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from policies.scoring.assumed_load import SampleWindow, newest_samples, unseen_share
-from policies.scoring.expected_use import ExpectedUse
-from policies.scoring.resource_scores import Saturation
+from policies.buoyancy.assumed_load import SampleWindow, newest_samples, unseen_share
+from policies.buoyancy.expected_use import ExpectedUse
+from policies.buoyancy.saturation import Saturation
 from policies.values.pods import Pod
 from policies.values.recent_cpu import RecentCpu
 from policies.values.resources import MEMORY

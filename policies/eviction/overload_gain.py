@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.buoyancy import expected_overload
+from policies.buoyancy.departed_load import split_by_grace
+from policies.buoyancy.expected_overload import NodeLoads, RiskModel
+from policies.buoyancy.expected_use import expected_use
+from policies.buoyancy.saturation import Anchors, per_unit
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.departures import split_by_grace
-from policies.eviction.services.residents import MissCosts
+from policies.eviction.slo_effects import MissCosts
 from policies.eviction.spreading import rate_move, spread_of
 from policies.feasibility.occupancy import Mask
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
-from policies.scoring import overload
-from policies.scoring.expected_use import expected_use
-from policies.scoring.overload import NodeLoads, RiskModel
-from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.formatting import format_share
@@ -83,7 +83,7 @@ class OverloadGain:
 
     def _known_relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return what a node gains without each of these pods of it."""
-        known = forecast.memo((self, overload.relief), dict[tuple[str, float], float])
+        known = forecast.memo((self, expected_overload.relief), dict[tuple[str, float], float])
         keys = [(one.pod.uid, one.scores[self.resource]) for one in candidates]
         if not all(key in known for key in keys):
             uses = np.stack([self.use(one, forecast) for one in candidates])
@@ -91,7 +91,9 @@ class OverloadGain:
         return np.array([known[key] for key in keys])
 
     def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: "ClusterForecast") -> Floats:
-        relief = overload.relief(self.nodes(forecast).only(forecast.occupancy.rows.row[candidates[0].node]), 0, uses)
+        relief = expected_overload.relief(
+            self.nodes(forecast).only(forecast.occupancy.rows.row[candidates[0].node]), 0, uses
+        )
         costs = self._miss_costs(forecast)
         return relief if costs is None else relief + costs.relief(candidates, uses)
 
@@ -140,7 +142,7 @@ class OverloadGain:
         That much takes the node clearly below the limit, now and for most of the time.
         """
         nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[candidate.node]
-        if overload.matters(nodes, row, self.use(candidate, forecast)):
+        if expected_overload.matters(nodes, row, self.use(candidate, forecast)):
             return None
         return float(max(nodes.load[row, 0], np.median(nodes.load[row]))) - self.model.limit + self.model.error
 
@@ -166,7 +168,7 @@ class OverloadGain:
         # The memo keeps the context, so that no other can get its id.
         _, moved = forecast.memo((self, id(context)), lambda: (context, self._recently_moved(context).union(chosen)))
         others = len(moved) - (candidate.pod.uid in moved)
-        return overload.move_price(self.model, recent_moves=others, pods=len(context.cluster.pods))
+        return expected_overload.move_price(self.model, recent_moves=others, pods=len(context.cluster.pods))
 
     def _raises_price(self, move: Candidate | EvictionRecord) -> bool:
         return move.overload_gain is not None and (self.counts_cures or not move.for_services)
@@ -175,7 +177,7 @@ class OverloadGain:
         """Return the UIDs of the pods whose move within `PRICE_WINDOW` raises the price."""
 
         def find() -> frozenset[str]:
-            recent = context.view.records.after(context.now - overload.PRICE_WINDOW, among=_has_gain)
+            recent = context.view.records.after(context.now - expected_overload.PRICE_WINDOW, among=_has_gain)
             return frozenset(one.pod_uid for one in recent if self._raises_price(one) and context.counts(one))
 
         return context.view.memo((type(self), context.observing, context.hypothetical), find)
@@ -184,17 +186,19 @@ class OverloadGain:
         """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1), as text."""
         nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[node]
         change = sign * self.use(candidate, forecast) / nodes.capacity[row]
-        before, after = overload.time_over_limit(np.stack([nodes.load[row], nodes.load[row] + change]), self.model)
+        before, after = expected_overload.time_over_limit(
+            np.stack([nodes.load[row], nodes.load[row] + change]), self.model
+        )
         return f"{before:.0%}", f"{after:.0%}"
 
     def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         def compute() -> Floats:
             source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
             nodes, costs = self.nodes(forecast), self._miss_costs(forecast)
-            gains = overload.move_gains(nodes, source, use[None]).ravel()
+            gains = expected_overload.move_gains(nodes, source, use[None]).ravel()
             if costs is None:
                 return gains
-            cured = self._known_relief([candidate], forecast) - overload.relief(nodes, source, use)
+            cured = self._known_relief([candidate], forecast) - expected_overload.relief(nodes, source, use)
             return np.where(np.isfinite(gains), gains + cured - costs.added(candidate, use), -np.inf)
 
         return forecast.memo((self, candidate.pod.uid), compute)
@@ -203,10 +207,10 @@ class OverloadGain:
         """Return one of the `_gains`."""
         source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
         both, costs = self.nodes(forecast).only(source, row), self._miss_costs(forecast)
-        gain = overload.move_gains(both, 0, use[None]).item(1) if row != source else -np.inf
+        gain = expected_overload.move_gains(both, 0, use[None]).item(1) if row != source else -np.inf
         if costs is None or not np.isfinite(gain):
             return gain
-        cured = self._known_relief([candidate], forecast) - overload.relief(both, 0, use)
+        cured = self._known_relief([candidate], forecast) - expected_overload.relief(both, 0, use)
         return float(gain + cured.item() - costs.added_on(row, candidate, use))
 
     def _nodes(self, forecast: "ClusterForecast") -> NodeLoads:
@@ -218,7 +222,7 @@ class OverloadGain:
                 deviation[row] += sign * context.expected.deviation(workload_of(pod), self.resource)
                 pods[row] = max(0, pods[row] + sign)
         scores = forecast.scores.get(self.resource, np.full(len(pods), np.nan))
-        present = overload.present_load(scores, measured.pressure, context.policy.buoyancy) * measured.capacity
+        present = expected_overload.present_load(scores, measured.pressure, context.policy.buoyancy) * measured.capacity
         return NodeLoads(use=expected_use(present, deviation), capacity=measured.capacity, pods=pods, model=self.model)
 
     def _measure(self, forecast: "ClusterForecast") -> _MeasuredNodes:

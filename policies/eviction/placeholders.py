@@ -9,11 +9,11 @@ batch jobs can have negative priority too, so a placeholder must also be unprote
 from collections.abc import Callable, Container, Iterable
 from typing import Final
 
+from policies.buoyancy.saturation import fresh_values
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.pod import check_protected, check_vetoes, veto_since_decision
 from policies.model.workload_names import measured_name
 from policies.scope import PodScope, workload_of
-from policies.scoring.resource_scores import fresh_values
 from policies.values.cluster import PDBS
 from policies.values.evictions import Candidate
 from policies.values.indexer import select

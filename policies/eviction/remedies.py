@@ -6,11 +6,11 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import DATA_STORE
+from policies.eviction.rails.stateful import DATA_STORE
 from policies.eviction.rails.storage import STATEFUL_SET
 from policies.eviction.rails.work import WORK_IN_PROGRESS
+from policies.eviction.rails.work_in_progress import may_have_work_sign
 from policies.eviction.rails.workload import GATEWAY
-from policies.eviction.work_in_progress import may_have_work_sign
 from policies.values.cluster import Cluster
 from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 

@@ -3,10 +3,10 @@
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from policies.buoyancy.slo_latency_curve import observed_limit
 from policies.feasibility.preferences import replica_spread
 from policies.feasibility.replica_spread import ReplicaSpread
 from policies.scope import service_of
-from policies.scoring.latency_curve import observed_limit
 from policies.values.evictions import Candidate, Victim
 from policies.values.lost_spread import LostSpread
 from policies.values.resources import CPU

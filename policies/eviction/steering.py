@@ -5,13 +5,13 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.saturation import below
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.landing import predict_scheduling, predict_scores
 from policies.feasibility.occupancy import Counts, Mask
 from policies.feasibility.preferences import node_affinity_weights, preferences_of
 from policies.feasibility.scheduler_scores import chance_to_score, score_nodes, scored_share
-from policies.scoring.resource_scores import below
 from policies.values.evictions import Candidate, Victim
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod

@@ -10,22 +10,22 @@ from zlib import crc32
 
 import numpy as np
 
+from policies.buoyancy import expected_overload
+from policies.buoyancy.headroom import lacks_headroom
+from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
 from policies.eviction.spreading import rate_move, spread_of
-from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, SWAP_LEAVER, SWAP_PARTNER
-from policies.eviction.verdict.method import release_for_plan, surge_or_evict
 from policies.eviction.verdict.nodes import allowed_nodes
-from policies.eviction.verdict.tolerance import check_tolerated
+from policies.eviction.verdict.slo_limits import check_tolerated
+from policies.eviction.verdict.surge_or_evict import release_for_plan, surge_or_evict
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.model.policy import Policy, swapping_rules
-from policies.scoring import overload
-from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.values.evictions import Candidate, Outcome, Proposal, Refusal, Victim, as_evidence
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
@@ -130,7 +130,7 @@ class _SwapSearch:
         leaving, partners = ([one for one in known if (one.node == self._hot) is hot] for hot in (True, False))
         if not leaving or not partners:
             return None
-        gains = overload.swap_gains(
+        gains = expected_overload.swap_gains(
             self._loads,
             self._rows.row[self._hot],
             np.stack([gain.use(one, forecast) for one in leaving]),
@@ -257,7 +257,9 @@ class _SwapSearch:
         changes = []
         for node, sign in ((leaving.node, -1), (partner.node, 1)):
             load, capacity = loads.load[self._rows.row[node]], loads.capacity[self._rows.row[node]]
-            before, after = overload.time_over_limit(np.stack([load, load + sign * shift / capacity]), gain.model)
+            before, after = expected_overload.time_over_limit(
+                np.stack([load, load + sign * shift / capacity]), gain.model
+            )
             changes.append(f"from {before:.0%} to {after:.0%} on {node}")
         effect = f"the expected time above {format_share(gain.model.limit)} goes {' and '.join(changes)}"
         share = format_share(partner.scores[gain.resource])

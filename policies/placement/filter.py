@@ -11,16 +11,16 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final, TypeAlias
 
+from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.eviction.verdict.platforms import other_platforms
 from policies.model.buoyancy import Buoyancy
-from policies.placement.gathering import Gathering
+from policies.placement.immovable_pods import Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import ExpectedPreemption
 from policies.placement.siblings import SiblingsOf, no_siblings
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
-from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
 from policies.values.pods import NOT_IN_SAMPLE, Pod
 

@@ -11,8 +11,8 @@ from typing import Final, NamedTuple
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.scoring.ranking import Ratings, RiskRanking
-from policies.scoring.resource_scores import Flags
+from policies.buoyancy.ranking import Ratings, RiskRanking
+from policies.buoyancy.saturation import Flags
 from policies.values.pods import Pod
 
 # A node counts as so much emptier for each replica on it, or kube-scheduler's default spread would overrule the choice.

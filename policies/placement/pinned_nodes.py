@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 from typing import Final, NamedTuple, TypeVar
 
+from policies.consolidation.immovable import ImmovablePods
+from policies.consolidation.nodes import may_attract_pods, why_never_emptied
 from policies.eviction.rails.pod import JOB
 from policies.feasibility.preferences import ZONE
 from policies.model.policy import Policy
-from policies.placement.gathering import Gathering
-from policies.plans.consolidation.immovable import ImmovablePods
-from policies.plans.consolidation.nodes import may_attract_pods, why_never_emptied
+from policies.placement.immovable_pods import Gathering
 from policies.scope import workload_of
 from policies.values.cluster import Node
 from policies.values.node_sizes import count_accelerators

@@ -11,10 +11,10 @@ from operator import itemgetter
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
+from policies.buoyancy.assumed_load import WorkloadPod
+from policies.buoyancy.saturation import TOLERANCE, below
 from policies.drains.notices import is_draining
 from policies.placement.filter import PlacementView
-from policies.scoring.assumed_load import WorkloadPod
-from policies.scoring.resource_scores import TOLERANCE, below
 from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding

@@ -13,13 +13,13 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from typing import Final
 
+from policies.buoyancy.node_scores import HIGHEST_SCORE, median_of_counts
+from policies.buoyancy.ranking import Ratings, RiskRanking
+from policies.buoyancy.risk_scores import Counts, Scores, Spread
 from policies.placement.filter import PlacementView, special_nodes
-from policies.placement.gathering import CHOSEN_SCORE, choose_pinned_node
+from policies.placement.immovable_pods import CHOSEN_SCORE, choose_pinned_node
 from policies.placement.packing import choose_fullest_node
 from policies.placement.siblings import SiblingsOf, siblings_to_avoid, spread_among
-from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
-from policies.scoring.ranking import Ratings, RiskRanking
-from policies.scoring.risk_scores import Counts, Scores, Spread
 from policies.values.pods import Pod
 
 # An equal score for every node changes no ranking, and 0 adds nothing to the in-tree scores.

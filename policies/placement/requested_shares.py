@@ -4,10 +4,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from typing import Final
 
+from policies.consolidation.nodes import may_attract_pods
 from policies.feasibility.preferences import ZONE
 from policies.model.policy import Policy
 from policies.placement.packing import FullestFirst, Packing
-from policies.plans.consolidation.nodes import may_attract_pods
 from policies.values.cluster import Node
 from policies.values.node_sizes import accelerators_in, count_accelerators
 from policies.values.pods import Pod

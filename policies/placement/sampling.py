@@ -7,9 +7,9 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.saturation import Flags
 from policies.eviction.verdict.platforms import other_platforms
 from policies.placement.filter import PlacementView, decide_filter, most_refusals
-from policies.scoring.resource_scores import Flags
 from policies.values.pods import Pod
 
 SAMPLE_SIZE: Final = 100  # nodes; kube-scheduler's smallest sample, which `percentageOfNodesToScore: 1` selects

@@ -5,16 +5,16 @@ from typing import TypeAlias
 
 import numpy as np
 
+from policies.buoyancy.assumed_load import LoadEstimator
+from policies.buoyancy.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
+from policies.buoyancy.node_scores import NodeSlacks, score_nodes
+from policies.buoyancy.ranking import RiskRanking
+from policies.buoyancy.saturation import Saturation
+from policies.buoyancy.slo_cost import placement_tolerances
 from policies.eviction.context import EvictionContext
 from policies.model.kubelet import IO
 from policies.model.policy import Policy
 from policies.scope import service_of, workload_of
-from policies.scoring.assumed_load import LoadEstimator
-from policies.scoring.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
-from policies.scoring.node_scores import NodeSlacks, score_nodes
-from policies.scoring.ranking import RiskRanking
-from policies.scoring.resource_scores import Saturation
-from policies.scoring.service_costs import placement_tolerances
 from policies.values.pods import Pod
 from policies.values.signals import Freshness, NodeStanding
 

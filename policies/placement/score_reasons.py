@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 from typing import Final
 
+from policies.buoyancy.node_scores import HIGHEST_SCORE
+from policies.buoyancy.risk_scores import Danger, scores_by_risk
 from policies.placement.filter import PlacementView
 from policies.placement.siblings import siblings_to_avoid, spread_among
-from policies.scoring.node_scores import HIGHEST_SCORE
-from policies.scoring.risk_scores import Danger, scores_by_risk
 from policies.values.pods import Pod
 
 _DANGERS: Final = {

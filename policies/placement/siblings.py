@@ -8,12 +8,12 @@ from typing import NamedTuple, TypeAlias
 
 import numpy as np
 
+from policies.buoyancy.node_layout import NodeLayout
+from policies.buoyancy.ranking import RiskRanking
+from policies.buoyancy.risk_scores import NO_ZONE, Counts, Spread
+from policies.buoyancy.saturation import Flags
 from policies.feasibility.preferences import ZONE, avoids, preferences_of
 from policies.feasibility.scheduler_scores import HOSTNAME
-from policies.scoring.node_layout import NodeLayout
-from policies.scoring.ranking import RiskRanking
-from policies.scoring.resource_scores import Flags
-from policies.scoring.risk_scores import NO_ZONE, Counts, Spread
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
 from policies.values.workload_kinds import traits_of

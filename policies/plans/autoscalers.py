@@ -10,7 +10,7 @@ from policies.values.evictions import Refusal
 from policies.values.handover import NODE_POOL
 from policies.values.node_sizes import accelerators_in
 from policies.values.pods import Pod
-from policies.values.scale_ups import AutoscalerWait, Buyer, ScaleUpAnswer, ScaleUps
+from policies.values.scale_ups import AutoscalerWait, Buyer, ScaleUpAnswer, ScaleUps, cluster_autoscaler_namespaces
 from policies.values.workload_kinds import traits_of
 
 AUTOSCALER: Final = "autoscaler"
@@ -34,12 +34,6 @@ def may_get_a_node(pods: Iterable[Pod], policy: Policy) -> list[Pod]:
         if not (pod.ended or pod.terminating or pod.gated or traits_of(pod.owner).per_node)
         if policy.scope.namespaces.cover(pod.namespace) and policy.plan.serves(pod.priority)
     ]
-
-
-def cluster_autoscaler_namespaces(cluster: Cluster) -> set[str]:
-    """Return where a workload is named like Cluster Autoscaler. OpenShift's operator only starts one."""
-    running = (ref for ref, workload in cluster.workloads.items() if workload.wanted)
-    return {ref.namespace for ref in running if "cluster-autoscaler" in ref.name and "operator" not in ref.name}
 
 
 def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Policy) -> dict[str, AutoscalerWait]:

@@ -11,10 +11,15 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any, Final, TypeVar
 
-from policies.eviction import pace
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import job_obstacles, job_of, moves_as_job, moves_with_siblings, with_willing_jobs
-from policies.eviction.rails import history
+from policies.eviction.rails import history, max_in_flight
+from policies.eviction.rails.checkpoints import (
+    job_obstacles,
+    job_of,
+    moves_as_job,
+    moves_with_siblings,
+    with_willing_jobs,
+)
 from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
 from policies.eviction.rails.order import longest_grace, under_plan
 from policies.model.eviction import Eviction, Limit, tightened
@@ -235,7 +240,7 @@ class _BarrierFinder:
             ref = self.context.ref(victim)
             if ref is None or traits_of(ref).ordered or moves_with_siblings(victim.pod, self.context):
                 continue
-            if victim.surge and pace.is_paced(victim, self.context):
+            if victim.surge and max_in_flight.is_paced(victim, self.context):
                 continue
             moving = max(sum(1 for _ in history.in_flight(ref, freely)), len(history.starting_siblings(victim, freely)))
             pinned = bool(history.starting_siblings(victim, replace(self.context, per_workload=1)))

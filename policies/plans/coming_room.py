@@ -6,7 +6,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.pace import is_paced_plan
+from policies.eviction.rails.max_in_flight import is_paced_plan
 from policies.feasibility.pod_filters import run_predicates
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal

@@ -15,6 +15,7 @@ from policies.feasibility.occupancy import Occupancy, attachments, replica_attac
 from policies.feasibility.pod_filters import AFFINITY, ATTACH_LIMITS, PREDICATES, held_by_terminating
 from policies.feasibility.replacement import NO_SCHEDULER_RULES, Replacements
 from policies.model.scope import Scheduler
+from policies.plans.node_bound_pods import why_resizes_fail
 from policies.plans.reservations import (
     PlanKinds,
     PodKind,
@@ -28,7 +29,6 @@ from policies.plans.reservations import (
     unbound_pins,
     with_current_devices,
 )
-from policies.plans.ties import why_resizes_fail
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_quantity

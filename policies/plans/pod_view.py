@@ -8,8 +8,8 @@ from typing import Final
 from policies.eviction.verdict.platforms import other_platforms
 from policies.feasibility.occupancy import term_matches_pod
 from policies.model.policy import Policy
+from policies.plans.active_plan import PlanInForce
 from policies.plans.claims import Claims, PlacementClaim, claim_place, claim_room
-from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import NO_AMOUNTS, Amounts, KindOnNode, PlannedPodKey, PodKind
 from policies.values import cluster
 from policies.values.cluster import Cluster, Node, is_closed

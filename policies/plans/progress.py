@@ -8,8 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.plans.gains import find_loss, job_owes_pods, reduce_plan
-from policies.plans.in_force import PlanInForce
+from policies.plans.active_plan import PlanInForce
+from policies.plans.node_bound_pods import needs_room, why_lost, why_resizes_fail
+from policies.plans.pod_counts import ControllerTally, detect_rollout, tallies
 from policies.plans.reservations import (
     KindOnNode,
     NodeReservations,
@@ -22,8 +23,7 @@ from policies.plans.reservations import (
     wanted_counts,
     with_current_devices,
 )
-from policies.plans.tallies import ControllerTally, detect_rollout, tallies
-from policies.plans.ties import needs_room, why_lost, why_resizes_fail
+from policies.plans.trimming import find_loss, job_owes_pods, reduce_plan
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef, why_unusable
 from policies.values.formatting import format_count, format_quantity

@@ -7,14 +7,14 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from policies.eviction import pace
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails import max_in_flight
 from policies.eviction.rails.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
-from policies.plans.gains import victim_is_running
 from policies.plans.reservations import place_for, place_of, remaining_counts, scale_requests, unbound_pins
+from policies.plans.trimming import victim_is_running
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.plans import RULE, SWAP, Plan, PlanEntry
@@ -145,11 +145,11 @@ class _Order:
 
 def _by_waves(plan: Plan, context: EvictionContext) -> Sequence[PlanEntry]:
     """Return the steps with every workload's first wave first, so that a step that must wait holds up no other."""
-    if not pace.is_paced_plan(context):
+    if not max_in_flight.is_paced_plan(context):
         return plan.disruptions
     earlier, wave = Counter[WorkloadRef | None](), dict[str, int]()
     for step in plan.disruptions:
-        most = pace.most_at_once(replace(_candidate_of(step, context), surge=True), context)
+        most = max_in_flight.most_at_once(replace(_candidate_of(step, context), surge=True), context)
         wave[step.uid] = earlier[step.workload] // most
         earlier[step.workload] += 1
     return sorted(plan.disruptions, key=lambda step: wave[step.uid])

@@ -11,22 +11,22 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.departed_load import has_left
+from policies.buoyancy.headroom import lacks_headroom
+from policies.buoyancy.saturation import TOLERANCE, Anchors
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, forecast_of
 from policies.eviction.known_load import UNKNOWN_LOAD
-from policies.eviction.rules.departures import has_left
-from policies.eviction.services.residents import expected_cpu_use, residents_of
-from policies.eviction.verdict.headroom import lacks_headroom
+from policies.eviction.slo_effects import expected_cpu_use, residents_of
 from policies.eviction.verdict.intents import NO_HEADROOM, PLACE_AFTER_MOVES, PLACE_PENDING, Nodes
 from policies.eviction.verdict.judging import check_move
 from policies.eviction.verdict.nodes import why_closed
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.end_state import NO_NODE
-from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
+from policies.plans.trimming import victim_is_running
 from policies.scope import service_of, workload_of
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import TOLERANCE, Anchors
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod

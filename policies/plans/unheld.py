@@ -13,7 +13,7 @@ from policies.feasibility.pod_filters import run_predicates
 from policies.model.document import path_text
 from policies.model.enforcing import barring_setting
 from policies.model.policy import Policy
-from policies.plans.ties import tie_of, why_tie_is_ignored
+from policies.plans.node_bound_pods import tie_of, why_tie_is_ignored
 from policies.scope import PodScope
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal

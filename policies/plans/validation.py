@@ -14,7 +14,7 @@ from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, re
 from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import check_end_state
 from policies.plans.failures import without_steps
-from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
+from policies.plans.node_bound_pods import needs_room, why_lost
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
 from policies.plans.reservations import (
@@ -30,7 +30,7 @@ from policies.plans.reservations import (
 )
 from policies.plans.surges import check_target_is_free, why_order_fails
 from policies.plans.targets import PlanTargets
-from policies.plans.ties import needs_room, why_lost
+from policies.plans.trimming import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
 from policies.values import cluster
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim

@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from policies.buoyancy.expected_overload import SMALL_SHARE
+from policies.buoyancy.saturation import amount, capacity, capacity_ratio
 from policies.scope import service_of, workload_of
-from policies.scoring.overload import SMALL_SHARE
-from policies.scoring.resource_scores import amount, capacity, capacity_ratio
 from policies.totals.following import Readings, present_use
 from policies.values.gains import HOT, FollowedMove, Miss
 from policies.values.pods import Pod

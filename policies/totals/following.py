@@ -4,10 +4,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.eviction.benefit import OBSERVE_FOR, MeasuredUse, was_proposed_for_load
 from policies.model.policy import Policy
 from policies.scope import workload_of
-from policies.scoring.overload import SMALL_SHARE
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.gains import HOT, FollowedMove, Miss, PodUse

@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, StrEnum, auto
 
+from policies.values.cluster import Cluster
+
 
 class Buyer(Enum):
     """A program that adds nodes."""
@@ -52,3 +54,9 @@ class AutoscalerWait(StrEnum):
     MAY_FIT = "may-fit"
     UNANSWERED = "unanswered"
     UNREAD = "unread"
+
+
+def cluster_autoscaler_namespaces(cluster: Cluster) -> set[str]:
+    """Return where a workload is named like Cluster Autoscaler. OpenShift's operator only starts one."""
+    running = (ref for ref, workload in cluster.workloads.items() if workload.wanted)
+    return {ref.namespace for ref in running if "cluster-autoscaler" in ref.name and "operator" not in ref.name}

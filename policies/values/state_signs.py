@@ -1,4 +1,4 @@
-"""The names, ports and paths that suggest state. `policies/eviction/rolling_update.py` judges by them.
+"""The names, ports and paths that suggest state. `policies/eviction/rails/rolling_update.py` judges by them.
 
 A false sign costs a move and a missed one may cost data, so one word of a name is enough.
 """

@@ -1,6 +1,6 @@
 """The names and commands that suggest work in progress, such as a build or a queue's task. See docs/state.md.
 
-This module only reads words. `policies/eviction/work_in_progress.py` decides whether such a pod may move.
+This module only reads words. `policies/eviction/rails/work_in_progress.py` decides whether such a pod may move.
 """
 
 import re

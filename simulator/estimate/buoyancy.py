@@ -5,13 +5,13 @@ from collections import defaultdict
 
 import numpy as np
 
-from policies.eviction.verdict.headroom import BatchMoveEffects, BatchMoveScores, move_effects
+from policies.buoyancy.headroom import BatchMoveEffects, BatchMoveScores, move_effects
+from policies.buoyancy.node_scores import EXTENDER_POINTS, node_scores
+from policies.buoyancy.saturation import Flags, below, gated
 from policies.eviction.verdict.nodes import NO_RETURN_FOR
 from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
 from policies.placement.sampling import draw_sample
-from policies.scoring.node_scores import EXTENDER_POINTS, node_scores
-from policies.scoring.resource_scores import Flags, below, gated
 from policies.values.signals import Floats
 from simulator.estimate.cluster import ModelCluster, Move, Strategy
 from simulator.estimate.rails import ModelRails

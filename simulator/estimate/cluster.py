@@ -8,7 +8,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.scoring.resource_scores import TOLERANCE, Flags
+from policies.buoyancy.saturation import TOLERANCE, Flags
 from policies.values.signals import Floats
 from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
 

@@ -7,7 +7,7 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.scoring.resource_scores import Flags
+from policies.buoyancy.saturation import Flags
 from policies.values.signals import Floats
 
 Indices: TypeAlias = NDArray[np.intp]

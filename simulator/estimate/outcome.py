@@ -5,7 +5,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.scoring.resource_scores import TOLERANCE
+from policies.buoyancy.saturation import TOLERANCE
 from policies.values import gains
 from policies.values.signals import Floats
 from simulator.estimate.cluster import NOWHERE, ModelCluster, Move, Strategy

@@ -4,13 +4,11 @@ from typing import Final
 
 import numpy as np
 
-from policies.model.policy import Policy
-from policies.scoring import overload
-from policies.scoring.expected_use import deviations, expected_use, history_times
-from policies.scoring.node_scores import EXTENDER_POINTS
-from policies.scoring.overload import NodeLoads, RiskModel
-from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import (
+from policies.buoyancy import expected_overload
+from policies.buoyancy.expected_overload import NodeLoads, RiskModel
+from policies.buoyancy.expected_use import deviations, expected_use, history_times
+from policies.buoyancy.node_scores import EXTENDER_POINTS
+from policies.buoyancy.risk_scores import (
     NEAR_LIMIT,
     UNSAFE_TIME,
     Danger,
@@ -20,6 +18,8 @@ from policies.scoring.risk_scores import (
     sure_overload,
     time_above,
 )
+from policies.buoyancy.saturation import Flags, below
+from policies.model.policy import Policy
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
@@ -44,11 +44,11 @@ class OverloadStrategy(ExtenderStrategy):
         rails = self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
         self._expected = None
         hot = np.flatnonzero(self.sources(cluster))
-        if not len(hot) or overload.is_cluster_overloaded(self._nodes(cluster)):
+        if not len(hot) or expected_overload.is_cluster_overloaded(self._nodes(cluster)):
             return
         for source in hot[np.argsort(-cluster.load[hot], kind="stable")].tolist():
-            recent = len(rails.moves_within(overload.PRICE_WINDOW))
-            price = overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
+            recent = len(rails.moves_within(expected_overload.PRICE_WINDOW))
+            price = expected_overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
             pods = self._worth_moving(cluster, source, price=price)
             if not self._move(cluster, source, rails.evictable(pods), price=price) and self._swaps:
                 self._swap(cluster, source, rails.evictable(pods, together=2)[:_SWAPPED_PODS], rails=rails, price=price)
@@ -92,7 +92,9 @@ class OverloadStrategy(ExtenderStrategy):
         nodes = self._nodes(cluster)
         use = self._use(cluster)[0][pod]
         pods_per_node = len(cluster.node) / len(cluster.cores)
-        added = overload.marginal_overload(nodes) @ use + overload.exposure(nodes, pods_per_node=pods_per_node)
+        added = expected_overload.marginal_overload(nodes) @ use + expected_overload.exposure(
+            nodes, pods_per_node=pods_per_node
+        )
         highest_load = nodes.load.max(axis=1) + use.max() / nodes.capacity
         near_limit = highest_load > self.model.limit - NEAR_LIMIT
         load = nodes.load + use / nodes.capacity[:, None]
@@ -121,13 +123,15 @@ class OverloadStrategy(ExtenderStrategy):
         """Return the pods whose leaving alone would relieve their node by more than the price, the best first."""
         pods = cluster.pods_on(source)
         nodes, use = self._nodes(cluster), self._use(cluster)[0][pods]
-        relief = np.where(overload.matters(nodes, source, use), overload.relief(nodes, source, use), 0.0)
+        relief = np.where(
+            expected_overload.matters(nodes, source, use), expected_overload.relief(nodes, source, use), 0.0
+        )
         return pods[np.argsort(-relief, kind="stable")[: np.count_nonzero(relief > price)]]
 
     def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> bool:
         if not len(pods):
             return False
-        gains = overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
+        gains = expected_overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
         replicas = cluster.siblings[cluster.history.workload[pods]]
         crowded = replicas >= replicas[:, [source]]
         allowed = np.stack([self.destinations(cluster, pod) for pod in pods.tolist()])
@@ -135,7 +139,7 @@ class OverloadStrategy(ExtenderStrategy):
         # Spread comes before load, so a pod joins a sibling only if no other destination is worth the move.
         apart = allowed & (gains > prices) & (replicas == 0)
         allowed = np.where(apart.any(axis=1, keepdims=True), apart, allowed)
-        choice = overload.best_choice(gains, prices=prices, allowed=allowed)
+        choice = expected_overload.best_choice(gains, prices=prices, allowed=allowed)
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
         return choice is not None
@@ -148,9 +152,9 @@ class OverloadStrategy(ExtenderStrategy):
         coolest = cool[np.argsort(nodes.overload[cool], kind="stable")[:_PARTNER_NODES]]
         partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)
         there = cluster.node[partners]
-        gains = overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
+        gains = expected_overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
         allowed = cluster.can_swap(pods, partners) & cluster.apart(pods)[:, there] & cluster.apart(partners)[:, source]
         allowed &= np.stack([self.open_nodes(cluster, pod) for pod in pods.tolist()])[:, there]
         allowed &= np.array([self.open_nodes(cluster, pod)[source] for pod in partners.tolist()], np.bool_)
-        if (choice := overload.best_choice(gains, prices=2 * price, allowed=allowed)) is not None:
+        if (choice := expected_overload.best_choice(gains, prices=2 * price, allowed=allowed)) is not None:
             cluster.swap(int(pods[choice.pod]), int(partners[choice.target]))

@@ -7,9 +7,9 @@ import math
 
 import numpy as np
 
+from policies.buoyancy.saturation import Flags
 from policies.eviction.rails.history import cool_down_seconds
 from policies.model.eviction import Eviction, Limit
-from policies.scoring.resource_scores import Flags
 from simulator.estimate.cluster import ModelCluster, Move
 from simulator.estimate.history import Indices
 

@@ -24,8 +24,8 @@ from policies.values.volumes import Claim, NodeStorage, StorageClass, Volume
 from policies.values.work_signs import COSTLY_TO_DELETE, WEB_SERVER, WORK_WORDS
 from policies.values.workload_kinds import traits_of
 from simulator.kube.objects import Raw, kind_named, timestamp
-from sources.kube.decode_fields import in_tree_source
-from sources.kube.decode_pods import STATUS_LISTS
+from sources.kube.decode.fields import in_tree_source
+from sources.kube.decode.pods import STATUS_LISTS
 
 _LWS: Final = "leaderworkerset.sigs.k8s.io"
 # The annotations for a group's name and size, by its kind.

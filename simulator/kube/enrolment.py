@@ -8,7 +8,7 @@ from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_S
 from policies.values.pods import DEFAULT_SCHEDULER
 from simulator.kube.objects import Raw, ServedKind, kind_named
 from simulator.kube.store import Store
-from sources.kube.decode_pods import controller_of
+from sources.kube.decode.pods import controller_of
 from sources.kube.enrolment import NAME, PROBE, decode_enrolment
 
 _ENROLMENTS = kind_named("enrolments")

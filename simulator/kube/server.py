@@ -31,7 +31,7 @@ from simulator.kube.store import Lister, Store, StoreChange
 from simulator.kube.watches import Stream, Watches, bookmark
 from simulator.kube.writes import PODS, DeleteOptions, Writer, evict
 from sources.kube.api import ApiResponse, Interrupted, Unreachable
-from sources.kube.trimming import KEPT, trimmed_list
+from sources.kube.decode.trimming import KEPT, trimmed_list
 
 _MERGE_PATCH = "application/merge-patch+json"
 

@@ -22,7 +22,7 @@ from simulator.kube.store import Key, StoreChange, controller_of, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer
 from simulator.replay.objects import pdb_object, supporting_objects
 from simulator.services import OWN
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.enrolment import NAME, decode_enrolment
 from sources.recordings.format import differs
 from sources.recordings.reading import Recording

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from policies.scoring.resource_scores import above
+from policies.buoyancy.saturation import above
 
 # The same for every policy, so that two policies can be compared.
 OVERLOADED_ABOVE: Final = 0.9

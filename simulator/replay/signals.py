@@ -12,8 +12,8 @@ from statistics import median
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.buoyancy.saturation import capacity, per_unit
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import capacity, per_unit
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -22,9 +22,9 @@ from simulator.prometheus import series_of
 from simulator.replay.controller import DisplacedPod, ReplayController
 from sources.prometheus.responses import QueryRefused, Series
 from sources.recordings.reading import RecordedSeries
+from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.queries import is_age
 from sources.signals.reader import Inventory
-from sources.signals.resolvers import NameResolvers
 
 
 class _CorrectedSeries:

@@ -12,7 +12,7 @@ import numpy as np
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
 from policies.scope import PodScope, next_scheduler, with_enrolment
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.enrolment import Enrolment
 from policies.values.formatting import format_count
 from policies.values.pods import Pod
@@ -31,8 +31,8 @@ from sources.kube.listing import DESCHEDULER_KINDS
 from sources.recordings.format import query_digests, with_queries
 from sources.recordings.objectives import indicator_digests
 from sources.recordings.reading import Recording
-from sources.signals.latency_readings import goal_of, in_force
 from sources.signals.queries import slo_name
+from sources.signals.slo.latency_readings import goal_of, in_force
 
 _AFTER_SAMPLE = 0.125  # seconds between a sample and its cycle, so that rounding cannot swap their order
 

@@ -43,7 +43,7 @@ from simulator.scenarios.objects import (
 )
 from simulator.shards import Shard, Shards
 from simulator.trials.outcome import selection_warnings
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.recordings.format import with_queries
 
 SCENARIO_NOTES: Final = (

@@ -21,7 +21,8 @@ from simulator.kube.objects import Raw, kind_named
 from simulator.kube.store import Key, StoreChange, key_of, selector_of
 from simulator.kube.writes import ENDED, NAMESPACES, PDBS
 from simulator.scheduling.pods import PodInfo, PreemptionPdb, read_budget, read_pod
-from sources.kube.decode import (
+from sources.kube.decode.fields import labels_of
+from sources.kube.decode.objects import (
     decode_claim,
     decode_csi_driver,
     decode_csi_node,
@@ -30,7 +31,6 @@ from sources.kube.decode import (
     decode_volume,
     decode_volume_attachment,
 )
-from sources.kube.decode_fields import labels_of
 
 _HARD_AFFINITY_WEIGHT = 1  # InterPodAffinityArgs.hardPodAffinityWeight
 _LARGE_WORKLOAD: Final = 16  # pods

@@ -1,7 +1,7 @@
 """Calls to scheduler extenders, encoded and interpreted as by kube-scheduler's `HTTPExtender`.
 
 An `Extender` takes and returns the bytes of the protocol (`k8s.io/kube-scheduler/extender/v1`, with Go's field names).
-`WsgiExtender` calls a WSGI application in this process, such as that of `extender.app.create_app`.
+`WsgiExtender` calls a WSGI application in this process, such as that of `extender.http.app.create_app`.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence

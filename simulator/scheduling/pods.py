@@ -8,8 +8,8 @@ from policies.values.pods import Pod, PodTerm, SpreadConstraint
 from policies.values.resources import CPU, MEMORY, LabelSelector, NodeSelectorTerm, Resources
 from simulator.kube.objects import Raw
 from simulator.kube.store import selector_of
-from sources.kube.decode_fields import DecodeCache, node_terms, pod_constraints
-from sources.kube.decode_pods import decode_pod, pod_requests
+from sources.kube.decode.fields import DecodeCache, node_terms, pod_constraints
+from sources.kube.decode.pods import decode_pod, pod_requests
 
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"

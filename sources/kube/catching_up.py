@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Final, TypeVar
 
 from sources.kube.api import ApiError, KubeApi
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.listing import DecodedList, WatchedKind, raw_pages
 
 T = TypeVar("T")

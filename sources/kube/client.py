@@ -49,8 +49,8 @@ from sources.kube.api import (
     Unreachable,
     status_error,
 )
+from sources.kube.decode.trimming import is_one_cordoned_node, trimmed_list
 from sources.kube.library import Configuration
-from sources.kube.trimming import is_one_cordoned_node, trimmed_list
 from sources.runtime import COLLECTOR
 
 _LOG = logging.getLogger(__name__)

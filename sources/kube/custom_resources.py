@@ -30,8 +30,8 @@ from policies.values.plans import (
 from policies.values.pods import HostPort
 from policies.values.resources import CPU, Resources
 from policies.values.surges import Cause, Surge, SurgePhase
-from sources.kube.decode_fields import resources, rfc3339, unix_seconds, unix_seconds_or_none
-from sources.kube.trimming import parsed
+from sources.kube.decode.fields import resources, rfc3339, unix_seconds, unix_seconds_or_none
+from sources.kube.decode.trimming import parsed
 
 GROUP: Final = "bayplan.dev"
 VERSION: Final = "v1alpha1"

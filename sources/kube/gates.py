@@ -9,8 +9,8 @@ from policies.values.pods import Pod
 from policies.values.steering import GATE, PROBE_EVENT
 from sources.kube import listing
 from sources.kube.api import ApiError, Conflict, KubeApi, NotFound
-from sources.kube.decode_fields import decode_checked
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.fields import decode_checked
+from sources.kube.decode.pods import decode_pod
 
 _CALL_SECONDS: Final = 2.0
 _ATTEMPTS: Final = 3

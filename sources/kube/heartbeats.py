@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any, Final, Literal, Protocol
 
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import REPLICA_PREFIX, RESERVATIONS, SCHEDULERS, STEERING_PREFIX, leases_path
 from sources.runtime import Clock
 

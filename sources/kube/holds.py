@@ -7,7 +7,7 @@ from policies.values.drains import HOLDS, Drainer, EvictionHold, HoldPhase, Pass
 from policies.values.messages import WaitCause, cause_of, decode_message
 from sources.kube.api import KubeApi, NotFound
 from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
-from sources.kube.decode_fields import decode_checked
+from sources.kube.decode.fields import decode_checked
 from sources.kube.listing import WatchedKind, by_name
 
 _MERGE: Final = "application/merge-patch+json"

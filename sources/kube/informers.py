@@ -32,7 +32,7 @@ from sources.kube.api import (
 )
 from sources.kube.cached_versions import CachedVersions, version_of, went_back
 from sources.kube.catching_up import LONG_LIST, catch_up
-from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
+from sources.kube.decode.fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind, path_of, raw_pages
 from sources.kube.refreshing import RefreshTarget, is_same, refresh
 from sources.kube.workloads import WorkloadResolver, assemble_cluster, workload_of

@@ -10,7 +10,7 @@ from typing import Any, Final
 from policies.model.policy import Policy
 from policies.values.controls import Controls, Pause
 from sources.kube.api import ApiError, KubeApi
-from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.decode.fields import unix_seconds_or_none
 
 PAUSE: Final = "bayplan-pause"
 PAUSE_REASON: Final = "bayplan.dev/pause-reason"

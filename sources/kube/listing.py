@@ -33,7 +33,23 @@ from sources.kube.custom_resources import (
     records_path,
     slots_path,
 )
-from sources.kube.decode import (
+from sources.kube.decode.controllers import (
+    decode_daemon_set,
+    decode_deployment,
+    decode_job,
+    decode_replica_set,
+    decode_rollout,
+    decode_stateful_set,
+)
+from sources.kube.decode.devices import (
+    decode_claim_template,
+    decode_class,
+    decode_resource_claim,
+    decode_slice,
+    decode_taint_rule,
+)
+from sources.kube.decode.fields import MalformedObject, decode_checked, labels_of, name_of
+from sources.kube.decode.objects import (
     decode_claim,
     decode_coscheduled,
     decode_csi_driver,
@@ -45,23 +61,7 @@ from sources.kube.decode import (
     decode_volume,
     decode_volume_attachment,
 )
-from sources.kube.decode_controllers import (
-    decode_daemon_set,
-    decode_deployment,
-    decode_job,
-    decode_replica_set,
-    decode_rollout,
-    decode_stateful_set,
-)
-from sources.kube.decode_devices import (
-    decode_claim_template,
-    decode_class,
-    decode_resource_claim,
-    decode_slice,
-    decode_taint_rule,
-)
-from sources.kube.decode_fields import MalformedObject, decode_checked, labels_of, name_of
-from sources.kube.decode_pods import decode_lean_pod, decode_pod
+from sources.kube.decode.pods import decode_lean_pod, decode_pod
 from sources.kube.workloads import assemble_cluster
 from sources.runtime import COLLECTOR
 

@@ -23,7 +23,7 @@ from policies.values.surges import TEMPLATE_HASH
 from policies.values.volumes import ATTACHMENTS, Claim, CsiNode
 from policies.values.workload_kinds import JOB, REPLICA_SET, traits_of
 from sources.kube.api import KubeApi
-from sources.kube.decode_controllers import PodController
+from sources.kube.decode.controllers import PodController
 from sources.kube.listing import (
     CLAIM_TEMPLATES,
     CLAIMS,

@@ -8,8 +8,8 @@ from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.api import ApiError, KubeApi, StatusError
-from sources.kube.decode_controllers import decode_rollout
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.controllers import decode_rollout
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a pod's own Rollout is read again before it moves

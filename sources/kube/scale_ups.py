@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from policies.values.scale_ups import Buyer, ScaleUpAnswer, ScaleUpEvent, ScaleUps
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, may
-from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
+from sources.kube.decode.fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
 from sources.runtime import Clock
 

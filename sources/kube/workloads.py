@@ -26,8 +26,8 @@ from policies.values.templates import PodTemplate
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT, WATCHED, namesake_of, traits_of
 from sources.kube import api
 from sources.kube.api import KubeApi
-from sources.kube.decode_controllers import REVISION_LABEL, PodController
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.controllers import REVISION_LABEL, PodController
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.rollouts import RolloutReader
 from sources.runtime import Clock
 

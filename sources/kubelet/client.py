@@ -19,7 +19,7 @@ from sources.connections import accept_like_go
 from sources.deadlines import enforce_deadlines
 from sources.kube.api import ApiError, ApiResponse, Forbidden, KubeApi, Misconfigured, Unauthorized, Unreachable
 from sources.kube.client import KubeClient, PreparedApiRequest, exchange
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.listing import list_raw
 from sources.kubelet.summary import Summary, decode_summary
 from sources.kubelet.tokens import STATS_ACCOUNT, StatsTokens

@@ -14,7 +14,7 @@ import msgspec
 from policies.values.resources import parse_quantity
 from sources.kube.api import KubeApi, Undecodable
 from sources.kube.client import KubeClient
-from sources.kube.decode_fields import unix_seconds
+from sources.kube.decode.fields import unix_seconds
 
 # A node's name or a pod's `namespace/name`, the sample's time, cores, bytes, and the seconds that the rate covers.
 Usage: TypeAlias = tuple[str, float, float, float, float]

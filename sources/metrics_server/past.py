@@ -8,8 +8,8 @@ from typing import Final
 
 import numpy as np
 
-from policies.scoring.assumed_load import workloads_by_node
-from policies.scoring.expected_use import HISTORY_STEP
+from policies.buoyancy.assumed_load import workloads_by_node
+from policies.buoyancy.expected_use import HISTORY_STEP
 from policies.values.pods import Pod
 from policies.values.signals import Floats
 from sources.kube.api import KubeApi

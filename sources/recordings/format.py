@@ -17,9 +17,9 @@ from policies.model.query_corrections import revert_corrections
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, RecordState
 from sources.input_files import LARGEST_DATA
+from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
-from sources.signals.resolvers import NameResolvers
 from sources.snapshots.masking import gate_only
 from sources.snapshots.reading import MAX_TIME
 from sources.snapshots.snapshot import Snapshot

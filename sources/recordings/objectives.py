@@ -9,15 +9,15 @@ import numpy as np
 
 from policies.model.objectives import INDICATORS
 from policies.model.policy import Policy
-from policies.scoring.goals import Goals
+from policies.slo.latency_objectives import Goals
 from policies.values.signals import Floats
 from sources.prometheus.responses import QueryError, Series
 from sources.recordings.format import digest_of
 from sources.signals.grids import tabulate
-from sources.signals.latency_readings import RANGE, VALUE, Reading, goal_of, rows_of
+from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.queries import slo_name
 from sources.signals.reader import Inventory
-from sources.signals.resolvers import NameResolvers
+from sources.signals.slo.latency_readings import RANGE, VALUE, Reading, goal_of, rows_of
 
 
 def _names(indicator: str) -> dict[int, str]:

@@ -14,14 +14,14 @@ from typing import Final, Protocol, TypeVar
 import numpy as np
 import orjson
 
-from policies.eviction.rules.registry import rules_for
+from policies.buoyancy.expected_use import HISTORY_STEP, history_times
+from policies.buoyancy.saturation import estimated_pressure
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.workload_names import full_names
+from policies.rules.registry import rules_for
 from policies.scope import workload_of
-from policies.scoring.expected_use import HISTORY_STEP, history_times
-from policies.scoring.goals import find_goals
-from policies.scoring.resource_scores import estimated_pressure
+from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import Action
 from policies.values.signals import Floats, Grid
@@ -40,15 +40,15 @@ from sources.recordings.format import (
 )
 from sources.recordings.objectives import indicator_digests, recorded_rows
 from sources.runtime import Clock
+from sources.signals.factory import open_load
 from sources.signals.grids import align_to_step, tabulate
-from sources.signals.latency import LatencyReader
-from sources.signals.latency_readings import in_force
-from sources.signals.opening import open_load
-from sources.signals.prometheus_reader import QuerySource
+from sources.signals.prometheus.reader import QuerySource
+from sources.signals.prometheus.resolvers import NameResolvers
+from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
-from sources.signals.resolvers import NameResolvers
-from sources.signals.scrape_intervals import ScrapeIntervals
+from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_readings import in_force
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 

@@ -12,11 +12,11 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
 from sources.runtime import Clock
-from sources.signals.fail_fast import FailFastSource
-from sources.signals.latency_readings import goal_of, in_force
-from sources.signals.narrowing import NarrowingReader
-from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.prometheus.fail_fast import FailFastSource
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
+from sources.signals.slo.latency_readings import goal_of, in_force
 from sources.signals.stores import SignalStore, StoringReader
 
 SENSITIVE_NEEDS: Final = (

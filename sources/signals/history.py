@@ -11,7 +11,7 @@ from typing import Final
 import msgspec
 import numpy as np
 
-from policies.scoring.expected_use import history_times
+from policies.buoyancy.expected_use import history_times
 from policies.values.signals import Floats, UseHistory
 from sources.signals.stores import SignalStore
 

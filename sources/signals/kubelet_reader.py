@@ -14,12 +14,12 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.expected_use import HISTORY_STEP
+from policies.buoyancy.saturation import capacity
 from policies.model.kubelet import IO, MAX_NODES
 from policies.model.policy import Policy
 from policies.model.signals import DEFAULT_RATE_WINDOW
 from policies.model.workload_names import measured_name_of_pod
-from policies.scoring.expected_use import HISTORY_STEP
-from policies.scoring.resource_scores import capacity
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, with_cause
 from policies.values.resources import CPU, MEMORY
@@ -28,9 +28,9 @@ from sources.kubelet.polling import Answer, KubeletPoller
 from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
 from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
 from sources.signals.history import HistoryCache
-from sources.signals.latency_readings import goal_of, in_force, pressure_reading, rows_of, with_readings
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
 from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
+from sources.signals.slo.latency_readings import goal_of, in_force, pressure_reading, rows_of, with_readings
 
 _LOG: Final = logging.getLogger(__name__)
 KUBELETS: Final = "kubelets"  # the name under which failures are reported

@@ -17,7 +17,7 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, parse_quantity
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.kube.api import ApiError, KubeApi, NotFound
-from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
+from sources.kube.decode.fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
 from sources.signals.reader import METRICS_SERVER_PODS, InventoryProvider, QueryErrorLog
 from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid

@@ -16,9 +16,9 @@ from policies.values.resources import CPU, MEMORY, parse_quantity
 from policies.values.signals import Floats
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span
 from sources.signals.grids import NodeNameResolver, align_to_step
-from sources.signals.narrowing import narrow
-from sources.signals.node_selectors import node_pattern
-from sources.signals.own_series import OwnSeries, find_own_series
+from sources.signals.prometheus.narrowing import narrow
+from sources.signals.prometheus.node_selectors import node_pattern
+from sources.signals.promql.own_series import OwnSeries, find_own_series
 from sources.signals.queries import SampleSource, with_matcher
 
 RESOURCES: Final = (CPU, MEMORY)

@@ -19,7 +19,7 @@ from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.node_copies import for_signals
 from sources.signals.probing import Report, Targets, probe_prometheus
-from sources.signals.retrying import RetryingSource
+from sources.signals.prometheus.retrying import RetryingSource
 from sources.workers import ParentLine, Worker, WorkerError, WorkerTimeoutError, parent_connection
 
 NOT_YET: Final = with_cause("signals: the queries of this policy have not been checked yet", RemarkCause.UNCHECKED)

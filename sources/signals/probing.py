@@ -14,12 +14,12 @@ from typing import Final
 
 import numpy as np
 
-from policies.eviction.rules.objectives import slo_matcher
 from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
 from policies.model.workload_names import measured_name
 from policies.scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series, workload_of
+from policies.slo.evaluation import slo_matcher
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.pods import Phase, Pod
@@ -29,17 +29,17 @@ from sources.kubelet.client import SUMMARY_PATH
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut
 from sources.runtime import SystemClock
 from sources.signals import queries
+from sources.signals.factory import open_load
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
-from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
-from sources.signals.node_selectors import on_sampled_nodes
-from sources.signals.opening import open_load
-from sources.signals.prometheus_reader import QuerySource, clock_skew
+from sources.signals.prometheus.large_clusters import SparingSource
+from sources.signals.prometheus.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
+from sources.signals.prometheus.node_selectors import on_sampled_nodes
+from sources.signals.prometheus.reader import QuerySource, clock_skew
+from sources.signals.prometheus.resolvers import NameResolvers
+from sources.signals.prometheus.scrape_intervals import RESOLUTION, ScrapeIntervals
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
-from sources.signals.resolvers import NameResolvers
-from sources.signals.scrape_intervals import RESOLUTION, ScrapeIntervals
-from sources.signals.sparing import SparingSource
 
 _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet

@@ -8,7 +8,7 @@ from typing import Final, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 
-from policies.scoring.goals import Goals
+from policies.slo.latency_objectives import Goals
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, cause_of, with_cause
 from policies.values.pods import Pod

@@ -13,11 +13,11 @@ from functools import partial
 from itertools import chain, islice
 from typing import Any, Final, Protocol
 
-from policies.eviction.rules.objectives import slo_matcher
+from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.scope import workload_of
-from policies.scoring.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
+from policies.slo.evaluation import slo_matcher
 from policies.values.pods import Pod
 from sources.runtime import Clock, SystemClock
 from sources.signals.reader import QueryErrorLog

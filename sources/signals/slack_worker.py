@@ -17,13 +17,13 @@ from typing import Any, Final
 
 import numpy as np
 
-from policies.eviction.rules.objectives import soft_limit
+from policies.buoyancy.node_scores import WorkloadSlack
+from policies.buoyancy.saturation import fresh_values
 from policies.model.loading import load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.slos import Slo
-from policies.scoring.node_scores import WorkloadSlack
-from policies.scoring.resource_scores import fresh_values
-from policies.scoring.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit, samples_kept
+from policies.slo.evaluation import soft_limit
+from policies.slo.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit, samples_kept
 from policies.values.signals import Floats, Grid
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import QueryError
@@ -39,9 +39,9 @@ from sources.signals.grids import (
     grid_of,
     tabulate,
 )
-from sources.signals.prometheus_reader import QuerySource
-from sources.signals.retrying import RetryingSource
-from sources.signals.scrape_intervals import ScrapeIntervals
+from sources.signals.prometheus.reader import QuerySource
+from sources.signals.prometheus.retrying import RetryingSource
+from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.workers import ParentLine, parent_connection
 
 # Limits of the result by workload, so that the parent decodes it in about a millisecond.

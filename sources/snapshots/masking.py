@@ -18,13 +18,14 @@ from typing import Any, Final
 
 from policies.drains.notices import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
-from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.services.attempts import service_keys
 from policies.model.eviction import EmptyDirs
 from policies.model.loading import load_preset
 from policies.model.objectives import parse_goal
 from policies.model.rules.catalog import RULE_TYPES
 from policies.plans.purposes.registry import PURPOSES
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
+from policies.rules.slo.backoff import service_keys
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
 from policies.values.control_plane import ROLE_LABELS, ROLE_MARKS, ROLES
@@ -83,7 +84,7 @@ _PROSE: Final = frozenset(
         "worst",
     }
 )
-_RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
+_RULES: Final = frozenset({*RULE_TYPES, overloaded_nodes.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {
     "kind": _KINDS,
     "rule": _RULES,

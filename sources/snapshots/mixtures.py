@@ -12,7 +12,7 @@ from typing import Final
 
 from policies.values.formatting import format_duration
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET
-from sources.kube.decode_fields import name_of
+from sources.kube.decode.fields import name_of
 from sources.snapshots.kubectl import CONTROLLERS, LISTINGS, ObjectsByKind, Raw, field_at, mappings_at, text_at
 from sources.snapshots.scrubbed import seconds_of
 

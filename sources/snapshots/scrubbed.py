@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
-from sources.kube.decode_fields import rfc3339, unix_seconds
+from sources.kube.decode.fields import rfc3339, unix_seconds
 from sources.snapshots.kubectl import CONTROLLERS, ObjectsByKind, Raw, field_at, mappings_at, text_at
 
 REDACTED: Final = re.compile(r"\*\*\*|^[<\[]|(?i:^(?:redacted|hidden|x+(?:\.x+){3})$)")

@@ -5,7 +5,7 @@ from typing import Final
 
 from policies.model.document import path_text
 from policies.model.fields import Location, shown
-from sources.kube.decode_fields import describe_fault
+from sources.kube.decode.fields import describe_fault
 from sources.snapshots.kubectl import Raw, field_at, mappings_at
 
 _OF_TEXT: Final = ("labels", "annotations", "nodeSelector", "matchLabels")

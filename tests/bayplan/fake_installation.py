@@ -11,7 +11,7 @@ from controlplane.objects import collection
 from policies.model.loading import load
 from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
 from sources.loopback import REMARKS_WITHHELD
 from tests.builders import NOW

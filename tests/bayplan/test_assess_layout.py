@@ -7,7 +7,7 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.schedulers import GKE_SCHEDULER
+from bayplan.cluster.schedulers import GKE_SCHEDULER
 from policies.model.loading import load
 from tests.bayplan.test_assess import NODES, listed, pod_metrics
 from tests.builders import HOUR, NOW

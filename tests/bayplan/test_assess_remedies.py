@@ -20,7 +20,7 @@ from bayplan.assess.screen import screen_lines
 from bayplan.cli import main
 from policies._compat.remedies import find_remedies
 from policies.eviction.context import preview_context
-from policies.eviction.obstacles import lasting_refusals
+from policies.explain.evaluation import lasting_refusals
 from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
 from sources.signals.past_use import PresentUse

@@ -53,7 +53,7 @@ def test_help_imports_no_subcommand() -> None:
 def test_checking_a_policy_imports_neither_service() -> None:
     modules = imported_by("policy", "check", "--preset", "paper")
 
-    assert "bayplan.policy" in modules
+    assert "bayplan.policy.command" in modules
     assert not modules & HEAVY
 
 
@@ -116,7 +116,7 @@ def test_failures_on_purpose_have_their_exit_codes(error: click.ClickException, 
 def test_the_descheduler_starts_without_planner_solver_and_snapshot_schema() -> None:
     modules = imported_by("descheduler", "run", "--help")
 
-    assert "descheduler.cycle.steps" in modules
+    assert "descheduler.cycle.cycle" in modules
     assert not modules & {"descheduler.plans.planner", "descheduler.solver", "sources.snapshots"}
 
 

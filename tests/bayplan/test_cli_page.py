@@ -9,7 +9,7 @@ import pytest
 from bayplan.cli import COMMANDS, main
 from bayplan.exits import Exit
 from bayplan.options import common_options
-from bayplan.policy import policy
+from bayplan.policy.command import policy
 
 PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "cli.md").read_text()
 SHARED_OPTIONS = {"--kubeconfig", "--context", "--namespace"}  # these stand once, in the first table

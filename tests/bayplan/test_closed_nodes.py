@@ -8,7 +8,7 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from descheduler.consolidation.emptying import SINGLE_RUN
+from descheduler.consolidation.controller import SINGLE_RUN
 from descheduler.process.service import DeschedulerConfig, Process, report_rejected_policy
 from descheduler.solver.opening import open_solver
 from policies.values.cluster import CLOSED_TAINT
@@ -18,7 +18,7 @@ from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, policy_file
-from sources.kube.consolidation_report import encode_consolidation
+from sources.kube.report.consolidation import encode_consolidation
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_status import REPORT, api, status  # noqa: F401  # a fixture
 from tests.builders import NOW
@@ -40,7 +40,9 @@ def closed(until):
 @pytest.fixture
 def site(monkeypatch):
     with SpareNode() as site:
-        monkeypatch.setattr("bayplan.give_back.cluster_connection", lambda _: nullcontext(site.server.connect("admin")))
+        monkeypatch.setattr(
+            "bayplan.controls.give_back.cluster_connection", lambda _: nullcontext(site.server.connect("admin"))
+        )
         yield site
 
 

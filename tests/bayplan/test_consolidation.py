@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from policies.scoring.expected_use import HISTORY_POINTS
+from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import SCALE_DOWN_DISABLED
 from policies.values.signals import Confidence, NodeStanding

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from bayplan import descheduler
 from bayplan.cli import main
 from bayplan.exits import ClusterUnreachable, Exit, NoLease
 from bayplan.options import ProcessSettings
+from bayplan.services import descheduler
 from descheduler.process.service import Process
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail

@@ -11,9 +11,9 @@ from bayplan.doctor.command import CHECKS, diagnose, doctor
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, error, unchecked, warning
 from bayplan.doctor.installation import InstallationReader, InstalledContainer
 from bayplan.doctor.sampling import nodes_searched
-from bayplan.policy import preset_text
-from policies.scoring.resource_scores import Measured
-from sources.kube.decode_fields import rfc3339
+from bayplan.policy.command import preset_text
+from policies.buoyancy.saturation import Measured
+from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
 from tests import manifests
 from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation

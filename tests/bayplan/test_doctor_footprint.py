@@ -11,7 +11,7 @@ from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.reporter import Reporter
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
-from sources.kube.run_usage import RUN_USAGE
+from sources.kube.report.prometheus_usage import RUN_USAGE
 from sources.prometheus.usage import METER, QueryUsage
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW

@@ -8,7 +8,7 @@ from bayplan.doctor.command import CHECKS
 from bayplan.doctor.findings import DoctorResult, error, warning
 from bayplan.doctor.repeats import say_once
 from simulator.kube.objects import merged
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.bayplan.fake_installation import FRESH, PLANS, FakeInstallation
 from tests.bayplan.test_doctor_steering import Steered
 from tests.builders import NOW

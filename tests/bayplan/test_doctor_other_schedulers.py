@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from bayplan.cluster.schedulers import GKE_SCHEDULER
 from bayplan.doctor.command import CHECKS
-from bayplan.schedulers import GKE_SCHEDULER
 from sources.kube.api import ApiResponse
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_assess_layout import workload

@@ -4,7 +4,7 @@ import pytest
 
 from bayplan.doctor.rights import descheduler_rights
 from policies.model.loading import load
-from sources.kube.fence import REACH
+from sources.kube.surge.fence import REACH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import pod_spec, rendered
 from tests.raw import raw_namespace, raw_workload

@@ -13,7 +13,7 @@ from simulator.cluster import deployment
 from simulator.kube.objects import merged
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_record
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_assess_layout import workload

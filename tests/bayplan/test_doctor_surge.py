@@ -5,8 +5,8 @@ import pytest
 from policies.values.surges import DETACHED, MOVE_DEADLINE
 from sources.kube.api import ApiResponse, NotFound
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import rfc3339
-from sources.kube.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
+from sources.kube.decode.fields import rfc3339
+from sources.kube.surge.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import DEPLOY, NAMESPACE, documents, rendered

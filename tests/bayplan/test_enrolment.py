@@ -3,12 +3,12 @@
 import pytest
 from click.testing import CliRunner
 
-from bayplan import enrolment as command
 from bayplan.cli import main
+from bayplan.controls import enrolment as command
 from bayplan.doctor.installation import InstallationReader
 from policies.values.enrolment import ENROLL, ENROLLED, NOT_LABELLED
 from simulator.kube.objects import merged
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.fake_installation import FakeInstallation

@@ -23,7 +23,7 @@ from simulator.kube.objects import merged, timestamp
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.leases import encode_pause
-from sources.kube.sightings import MISPLACED_SINCE, encode_sightings
+from sources.kube.report.misplaced_since import MISPLACED_SINCE, encode_sightings
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.site import Site

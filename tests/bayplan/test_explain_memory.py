@@ -38,7 +38,9 @@ def test_a_failed_query_for_the_memory_of_pods_is_the_obstacle(full, monkeypatch
     desk = Desk(SimpleNamespace(server=full.cluster.server, policy=policy_file(dump(full.policy))))
     monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
     monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: Failing(full.policy, full.cluster.scraper))
-    monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # the simulator knows no PromQL
+    monkeypatch.setattr(
+        "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+    )  # the simulator knows no PromQL
     places = {pod["metadata"]["name"]: pod["spec"]["nodeName"] for pod in full.cluster.server.peek("pods")}
     (short,) = (node for name, node in places.items() if name.startswith("cache"))
     (web,) = (name for name, node in places.items() if name.startswith("web") and node == short)

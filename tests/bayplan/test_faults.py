@@ -9,7 +9,7 @@ from bayplan.status.printing import render
 from bayplan.status.reading import StatusReader
 from simulator.clock import ManualClock
 from sources.kube.api import ApiResponse, NotFound, Unreachable
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
 from sources.liveness import Liveness
 from sources.runtime import Health

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 
 from bayplan.doctor.history import check_history
+from policies.buoyancy.expected_use import ExpectedUse, ReplicaUse
 from policies.placement.saved_ranking import save_deviations
-from policies.scoring.expected_use import ExpectedUse, ReplicaUse
 from policies.values.pods import Owner
 from policies.values.signals import Confidence, NodeStanding
 from sources.signals.reader import Inventory

@@ -9,11 +9,11 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import InstallationReader
-from bayplan.powers import describe_powers, powers_of
+from bayplan.policy.powers import describe_powers, powers_of
 from policies.model.loading import load
 from policies.values.messages import RemarkCause
 from sources.kube.api import ApiResponse, Forbidden, NotFound
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE

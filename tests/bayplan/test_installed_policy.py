@@ -8,13 +8,13 @@ from unittest import mock
 import pytest
 
 from bayplan.exits import Exit
+from policies.buoyancy.ranking import Ratings
 from policies.model.loading import load, load_preset
-from policies.placement.verdicts import describe_nodes
-from policies.scoring.ranking import Ratings
+from policies.placement.explanation import describe_nodes
 from policies.values.evictions import RecordState
 from policies.values.signals import Confidence, NodeStanding
 from sources.kube.custom_resources import encode_record
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.prometheus.client import PrometheusSource
 from sources.snapshots.reading import read_snapshot
 from tests.builders import NOW, make_node
@@ -209,7 +209,7 @@ def test_an_installed_policy_that_measures_nothing_names_no_local_file_either(si
         json.dumps({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"prometheus": settings}})
     )
 
-    with mock.patch("sources.signals.opening.PrometheusSource", wraps=PrometheusSource) as source:
+    with mock.patch("sources.signals.factory.PrometheusSource", wraps=PrometheusSource) as source:
         bayplan("snapshot save saved.json")
 
     (used,) = source.call_args.args

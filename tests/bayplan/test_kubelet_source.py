@@ -12,7 +12,7 @@ from bayplan.exits import Exit
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
 from sources.recordings.format import query_digests
-from sources.signals.opening import keeps_reader
+from sources.signals.factory import keeps_reader
 from tests.descheduler.site import Process, Site
 from tests.descheduler.site import policy as enforcing
 from tests.raw import raw_dump, raw_node, raw_workload

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from bayplan.cluster.access import cluster_connection
 from bayplan.exits import EXPIRED_HINT, ClusterUnreachable
-from bayplan.live import cluster_connection
 from sources.kube.api import ApiError, Forbidden, NotFound, TimedOut, Unauthorized
 
 

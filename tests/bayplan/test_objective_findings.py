@@ -7,16 +7,16 @@ from urllib.parse import parse_qsl
 import pytest
 from click.testing import CliRunner
 
-from bayplan import policy_live
 from bayplan.cli import main
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.signals import check_signals
 from bayplan.exits import Exit
+from bayplan.policy import live_check
 from policies.values.pods import LATENCY
 from policies.values.tolerances import Service, Tolerances
-from sources.kube.tolerances import TOLERANCES, encode_tolerances
-from sources.signals.latency_queries import title_of
+from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
 from sources.signals.probing import Report
+from sources.signals.slo.latency_queries import title_of
 from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE
@@ -149,8 +149,8 @@ def check(prometheus, monkeypatch, tmp_path):
     """Run `policy check --live` on the installed policy, whose load is taken to be well measured."""
 
     def run(fake, *arguments):
-        monkeypatch.setattr(policy_live, "cluster_connection", lambda _: nullcontext(fake))
-        monkeypatch.setattr(policy_live, "probe_signals", lambda policy, *_, **__: Report(policy=policy))
+        monkeypatch.setattr(live_check, "cluster_connection", lambda _: nullcontext(fake))
+        monkeypatch.setattr(live_check, "probe_signals", lambda policy, *_, **__: Report(policy=policy))
         (file := tmp_path / "policy.yaml").write_text(fake.named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"])
         words = ["policy", "check", str(file), "--live", f"--kubeconfig={kubeconfig(tmp_path, prometheus.url)}"]
         return CliRunner().invoke(main, [*words, *arguments], catch_exceptions=False)

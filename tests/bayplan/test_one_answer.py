@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from bayplan.assess import fewer_nodes
-from policies.scoring.expected_use import HISTORY_POINTS
+from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.test_installed_policy import QUICK_START, answer, bayplan, site  # noqa: F401  # a fixture

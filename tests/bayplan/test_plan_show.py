@@ -9,9 +9,9 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from bayplan.plan_abort import request_plan_abort
-from bayplan.plan_show import find_plans, output_plans
-from descheduler.plans.store import PlanStore, SlotKeeper, closed
+from bayplan.plan.abort import request_plan_abort
+from bayplan.plan.show import find_plans, output_plans
+from descheduler.plans.store import PlanSlotStore, PlanStore, closed
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
 from simulator.kube.faults import Before
@@ -35,7 +35,7 @@ def server() -> ApiServer:
     clock.advance(5)
     marks = (PlanCondition(kind="Installed", met=True, reason="Acknowledged", at=clock.now()),)
     plan = store.create(Plan(name="plan-2", phase=PlanPhase.EVICTING, entries=(MOVE, PLACE), conditions=marks))
-    SlotKeeper(server, namespace=OWN, holder="a", clock=clock).take(plan)
+    PlanSlotStore(server, namespace=OWN, holder="a", clock=clock).take(plan)
     return server
 
 

@@ -9,7 +9,7 @@ import yaml
 from click.testing import CliRunner, Result
 
 from bayplan.cli import main
-from bayplan.policy import load_preset, preset_names, preset_text
+from bayplan.policy.command import load_preset, preset_names, preset_text
 from policies.model.reference import json_schema
 from sources.policy_file import read_policy
 

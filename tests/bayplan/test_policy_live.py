@@ -6,9 +6,10 @@ from datetime import UTC, datetime
 import pytest
 from click.testing import CliRunner
 
-from bayplan import live_signals, policy_live
 from bayplan.cli import main
+from bayplan.cluster import signals
 from bayplan.exits import Exit
+from bayplan.policy import live_check
 from sources.prometheus.client import PrometheusSource
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from tests.raw import raw_node
@@ -110,9 +111,9 @@ def test_without_live_a_stale_kubeconfig_does_not_matter(tmp_path):
 def service(server, monkeypatch):
     """Return settings that name a Service; direct queries go to the fake server too."""
     server.script(f"{SERVICES}/metrics", Reply(body={}))
-    monkeypatch.setattr(live_signals, "in_pod", lambda: False)
+    monkeypatch.setattr(signals, "in_pod", lambda: False)
     monkeypatch.setattr(
-        live_signals, "PrometheusSource", lambda one: PrometheusSource(one.model_copy(update={"url": server.url}))
+        signals, "PrometheusSource", lambda one: PrometheusSource(one.model_copy(update={"url": server.url}))
     )
     return {"url": "http://metrics.invalid:9090"}
 
@@ -168,11 +169,11 @@ def test_a_narrow_terminal_cuts_nothing_off(server, check, monkeypatch):
 
 def test_the_wait_for_the_proxy_moves_the_time_of_the_queries(check, monkeypatch):
     times = []
-    monkeypatch.setattr(policy_live, "monotonic", iter((0, 0, 0, 3600)).__next__)
+    monkeypatch.setattr(live_check, "monotonic", iter((0, 0, 0, 3600)).__next__)
     monkeypatch.setattr(
-        policy_live,
+        live_check,
         "probe_prometheus",
-        lambda policy, _, targets: times.append(targets.at) or policy_live.Report(policy=policy),
+        lambda policy, _, targets: times.append(targets.at) or live_check.Report(policy=policy),
     )
 
     check()

@@ -6,7 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.powers import powers_of
+from bayplan.policy.powers import powers_of
 from policies.model.loading import load
 from policies.plans.purposes.registry import enabled_purposes
 

@@ -10,8 +10,8 @@ from bayplan.cli import main
 from bayplan.exits import Exit
 from policies.values.totals import DAY, Figure
 from sources.kube.api import NotFound
-from sources.kube.decode_fields import rfc3339
-from sources.kube.totals import DAILY_TOTALS
+from sources.kube.decode.fields import rfc3339
+from sources.kube.report.totals import DAILY_TOTALS
 from tests.bayplan.test_explain import Api
 from tests.builders import NOW
 from tests.descheduler.cycles import hot

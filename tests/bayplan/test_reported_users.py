@@ -6,12 +6,12 @@ import pytest
 
 from bayplan.explain.inputs import LiveInputs
 from descheduler.cycle.signals import CycleSignals
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import MOST_NODES
 from policies.model.loading import load
 from sources.kube.api import NotFound
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.bayplan.test_explain import Api, explain
 from tests.bayplan.test_status import REPORT, listed, status
 from tests.builders import NOW, make_cluster, make_node, make_pod

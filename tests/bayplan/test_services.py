@@ -16,7 +16,7 @@ from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.service_states import describe_service
 from simulator.kube.objects import merged
 from simulator.prometheus import SimulatedPrometheus
-from sources.kube.tolerances import TOLERANCES, encode_tolerances
+from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
 from tests.bayplan.test_explain import Api, explain
 from tests.bayplan.test_status import CRON_JOB, REPORT, listed, status
 from tests.builders import NOW
@@ -142,7 +142,9 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
         api.server, api.answers = shop.server, {"configmaps": {"data": {"policy.yaml": dump(policy)}}}
         monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(policy, shop.cluster.scraper))
         monkeypatch.setattr(LiveInputs, "placement", lambda *_: None)
-        monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+        monkeypatch.setattr(
+            "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+        )  # no PromQL is evaluated
         text = explain("workload", "shop/web")
 
     guess = r"this service is taken to do well on nodes below \d+% CPU, which is a guess so far"

@@ -13,7 +13,7 @@ from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume
 from policies.values.state_signs import NO_PORT, may_hold_data, sign_in_name
 from policies.values.surges import SURGE
 from simulator.kube.encoding import encode_pod
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from tests.bayplan.test_assess_workloads import row
 from tests.bayplan.test_state import CLAIM, MAIN, run, save

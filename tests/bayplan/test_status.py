@@ -21,7 +21,7 @@ from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import encode_pause
 from sources.kube.listing import LEADER
 from tests.bayplan.test_explain import OWN, Api
@@ -92,7 +92,9 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
     api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed(CRON_JOB)}
     api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
     monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
-    monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+    monkeypatch.setattr(
+        "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+    )  # no PromQL is evaluated
     with closing(trial.cluster):
         list(trial.steps())
         text = status()

@@ -8,10 +8,10 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.objective_findings import objective_findings
-from bayplan.objective_probes import probe_objectives
+from bayplan.slo.findings import objective_findings
+from bayplan.slo.probes import probe_objectives
 from policies.model.loading import load_preset
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.pods import LATENCY
 from policies.values.tolerances import NO_TOLERANCES
 from simulator.kube.objects import merged

@@ -13,7 +13,7 @@ from controlplane.processes import RunSandbox
 from policies.values.signals import Freshness
 from simulator.kube.server import ApiServer
 from sources.kube.listing import list_cluster
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from sources.signals.reader import Inventory
 from tests.backfilled import Undated
 from tests.descheduler.site import Process, Site
@@ -49,7 +49,7 @@ def site_of_the_fleet(url):
 
 
 def test_one_extender_and_the_loop_ask_for_little(monkeypatch):
-    monkeypatch.setattr("sources.signals.opening.PrometheusSource", Undated)
+    monkeypatch.setattr("sources.signals.factory.PrometheusSource", Undated)
     # No pod changes, and a watch would wait for the clock.
     monkeypatch.setattr("descheduler.moves.rereading.catch_up", lambda _api, _kind, known: known)
     log = []

@@ -11,7 +11,7 @@ import pytest
 
 from bench.loads.kube import KubeHandler, StubCluster, events
 from bench.population import ClusterSize
-from sources.kube.trimming import trimmed_list
+from sources.kube.decode.trimming import trimmed_list
 
 
 @pytest.fixture

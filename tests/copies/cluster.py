@@ -9,14 +9,14 @@ import numpy as np
 
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import propose
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from policies.eviction.choosing import choose
 from policies.eviction.rails.order import RAILS
-from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
 from policies.model.loading import load_preset
+from policies.rules.registry import rules_for
 from policies.scope import workload_of
 from policies.values import pods as marks
 from policies.values.cluster import Cluster, NodeCondition, Pdb, Taint, Workload, WorkloadRef

@@ -17,8 +17,8 @@ from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod
 from simulator.workers import InProcessWorker
 from sources.kube import custom_resources
-from sources.kube.consolidation_report import decode_consolidation, encode_consolidation
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
+from sources.kube.report.consolidation import decode_consolidation, encode_consolidation
 from sources.recordings.format import apply_change, change_between
 from sources.signals.node_copies import for_signals
 from sources.snapshots.masking import mask

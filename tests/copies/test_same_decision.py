@@ -17,7 +17,7 @@ from simulator.loads import DemandModel
 from simulator.prometheus import Scraper
 from simulator.replay.objects import pdb_object, supporting_objects
 from simulator.services import SimulatedExtender, policy_file
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.listing import list_cluster
 from sources.recordings.format import apply_change, change_between, for_recording
 from sources.snapshots.masking import mask, name_masker
@@ -145,9 +145,9 @@ def test_trimmed_lists(seed):
 def test_the_extenders_lean_pods_and_nodes(seed, more, monkeypatch):
     policy = policy_file(f"preset: recommended\n{more}")
     lean = answers(seed, policy)
-    monkeypatch.setattr("extender.state.decode_lean_pod", decode_pod)
-    monkeypatch.setattr("extender.state.decode_lean_pod_with_protections", decode_pod)
-    monkeypatch.setattr("extender.state.decode_lean_pod_with_constraints", decode_pod)
+    monkeypatch.setattr("extender.caches.decode_lean_pod", decode_pod)
+    monkeypatch.setattr("extender.caches.decode_lean_pod_with_protections", decode_pod)
+    monkeypatch.setattr("extender.caches.decode_lean_pod_with_constraints", decode_pod)
     monkeypatch.setattr("sources.signals.node_copies.for_signals", lambda node: node)
 
     assert lean == answers(seed, policy)

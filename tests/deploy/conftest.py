@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from extender.polling import Sources
+from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer

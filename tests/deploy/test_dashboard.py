@@ -9,9 +9,9 @@ import requests
 
 from bayplan.report.period import period_in
 from descheduler.reporting.metrics import Metrics
+from extender.caches import CompiledPolicy, decode_report
 from extender.gauges import Gauges
-from extender.memory import ReplicaState
-from extender.state import CompiledPolicy, decode_report
+from extender.replica_state import ReplicaState
 from policies.model.loading import load_preset
 from policies.totals.wording import ESTIMATED
 from policies.values.signals import Freshness

@@ -9,7 +9,7 @@ import yaml
 
 from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from policies.model.loading import load
 from sources.liveness import _TERMINATION_MESSAGE
 from tests.manifests import (

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.ledger.keeper import Ledger, LedgerKeeper
+from descheduler.ledger.store import Ledger, LedgerStore
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.process.leader_election import Elector, LeaseSettings
@@ -46,7 +46,7 @@ class Process:
         clock = self.server.clock
         terms = LeaseSettings(namespace="bayplan-system", holder=self.name)
         self.elector = Elector(self.api, terms, clock=clock)
-        self.keeper = LedgerKeeper(self.api, namespace="bayplan-system", writer=self.name, clock=clock)
+        self.keeper = LedgerStore(self.api, namespace="bayplan-system", writer=self.name, clock=clock)
         self.elector.step()
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:

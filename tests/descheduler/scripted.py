@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from policies.scoring.expected_use import history_times
+from policies.buoyancy.expected_use import history_times
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 
 At = Callable[[float], float | None]

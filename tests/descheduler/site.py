@@ -5,9 +5,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from descheduler.cycle.cycle import Cycle
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.cycle.steps import Cycle
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ListedClusters
 from descheduler.plans.requests import PlanRequestQueue
@@ -16,9 +16,9 @@ from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
-from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.rules.registry import RULES, Rule
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.objects import Raw, merged, timestamp
@@ -166,7 +166,7 @@ class Process:
         self.metrics = Metrics()
         self.gate, self.queue = EvictionGate(), PlanRequestQueue()
         self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=self.name), clock=site.clock)
-        self.keeper = LedgerKeeper(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
+        self.keeper = LedgerStore(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
         self.cycle = Cycle(
             CycleDependencies(
                 api=api,

@@ -10,14 +10,14 @@ from hypothesis import strategies as st
 from bayplan.assess.mobility import find_mobility
 from descheduler.consolidation.problem import pose
 from descheduler.consolidation.survey import ConsolidationInput, Survey
-from descheduler.plans.from_solution import to_plan
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.problem import build
+from descheduler.plans.problem.builder import build
+from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.solution import Options
+from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.order import under_plan
 from policies.eviction.reservations import reserve_destination
@@ -25,13 +25,13 @@ from policies.eviction.swaps import find_swaps
 from policies.eviction.verdict.destinations import destinations
 from policies.eviction.verdict.intents import CONSOLIDATE, LOAD, ForecastGain
 from policies.eviction.verdict.judging import recheck
-from policies.eviction.verdict.method import surge_or_evict
 from policies.eviction.verdict.nodes import allowed_nodes
+from policies.eviction.verdict.surge_or_evict import surge_or_evict
+from policies.explain.evaluation import EvictionCase, judge_eviction
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import PENDING_PODS
 from policies.plans.validation import check_awaited_room, validate_plan
 from policies.scope import sick_nodes, workload_of
-from policies.scoring.overload import RiskModel
 from policies.values.cluster import NodeCondition, Taint
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Landing, Proposal, Victim

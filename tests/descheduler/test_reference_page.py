@@ -5,15 +5,16 @@ from pathlib import Path
 
 import pytest
 
-from descheduler.consolidation import handover
+from descheduler.consolidation import closed_nodes
 from descheduler.drains import events as drain_events
 from descheduler.moves import evicting
 from descheduler.plans import outcome as plan_telling
-from descheduler.plans import solving
-from descheduler.plans.context import PlanMetrics
+from descheduler.plans.dependencies import PlanMetrics
+from descheduler.plans.solve import request_solver
 from descheduler.reporting import decisions
 from descheduler.reporting.metrics import Metrics
-from policies.eviction.rules import buoyancy, soft_slo
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from policies.values.evictions import Landing, RecordState
 from policies.values.plans import PlanPhase
 
@@ -54,7 +55,7 @@ def test_every_event_reason_stands_there() -> None:
     of_plans = set(re.findall(r'"((?:Plan|WouldPlan|NoPlan)[A-Za-z]*)"', text)) - {"PlacementPlan"}
     of_cycles = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), decisions._UNDONE}
     of_cycles |= set(re.findall(r'"(Objective\w+|\w+Neighbour)"', Path(decisions.__file__).read_text()))
-    of_nodes = set(re.findall(r'"(Node[A-Z][a-z]+)"', Path(handover.__file__).read_text()))
+    of_nodes = set(re.findall(r'"(Node[A-Z][a-z]+)"', Path(closed_nodes.__file__).read_text()))
     of_drains = set(re.findall(r'"(Drain\w+)"', Path(drain_events.__file__).read_text()))
 
     assert names("Events") == of_cycles | of_drains | of_plans | of_nodes | {*decisions._VERDICT_REASONS.values()}
@@ -65,12 +66,18 @@ def test_every_phase_of_a_plan_stands_there() -> None:
 
 
 def test_every_word_of_an_attempt_without_a_plan_stands_there() -> None:
-    words = {solving.STANDBY, solving.CANCELLED, solving.BUSY, solving.UNREADABLE, solving.REFUSED}
+    words = {
+        request_solver.STANDBY,
+        request_solver.CANCELLED,
+        request_solver.BUSY,
+        request_solver.UNREADABLE,
+        request_solver.REFUSED,
+    }
 
     assert words <= set(re.findall(r"`([a-z-]+)`", PAGE))
 
 
-@pytest.mark.parametrize("module", [buoyancy, soft_slo])
+@pytest.mark.parametrize("module", [overloaded_nodes, soft_slo])
 def test_every_refusal_of_the_rules_stands_there(module: object) -> None:
     text = Path(str(getattr(module, "__file__", ""))).read_text()
     raised = set(re.findall(r'Refusal\(\s*"([a-z-]+)"', text)) | (

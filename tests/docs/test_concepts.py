@@ -6,7 +6,7 @@ import json
 import pytest
 import yaml
 
-from bayplan.powers import powers_of
+from bayplan.policy.powers import powers_of
 from policies.model.loading import load
 from policies.model.presets import preset_names, preset_text
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS, quoted, table

@@ -9,8 +9,8 @@ import yaml
 from prometheus_client import CollectorRegistry
 from prometheus_client.metrics_core import Metric
 
-from descheduler.plans import guard
-from descheduler.plans.context import PlanMetrics
+from descheduler.plans.dependencies import PlanMetrics
+from descheduler.plans.execution import guard
 from descheduler.reporting.metrics import Metrics
 from extender.gauges import Gauges
 from extender.metrics import RequestMetrics
@@ -134,7 +134,7 @@ def test_every_text_of_a_refused_node_has_a_row_that_says_what_to_do(reason: Rea
 
 
 def test_every_word_that_ends_a_plan_has_a_row_that_says_what_to_do() -> None:
-    texts = [path.read_text() for path in Path(guard.__file__).parent.glob("*.py")]
+    texts = [path.read_text() for path in Path(guard.__file__).parents[1].rglob("*.py")]
     words = {word for text in texts for word in re.findall(r'word="([a-z-]+)"', text)}
     of_purposes = {word for purpose in PURPOSES for word in purpose.overtaken_by} - {RESOLVED}
 

@@ -5,7 +5,7 @@ import pytest
 from policies.values.drains import DAEMON_POD, UNCOUNTED
 from policies.values.pods import DO_NOT_DISRUPT
 from simulator.drains import SimulatedDrain
-from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.decode.fields import unix_seconds_or_none
 
 TAINT = "karpenter.sh/disrupted"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.verdict import copies
+from policies.eviction.rails import two_copies
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.surges import Cause, Surge, SurgePhase
@@ -12,7 +12,7 @@ from tests.policies.situations import make_record
 
 
 def test_every_reason_has_its_row():
-    assert [*vars(copies)["_ROWS"]] == [*copies.Copies]
+    assert [*vars(two_copies)["_ROWS"]] == [*two_copies.Copies]
 
 
 @pytest.mark.slow

@@ -5,9 +5,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from descheduler.ledger.keeper import LedgerKeeper
-from descheduler.moves.detaching import list_detached
-from descheduler.moves.undoing import Undoer
+from descheduler.ledger.store import LedgerStore
+from descheduler.moves.surge.patches import list_detached
+from descheduler.moves.surge.undo import Undoer
 from policies.values.drains import HoldPhase
 from policies.values.surges import DELETION_COST
 from simulator.cluster import node
@@ -38,7 +38,7 @@ def lagging(site):
 
 def undoer(site):
     clock = site.cluster.clock
-    keeper = LedgerKeeper(site.server, namespace=OWN, writer="", clock=clock)
+    keeper = LedgerStore(site.server, namespace=OWN, writer="", clock=clock)
     return Undoer(site.server, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True)
 
 

@@ -9,9 +9,9 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.explain.inputs import LiveInputs
-from extender.memory import ReplicaState
+from extender.caches import CompiledPolicy
 from extender.page.drains import HoldWatch
-from extender.state import CompiledPolicy
+from extender.replica_state import ReplicaState
 from policies.drains.holds import is_detached_for_drain
 from policies.drains.summary import describe_holds
 from policies.model.loading import dump
@@ -65,7 +65,8 @@ class Desk:
 def desk_at(monkeypatch):
     def connect(site):
         desk = Desk(site)
-        for module in ("status.command", "explain.command", "assess.command", "trials.record", "pause", "give_back"):
+        readers = ("status.command", "explain.command", "assess.command", "trials.record")
+        for module in (*readers, "controls.pause", "controls.give_back"):
             monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(desk))
         return desk
 

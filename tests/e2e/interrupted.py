@@ -15,7 +15,8 @@ import time
 from pathlib import Path
 from typing import Any
 
-from bayplan import cli, descheduler
+from bayplan import cli
+from bayplan.services import descheduler
 from sources.kube.api import ApiResponse, TimedOut
 from sources.kube.client import KubeClient
 

@@ -25,7 +25,7 @@ from controlplane.processes import Command
 from controlplane.waiting import http_ok, wait_until
 from launching.cluster_objects import OWN, PODS
 from launching.services import BAYPLAN, DIRECT, AdminClient
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.sources.http_fake import TLS
 
 POD_IP = "10.244.0.1"

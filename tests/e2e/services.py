@@ -13,7 +13,7 @@ from typing import Any, Self
 
 import yaml
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from controlplane import objects
 from controlplane.cluster import ControlPlane
 from controlplane.objects import Object, PodShape

@@ -22,7 +22,7 @@ from policies.model.signals import Prometheus
 from policies.values.resources import Resources
 from sources.signals.past_use import PrometheusUse
 from sources.signals.probing import Targets, probe_prometheus
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
 from tests.e2e.installations import GI, NOW, Direct, backfill

@@ -11,7 +11,7 @@ import pytest
 from controlplane.exporter import NodeUse, PodLocation, PodUse, SyntheticSeries
 from controlplane.objects import NodeShape, PodShape
 from controlplane.waiting import wait_until
-from policies.scoring.expected_use import HISTORY_STEP
+from policies.buoyancy.expected_use import HISTORY_STEP
 from tests.e2e.placing import SCHEDULER
 from tests.e2e.scenes import node_of
 

@@ -8,9 +8,9 @@ from functools import reduce
 
 import pytest
 
-from policies.eviction.rules.registry import rules_for
 from policies.model.document import PolicyErrors
 from policies.model.loading import load, load_preset, policy_to_dict
+from policies.rules.registry import rules_for
 from simulator.kube.objects import merged
 from tests.e2e.charts import CHART, by_identity, helm, is_installed, render
 from tests.manifests import NAMESPACE, pod_spec

@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from descheduler.plans.keeping import _IMAGE as PAUSE
+from descheduler.plans.execution.keeper_jobs import _IMAGE as PAUSE
 from tests.e2e.charts import CHART, by_identity, helm, render
 
 DIGESTS = {key: f"sha256:{str(at) * 64}" for at, key in enumerate(("extender", "descheduler", "scheduler", "keeper"))}

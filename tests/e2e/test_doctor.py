@@ -23,7 +23,7 @@ from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import DEPLOY, OWN, PODS, install
 from simulator.kube.objects import merged
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests import manifests
 from tests.e2e import isolated
 from tests.e2e.charts import OWNERS, render

@@ -9,7 +9,7 @@ from controlplane.objects import NodeShape, PodShape, starts_after
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
 from launching.webhook import HOLDS
-from sources.kube.totals import decode_daily_totals
+from sources.kube.report.totals import decode_daily_totals
 from tests.bayplan.test_explain import explain
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, draining

@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from policies.model.loading import load
-from sources.kube.decode_fields import label_selector
-from sources.kube.fence import FENCE, is_extended
+from sources.kube.decode.fields import label_selector
+from sources.kube.surge.fence import FENCE, is_extended
 from tests.e2e.charts import by_identity, render
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, pod_spec
 

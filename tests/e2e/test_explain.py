@@ -21,7 +21,7 @@ from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, PODS
 from policies.model.loading import load
-from sources.signals.narrowing import narrow
+from sources.signals.prometheus.narrowing import narrow
 from sources.signals.queries import all_queries
 from tests.e2e.isolated import POD_IP, Kubelet, Relay, own_network, serving
 from tests.e2e.placing import patient_configuration, resource

@@ -6,16 +6,16 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 from policies.model.loading import load
 from policies.values.resources import Resources
 from policies.values.signals import Undecided
-from sources.signals.narrowing import NarrowingReader
 from sources.signals.past_use import PrometheusUse
 from sources.signals.probing import Targets, probe_prometheus
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import with_matcher
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.builders import make_cluster, make_node

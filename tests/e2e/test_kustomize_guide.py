@@ -6,9 +6,9 @@ import textwrap
 
 import pytest
 
+from bayplan.cluster.access import cluster_connection
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.reach import check_reach, names_in
-from bayplan.live import cluster_connection
 from controlplane.api import ApiRefusedError
 from controlplane.waiting import wait_until
 from policies.model.loading import load

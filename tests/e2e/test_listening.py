@@ -14,7 +14,7 @@ from prometheus_client import CollectorRegistry
 from controlplane.processes import Command, RunSandbox
 from controlplane.waiting import http_ok
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
-from extender.admin import AdminServer, create_admin_app
+from extender.http.admin import AdminServer, create_admin_app
 from launching.services import BAYPLAN
 from sources.listening import listen
 from sources.runtime import Health

@@ -14,12 +14,12 @@ from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
 from bayplan.explain.load import describe_load, full_shares
-from extender.memory import ReplicaState
+from extender.caches import CompiledPolicy, ReportStatus, decode_report
 from extender.page.document import render_document
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_plan
+from extender.replica_state import ReplicaState
 from extender.service import ExtenderService
-from extender.state import CompiledPolicy, ReportStatus, decode_report
 from launching.browser import chromium
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy

@@ -8,7 +8,7 @@ import pytest
 
 from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.snapshots.reading import read_snapshot
 from tests.devices import asking, claiming, raw_claim_template, raw_class, raw_device, raw_slice, raw_taint_rule
 from tests.e2e.components import component

@@ -6,7 +6,7 @@ from controlplane import objects
 from controlplane.api import ApiRefusedError
 from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
-from descheduler.plans.keeping import _IMAGE, _job
+from descheduler.plans.execution.keeper_jobs import _IMAGE, _job
 from launching.cluster_objects import OWN
 from policies.plans.keepers import Keeper
 from simulator.kube.objects import merged

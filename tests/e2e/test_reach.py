@@ -8,19 +8,19 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from bayplan.live import cluster_connection
+from bayplan.cluster.access import cluster_connection
 from controlplane import configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import WaitTimeoutError, wait_until
-from descheduler.moves.undoing import Reattachment, reattach
-from descheduler.plans.keeping import _job
+from descheduler.moves.surge.undo import Reattachment, reattach
+from descheduler.plans.execution.keeper_jobs import _job
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.steering import CONFIGURATION, GATE, STEERED_TO
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
-from sources.kube.decode_fields import label_selector
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.fields import label_selector
+from sources.kube.decode.pods import decode_pod
 from tests.e2e.charts import CHART, helm, render
 from tests.e2e.scenes import is_ready
 from tests.e2e.test_webhook_layout_fences import refusal

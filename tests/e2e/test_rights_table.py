@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from controlplane.waiting import wait_until
-from extender.waking import ANNOTATION
+from extender.waiting.requeue import ANNOTATION
 from simulator.kube.objects import merged
 from tests.e2e.charts import CHART, helm
 from tests.e2e.rights.rows import DEVICE_ROWS, OWN, ROWS, SHOP, Row

@@ -4,8 +4,8 @@ import pytest
 
 from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
-from sources.kube.decode import decode_node
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.objects import decode_node
+from sources.kube.decode.pods import decode_pod
 from tests.e2e.scenes import summary
 from tests.e2e.versions import DECLARED_FEATURES
 from tests.policies.feasibility.places import HOST, closed, occupied

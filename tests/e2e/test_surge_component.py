@@ -15,7 +15,7 @@ from controlplane.waiting import wait_until
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
-from sources.kube.fence import FENCE, is_extended
+from sources.kube.surge.fence import FENCE, is_extended
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
 from tests.e2e.scenes import is_ready

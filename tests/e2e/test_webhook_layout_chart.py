@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from policies.model.loading import load
-from sources.kube.decode_fields import label_selector
+from sources.kube.decode.fields import label_selector
 from tests.e2e.charts import CHART, by_identity, copy_with_installed, helm, render
 from tests.manifests import DEPLOY, NAMESPACE, pod_spec
 from tests.released.promise.rights import rights_of

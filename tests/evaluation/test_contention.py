@@ -80,7 +80,7 @@ def test_coarse_steps_give_the_figures_of_fine_ones_on_one_node():
 
 @pytest.mark.expects_traceback("ZeroDivisionError")
 def test_a_failing_cycle_fails_the_run(monkeypatch):
-    monkeypatch.setattr("descheduler.cycle.steps.Cycle.run", lambda *_, **__: 1 / 0)
+    monkeypatch.setattr("descheduler.cycle.cycle.Cycle.run", lambda *_, **__: 1 / 0)
 
     with pytest.raises(RuntimeError, match="failed"):
         ScenarioPlayback(replace(overload(1), seconds=10), VARIANTS["both"], 1).run()

@@ -4,15 +4,15 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from extender.codec import Victims, score_line
-from extender.decisions import ExtenderHandler, HandlerState
-from extender.holds import BuoyancyHolds
-from extender.packed_names import NodeTable
-from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, LedgerCache
+from extender.handler import ExtenderHandler, HandlerState
+from extender.http.codec import Victims, score_line
+from extender.http.packed_names import NodeTable
+from extender.waiting.pods import BuoyancyHolds
+from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.placement.preempt import PreemptionOption, VictimRelief
-from policies.scoring.ranking import Ratings
 from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
 from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings

@@ -4,8 +4,8 @@ import threading
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from extender.plans import PlanTracker
-from extender.state import PodAndNodeCache
+from extender.caches import PodAndNodeCache
+from extender.plans.tracker import PlanTracker
 from policies.placement.filter import FilterDecision, decide_filter
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod

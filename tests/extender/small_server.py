@@ -14,8 +14,8 @@ from typing import Any
 
 from gunicorn.workers import gthread
 
-from extender import server
-from extender.server import ExtenderServer, ListenerConfig
+from extender.http import server
+from extender.http.server import ExtenderServer, ListenerConfig
 
 LONGEST = 300_000
 FOREVER = 600  # seconds that outlast any test

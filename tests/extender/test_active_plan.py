@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from extender.active_plan import DROPPED, LEFT_OUT, PLAN, ActivePlan
+from extender.plans.active_plan import DROPPED, LEFT_OUT, PLAN, ActivePlan
 from policies.values.cluster import Node
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Constraints, HostPort, Pod

@@ -11,7 +11,7 @@ import pytest
 from flask.testing import FlaskClient
 from prometheus_client import CollectorRegistry
 
-from extender.admin import AdminServer, Readiness, create_admin_app
+from extender.http.admin import AdminServer, Readiness, create_admin_app
 from extender.metrics import RequestMetrics
 from sources.loopback import REMARKS_WITHHELD
 from sources.runtime import Health, TaskState

@@ -10,8 +10,8 @@ from flask.testing import FlaskClient
 from hypothesis import given
 from hypothesis import strategies as st
 
-from extender.app import LARGEST_BODY, FastPathMiddleware, create_app
-from extender.decisions import ExtenderHandler
+from extender.handler import ExtenderHandler
+from extender.http.app import LARGEST_BODY, FastPathMiddleware, create_app
 from extender.metrics import RequestMetrics
 from simulator.clock import ManualClock
 from tests.extender.fakes import FakeNodes, make_judge, make_state

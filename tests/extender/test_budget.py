@@ -2,8 +2,8 @@
 
 import pytest
 
-from extender.budget import is_kept_in_vain
-from extender.state import PodAndNodeCache
+from extender.caches import PodAndNodeCache
+from extender.own_pdb import is_kept_in_vain
 from policies.values.pods import Constraints, Owner
 from tests.builders import NOW, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered

@@ -5,7 +5,7 @@ from typing import Any
 import orjson
 import pytest
 
-from extender.codec import Victims, lines_reply, prioritize_reply, read_preempt_request, score_line
+from extender.http.codec import Victims, lines_reply, prioritize_reply, read_preempt_request, score_line
 
 
 @pytest.mark.parametrize(

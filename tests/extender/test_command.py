@@ -7,9 +7,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from bayplan.exits import Exit
-from bayplan.extender import AdminAddress, _service, extender
 from bayplan.options import ProcessSettings
-from extender.server import ListenerConfig
+from bayplan.services.extender import AdminAddress, _service, extender
+from extender.http.server import ListenerConfig
 from sources.policy_file import PolicyFile
 
 KUBECONFIG = """

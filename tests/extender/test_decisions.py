@@ -5,11 +5,12 @@ from typing import Any
 
 import pytest
 
-from extender.codec import Victims
-from extender.decisions import ExtenderHandler, HandlerState, explain
-from extender.memory import ReplicaState
-from extender.node_scores import Readings
-from extender.state import CompiledPolicy, PodAndNodeCache
+from extender.caches import CompiledPolicy, PodAndNodeCache
+from extender.handler import ExtenderHandler, HandlerState, explain
+from extender.http.codec import Victims
+from extender.replica_state import ReplicaState
+from extender.scores.cache import Readings
+from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
 from policies.model.eviction import Eviction
 from policies.model.plan import Plan
@@ -17,7 +18,6 @@ from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.filter import Reason
 from policies.placement.preempt import EMPTIED, PLAN_FIRST, PLANNED
-from policies.scoring.ranking import Ratings
 from policies.values.evictions import RecordState
 from policies.values.plans import PlanSlot
 from policies.values.pods import Owner

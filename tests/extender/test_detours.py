@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from extender.detours import DetourTracker
-from extender.state import PodAndNodeCache
+from extender.caches import PodAndNodeCache
+from extender.waiting.detours import DetourTracker
+from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.placement.filter import Reason
 from policies.placement.node_columns import NodeColumns
-from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node, Taint
 from policies.values.pods import NOT_IN_SAMPLE, Constraints, HostPort, PodTerm, Preferences
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import make_node, make_pod
 from tests.descheduler.builders import make_record
 from tests.extender.planned import BIG, Scene

@@ -3,7 +3,7 @@
 import pytest
 
 from extender.gauges import Gauges
-from extender.polling import Sources
+from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
@@ -80,7 +80,7 @@ def test_liveness_fails_while_polls_keep_crashing_and_scheduling_goes_on(start):
     status, body = probe(port)
     (task,) = body["failingTasks"]
     assert (status, task["task"], task["message"]) == (503, "poll", PRIVATE_POD)
-    assert task["error"].startswith("TypeError in extender/polling.py:")
+    assert task["error"].startswith("TypeError in extender/scores/polling.py:")
     public = {"task": "poll", "error": task["error"]}
     assert probe(port, host="10.0.0.1") == (503, {"ok": False, "failingTasks": [public]})
     call = {"Pod": raw_pod("web-0", node=None), "NodeNames": ["n1"]}

@@ -6,12 +6,12 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from extender.packed_calls import score_fullest
+from extender.http.packed_calls import score_fullest
+from policies.buoyancy.ranking import Ratings
 from policies.placement.filter import PlacementView
-from policies.placement.gathering import emptiest_zones
+from policies.placement.immovable_pods import emptiest_zones
 from policies.placement.packing import Packing, choose_fullest_node, choose_fullest_row
 from policies.placement.prioritize import decide_prioritize
-from policies.scoring.ranking import Ratings
 from tests.extender.test_packed_calls import packed
 from tests.extender.test_ranking import POLICY, Extender, pod
 
@@ -60,7 +60,7 @@ def test_a_pod_fits_an_idle_node_only_if_its_peak_is_known(workload, fits):
 
 
 def test_all_coming_pods_count_when_there_are_more_than_are_remembered(monkeypatch):
-    monkeypatch.setattr("policies.scoring.ranking._MOST_PACKED", 1)
+    monkeypatch.setattr("policies.buoyancy.ranking._MOST_PACKED", 1)
     ranking = Extender({"n3": 0.1, "n4": 0.1}).board.ratings.ranking
     coming = {"n3": [pod("shop", name) for name in "abc"]}
 

@@ -7,12 +7,12 @@ from pathlib import Path
 import numpy as np
 import pytest
 
+from extender.caches import ReportStatus, decode_totals
 from extender.gauges import MOST_NODES, Gauges
-from extender.holds import PlanWait
-from extender.memory import ReplicaState
-from extender.node_scores import Readings
-from extender.state import ReportStatus, decode_totals
-from policies.scoring.node_scores import NodeSlacks, SloCompliance
+from extender.replica_state import ReplicaState
+from extender.scores.cache import Readings
+from extender.waiting.pods import PlanWait
+from policies.buoyancy.node_scores import NodeSlacks, SloCompliance
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import PlanSlot
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory

@@ -2,8 +2,8 @@
 
 import pytest
 
-from extender.decisions import ExtenderHandler
-from extender.memory import ReplicaState, WatchDispatcher
+from extender.handler import ExtenderHandler
+from extender.replica_state import ReplicaState, WatchDispatcher
 from policies.values import cluster
 from policies.values.pods import Owner
 from simulator.clock import ManualClock

@@ -1,6 +1,6 @@
 """Buoyancy holds, pods waiting for a plan, and the times of first preempt calls."""
 
-from extender.holds import BuoyancyHolds, FirstPreemptCalls, Hold, PlanWait, PlanWaitList
+from extender.waiting.pods import BuoyancyHolds, FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod
 
 
 def test_the_first_refusal_counts() -> None:
@@ -9,7 +9,7 @@ def test_the_first_refusal_counts() -> None:
     holding.refuse("u", now=10.0, until=310.0, asleep=True, wakes=310.0)
     holding.refuse("u", now=50.0, until=310.0, asleep=True, wakes=60.0)
 
-    assert holding.of("u") == Hold(since=10.0, until=310.0, asleep=True, wakes=60.0)
+    assert holding.of("u") == WaitingPod(since=10.0, until=310.0, asleep=True, wakes=60.0)
 
 
 def test_a_pod_that_gets_a_node_is_awake_but_its_hold_goes_on() -> None:
@@ -20,7 +20,7 @@ def test_a_pod_that_gets_a_node_is_awake_but_its_hold_goes_on() -> None:
     holding.awaken("u")
     holding.awaken("never-held")
 
-    assert holding.of("u") == Hold(since=10.0, until=310.0, asleep=False, wakes=310.0)
+    assert holding.of("u") == WaitingPod(since=10.0, until=310.0, asleep=False, wakes=310.0)
     assert holding.sleepers() == {}
 
 

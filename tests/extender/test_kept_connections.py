@@ -7,10 +7,10 @@ import ssl
 
 import pytest
 
-from extender.app import LARGEST_BODY, create_app
-from extender.decisions import ExtenderHandler
+from extender.handler import ExtenderHandler
+from extender.http.app import LARGEST_BODY, create_app
+from extender.http.server import DirectWebhooks, ListenerConfig
 from extender.metrics import RequestMetrics
-from extender.server import DirectWebhooks, ListenerConfig
 from tests.extender.fakes import make_state
 from tests.extender.small_server import LONGEST
 from tests.extender.test_server import CA, CERTIFICATE, KEY, Process

@@ -11,7 +11,7 @@ from policies.plans.reservations import kind, kind_of, place_of
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Quota
 from sources.kube.custom_resources import decode_plan, encode_plan
-from sources.kube.decode_pods import decode_lean_pod, decode_pod
+from sources.kube.decode.pods import decode_lean_pod, decode_pod
 from tests.policies.plans.making import make_plan
 
 AMOUNTS = {

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from descheduler.plans.replicas import Replicas
+from descheduler.plans.extender_leases import Replicas
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube import faults
 from simulator.kube.objects import Raw

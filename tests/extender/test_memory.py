@@ -2,8 +2,8 @@
 
 import pytest
 
-from extender.memory import REPORTS, ReplicaState, WatchDispatcher
-from extender.node_scores import Readings
+from extender.replica_state import REPORTS, ReplicaState, WatchDispatcher
+from extender.scores.cache import Readings
 from policies.values import cluster
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock

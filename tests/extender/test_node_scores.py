@@ -6,10 +6,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from extender.codec import Victims
-from extender.node_scores import NodeScoreCache, Readings, ResourceSample
-from extender.packed_names import UNRATED, IndexedNames, NodeTable
-from extender.state import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
+from extender.http.codec import Victims
+from extender.http.packed_names import UNRATED, IndexedNames, NodeTable
+from extender.scores.cache import NodeScoreCache, Readings, ResourceSample
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.preempt import VictimRelief

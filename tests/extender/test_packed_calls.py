@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from extender import codec
-from extender.app import VERBS, VerbCall
+from extender.http import codec
+from extender.http.app import VERBS, VerbCall
+from extender.http.packed_calls import filter_packed, score_packed
+from extender.http.packed_names import BETWEEN, IndexedNames, NodeTable
 from extender.metrics import RequestMetrics
-from extender.packed_calls import filter_packed, score_packed
-from extender.packed_names import BETWEEN, IndexedNames, NodeTable
 from policies.placement.filter import decide_filter
 from policies.placement.prioritize import decide_prioritize
 from tests.extender.fakes import make_judge

@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from extender.memory import ReplicaState
+from extender.caches import CompiledPolicy, decode_report
 from extender.page import frames, live, timeline
-from extender.state import CompiledPolicy, decode_report
+from extender.replica_state import ReplicaState
 from policies.model.loading import load
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.evictions import Benefit, EvictionRecord, RecordState, Verdict
 from policies.values.handover import format_time
 from policies.values.pods import CLOSED_UNTIL
 from policies.values.surges import Cause, Surge, SurgePhase
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.builders import make_node, make_pod
 from tests.pages import POLICY, live_app
 from tests.policies.situations import make_record

@@ -4,20 +4,20 @@ from dataclasses import replace
 
 import pytest
 
-from extender.memory import ReplicaState
-from extender.state import CompiledPolicy
+from extender.caches import CompiledPolicy
+from extender.replica_state import ReplicaState
+from policies.buoyancy.ranking import Ratings
+from policies.consolidation.immovable import ImmovablePods
 from policies.eviction.context import EvictionContext
 from policies.eviction.reservations import ReservedNodes
 from policies.model.loading import load
+from policies.placement.explanation import ask_filter, describe_placement, view_of_snapshot
 from policies.placement.filter import PlacementView
-from policies.placement.gathering import Gathering, choose_pinned_node
+from policies.placement.immovable_pods import Gathering, choose_pinned_node
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
-from policies.placement.verdicts import ask_filter, describe_placement, view_of_snapshot
-from policies.plans.consolidation.immovable import ImmovablePods
-from policies.scoring.ranking import Ratings
 from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED
-from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
+from sources.kube.decode.pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.extender.test_ranking import Extender
 from tests.extender.test_ranking import pod as ranked_pod

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from extender.codec import Victims
-from extender.decisions import ExtenderHandler
+from extender.handler import ExtenderHandler
+from extender.http.codec import Victims
 from policies.placement.preempt import PASSING
 from policies.values.plans import PlanPhase, PlanSlot
 from simulator.clock import ManualClock

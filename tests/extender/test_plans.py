@@ -4,10 +4,10 @@ import math
 from collections.abc import Mapping
 from dataclasses import replace
 
-from extender.active_plan import LEFT_OUT, PLAN
-from extender.decisions import ExtenderHandler
+from extender.handler import ExtenderHandler
 from extender.lease import PlanAcknowledgement
-from extender.plans import PlanTracker
+from extender.plans.active_plan import LEFT_OUT, PLAN
+from extender.plans.tracker import PlanTracker
 from simulator.clock import ManualClock
 from sources.kube.leases import SCHEDULERS
 from tests.builders import make_node, make_pod

@@ -9,9 +9,10 @@ from typing import Any
 
 import pytest
 
-from extender import signal_reader
-from extender.memory import ReplicaState
-from extender.polling import (
+from extender.caches import CompiledPolicy
+from extender.replica_state import ReplicaState
+from extender.scores import reader_process
+from extender.scores.polling import (
     Poller,
     SignalExpirer,
     SignalReadRequest,
@@ -20,21 +21,20 @@ from extender.polling import (
     SubprocessSignalReader,
     signal_source_opener,
 )
-from extender.state import CompiledPolicy
+from policies.buoyancy.node_scores import NodeSlacks
 from policies.model.buoyancy import Buoyancy
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.model.scope import Selector
 from policies.model.signals import Prometheus, ResourceSignal, Signals
 from policies.model.slos import Slo
-from policies.scoring.node_scores import NodeSlacks
 from policies.values.cluster import Node
 from policies.values.signals import Confidence, SignalHistory
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube.server import ApiServer
 from sources.runtime import Health, TaskState
 from sources.signals.metrics_server import MetricsServerReader
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
 from tests.builders import GIB, NOW, make_node
@@ -398,7 +398,7 @@ def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.L
 def test_the_child_answers_until_its_line_is_closed(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     ours, theirs = Pipe()
-    child = threading.Thread(target=signal_reader.serve, args=(theirs,))
+    child = threading.Thread(target=reader_process.serve, args=(theirs,))
     child.start()
 
     ours.send(dump(scene.policy))
@@ -444,7 +444,7 @@ def test_prometheus_is_read_apart_and_without_objectives_nothing_is_folded(open_
 def test_slack_is_read_beside_another_source_of_load(open_sources: Open, monkeypatch: pytest.MonkeyPatch) -> None:
     signals = Signals(source="metrics-server")
     polling = threading.Event()
-    monkeypatch.setattr("extender.polling.supervise", lambda *_, **__: polling.set())
+    monkeypatch.setattr("extender.scores.polling.supervise", lambda *_, **__: polling.set())
 
     sources = open_sources(signals=signals, slos=(Slo(name="p99", selector={}, indicator="q", at_most=1),))
 

@@ -6,16 +6,16 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from extender.node_scores import NodeScoreCache, Readings
-from extender.packed_calls import score_packed
-from extender.packed_names import IndexedNames
-from extender.state import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
+from extender.http.packed_calls import score_packed
+from extender.http.packed_names import IndexedNames
+from extender.scores.cache import NodeScoreCache, Readings
+from policies.buoyancy.expected_use import HISTORY_POINTS, history_times
+from policies.buoyancy.node_scores import NodeSlacks
 from policies.model.loading import load
 from policies.placement.filter import PlacementView
 from policies.placement.prioritize import decide_prioritize
 from policies.scope import workload_of
-from policies.scoring.expected_use import HISTORY_POINTS, history_times
-from policies.scoring.node_scores import NodeSlacks
 from policies.values.pods import Owner
 from policies.values.signals import Grid, UseHistory
 from tests import recordings

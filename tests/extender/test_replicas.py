@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from extender.decisions import ExtenderHandler
-from extender.replicas import ReplicaTracker
-from extender.state import PodAndNodeCache
+from extender.caches import PodAndNodeCache
+from extender.handler import ExtenderHandler
+from extender.trackers.replicas import ReplicaTracker
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase

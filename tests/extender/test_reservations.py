@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from extender.decisions import ExtenderHandler
-from extender.packed_calls import filter_packed
-from extender.reservations import ReservationTracker
-from extender.state import PodAndNodeCache
+from extender.caches import PodAndNodeCache
+from extender.handler import ExtenderHandler
+from extender.http.packed_calls import filter_packed
+from extender.trackers.reservations import ReservationTracker
 from policies.eviction.reservations import ReservedNodes
 from policies.placement.filter import Reason
 from policies.values.cluster import WorkloadRef

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from extender.memory import ReplicaState
-from extender.state import CompiledPolicy
+from extender.caches import CompiledPolicy
+from extender.replica_state import ReplicaState
+from policies.buoyancy.ranking import Ratings
 from policies.model.loading import load
 from policies.placement.filter import PlacementView, decide_filter
-from policies.scoring.ranking import Ratings
 from tests.builders import NOW, make_node, make_pod
 
 SMALL = make_pod(node=None, cpu=1500)

@@ -14,7 +14,7 @@ from typing import Protocol
 
 import pytest
 
-from extender.server import ExtenderServer, ListenerConfig
+from extender.http.server import ExtenderServer, ListenerConfig
 from tests.extender.small_server import Traced
 from tests.sources.waiting import eventually
 

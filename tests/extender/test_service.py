@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 from flask.testing import FlaskClient
 
-from extender.active_plan import DROPPED, PLAN
-from extender.admin import create_admin_app
-from extender.polling import SignalSourceConfig, Sources
+from extender.http.admin import create_admin_app
+from extender.plans.active_plan import DROPPED, PLAN
+from extender.scores.polling import SignalSourceConfig, Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock

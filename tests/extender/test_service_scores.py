@@ -5,15 +5,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from extender.state import decode_report
+from extender.caches import decode_report
+from policies.buoyancy.expected_use import HISTORY_POINTS
+from policies.buoyancy.node_scores import NodeSlacks
 from policies.eviction.context import EvictionContext
-from policies.placement.gathering import Gathering, choose_pinned_node
+from policies.placement.immovable_pods import Gathering, choose_pinned_node
 from policies.placement.saved_ranking import rank_snapshot
 from policies.scope import kind_of, workload_of
-from policies.scoring.expected_use import HISTORY_POINTS
-from policies.scoring.node_scores import NodeSlacks
 from policies.values.tolerances import CurvePoint, Service, Tolerances
-from sources.kube.tolerances import TOLERANCES, encode_tolerances
+from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
 from tests import recordings
 from tests.builders import NOW, make_cluster, make_resources
 from tests.extender.test_ranking import PAST, POLICY, RESOURCES, Extender, pod

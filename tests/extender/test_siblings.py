@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from extender.memory import ReplicaState, WatchDispatcher
-from extender.state import CompiledPolicy
+from extender.caches import CompiledPolicy
+from extender.replica_state import ReplicaState, WatchDispatcher
 from policies.model.loading import load
 from policies.placement.siblings import Siblings
 from policies.values.cluster import PODS
@@ -80,7 +80,7 @@ def test_sibling_that_is_never_bound_stops_counting(memory):
 
 
 def test_second_pod_waits_for_the_binding_of_the_first(memory, monkeypatch):
-    monkeypatch.setattr("extender.siblings._LONGEST_WAIT", 60.0)
+    monkeypatch.setattr("extender.trackers.siblings._LONGEST_WAIT", 60.0)
     binding = threading.Timer(0.01, change, (memory, FIRST, replace(FIRST, node="n1")))
     binding.start()
 

@@ -4,8 +4,8 @@ import threading
 
 import pytest
 
-from extender.admin import create_admin_app
-from extender.polling import Sources
+from extender.http.admin import create_admin_app
+from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.kube.objects import timestamp
 from simulator.kube.rbac import rights_of

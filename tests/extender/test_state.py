@@ -4,8 +4,8 @@ import threading
 
 import pytest
 
-from extender.state import LedgerCache, PodAndNodeCache
-from policies.scoring.assumed_load import PodTransition
+from extender.caches import LedgerCache, PodAndNodeCache
+from policies.buoyancy.assumed_load import PodTransition
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase

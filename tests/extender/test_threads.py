@@ -8,11 +8,11 @@ from dataclasses import replace
 
 import pytest
 
-from extender.codec import Victims
-from extender.decisions import ExtenderHandler, HandlerState, explain
-from extender.memory import ReplicaState, WatchDispatcher
-from extender.node_scores import Readings
-from extender.state import CompiledPolicy
+from extender.caches import CompiledPolicy
+from extender.handler import ExtenderHandler, HandlerState, explain
+from extender.http.codec import Victims
+from extender.replica_state import ReplicaState, WatchDispatcher
+from extender.scores.cache import Readings
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals

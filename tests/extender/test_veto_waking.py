@@ -2,14 +2,14 @@
 
 import pytest
 
-from extender.veto_waking import VetoWaker
-from extender.vetoes import Veto, VetoedPods
+from extender.waiting.requeue_after_veto import VetoWaker
+from extender.waiting.vetoes import Veto, VetoedPods
 from simulator.kube import faults
 from simulator.kube.objects import Failure
 from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.server import ApiServer, NonBlockingApi
 from sources.kube.api import ApiResponse
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import make_pod
 from tests.extender.test_polling import make_memory
 from tests.manifests import NAMESPACE, rendered

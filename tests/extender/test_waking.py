@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from extender.holds import Hold, PlanWait
-from extender.memory import ReplicaState
-from extender.waking import ANNOTATION, OwnPod, Waker
+from extender.replica_state import ReplicaState
+from extender.waiting.pods import PlanWait, WaitingPod
+from extender.waiting.requeue import ANNOTATION, OwnPod, Waker
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube import faults
@@ -137,7 +137,7 @@ def test_a_pod_that_goes_to_sleep_while_the_waker_looks_is_not_overlooked(
     waker = make_waker(api, memory, clock)
     look = memory.holding.sleepers
 
-    def look_too_early() -> dict[str, Hold]:
+    def look_too_early() -> dict[str, WaitingPod]:
         seen = look()
         put_to_sleep(memory)
         memory.nudged.set()  # its node came free meanwhile

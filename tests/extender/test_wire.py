@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from extender.app import create_app
-from extender.decisions import ExtenderHandler
+from extender.caches import PodAndNodeCache
+from extender.handler import ExtenderHandler
+from extender.http.app import create_app
 from extender.metrics import RequestMetrics
-from extender.plans import PlanTracker
-from extender.state import PodAndNodeCache
+from extender.plans.tracker import PlanTracker
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import Plan, PlanPhase, PlanSlot, Quota

@@ -1,5 +1,5 @@
 # Mutants that change no behaviour, by function and change as a run prints them. The reasons are model-labelled.
-descheduler/plans/guard.py::GuardedEvictor._halted:
+descheduler/plans/execution/guard.py::GuardedEvictor._halted:
   "candidate = Candidate(pod=pod, [-node=pod.node or '',-]{+node=pod.node,+} rule=rule_of(self.guard.plan), reason='') refusal":
     A plan's victim always has a node.
 policies/drains/holds.py::_after_leaving:
@@ -11,7 +11,7 @@ policies/drains/holds.py::_failures:
 policies/drains/holds.py::why_waiting:
   "if one.detached is [-None and one is not pod)-]{+None)+} if sum(map(is_steady, attached))":
     It is called only for a detached pod, which the first condition leaves out.
-policies/eviction/surge_steps.py::_stands_by:
+policies/surge/state_machine.py::_stands_by:
   "and (one.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.
 policies/eviction/rails/history.py::cool_down_seconds:
@@ -23,13 +23,13 @@ policies/eviction/rails/limits.py::limits_never_allow:
 policies/eviction/rails/workload.py::check_template:
   "else context.cluster.templates.get(pod.owner.uid) if [-pod.owner is None or-] template is None:":
     A pod without an owner has no template.
-policies/eviction/pace.py::most_at_once:
+policies/eviction/rails/max_in_flight.py::most_at_once:
   "context)) if most [-<=-]{+<+} 1 or candidate.pod.constraints.spread:":
     With 1, the loop does not run, and 1 is returned too.
 policies/plans/targets.py::PlanTargets._judge:
   "node, before = [-(step.target or '',-]{+(step.target,+} self.due[:self.due.index(step)]) more, less,":
     Both callers pass only steps that have a target.
-policies/eviction/surge_steps.py::_check_spread:
+policies/surge/state_machine.py::_check_spread:
   "if placed is [-None or not placed.constraints.spread:-]{+None:+} return None occupancy":
     It only saves time, as the filter rejects no node for a pod without constraints.
 policies/eviction/verdict/nodes.py::_other_platforms:

@@ -2,12 +2,13 @@
 source:
   - descheduler/drains/starting.py
   - descheduler/evictor.py
-  - descheduler/moves/detaching.py
+  - descheduler/moves/surge/patches.py
   - descheduler/moves/evicting.py
-  - descheduler/moves/obstacles.py
-  - descheduler/moves/surging.py
-  - descheduler/plans/guard.py
-  - descheduler/plans/surges.py
+  - descheduler/moves/surge/obstacles.py
+  - descheduler/moves/surge/runner.py
+  - descheduler/plans/execution/guard.py
+  - descheduler/plans/execution/surges.py
+  - policies/buoyancy/headroom.py
   - policies/drains/add_ons.py
   - policies/drains/answers.py
   - policies/drains/callers.py
@@ -19,12 +20,8 @@ source:
   - policies/drains/replacements.py
   - policies/drains/room.py
   - policies/eviction/halting.py
-  - policies/eviction/jobs.py
-  - policies/eviction/lost_constraints.py
-  - policies/eviction/pace.py
   - policies/eviction/rails
-  - policies/eviction/rolling_update.py
-  - policies/eviction/surge_steps.py
+  - policies/surge/state_machine.py
   - policies/eviction/verdict
   - policies/plans/targets.py
   - policies/plans/validation.py

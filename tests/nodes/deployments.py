@@ -16,7 +16,7 @@ import yaml
 
 from controlplane import objects
 from controlplane.waiting import wait_until
-from sources.kube.decode_fields import unix_seconds
+from sources.kube.decode.fields import unix_seconds
 from tests import older_commands
 from tests.e2e.scenes import is_ready, node_of
 from tests.manifests import NAMESPACE

@@ -16,8 +16,8 @@ from prometheus_client import CollectorRegistry
 
 import policies
 from descheduler.moves.evicting import EvictionGate
-from descheduler.moves.surging import Mover
-from descheduler.plans.guard import GuardedEvictor, PlanGuard
+from descheduler.moves.surge.runner import SurgeRunner
+from descheduler.plans.execution.guard import GuardedEvictor, PlanGuard
 from descheduler.plans.planner import Planner
 from descheduler.plans.service import PlanService, PlanServiceSettings
 from policies._compat import moved, retired
@@ -28,11 +28,13 @@ from policies.feasibility.violations.base import constrained_pods
 from policies.feasibility.violations.of_nodes import NodeAffinityCheck
 from policies.values.plans import CONSOLIDATION
 from simulator.clock import ManualClock
-from sources.signals.latency_queries import PodMetric
+from sources.signals.slo.latency_queries import PodMetric
 from tests.builders import make_node, make_pod, make_resources
 from tests.policies.eviction.scenes import SURGES, assert_says, scene, surged
 from tests.policies.feasibility.places import apart, limited, occupied
 from tests.released.code import shipped
+
+NAMESPACES = "cluster_autoscaler_namespaces"
 
 
 def python(code):
@@ -54,9 +56,11 @@ def test_every_old_name_is_the_new_object():
     ("module", "name", "new"),
     [
         ("policies.rails.situation", "Situation", "policies.eviction.context.EvictionContext"),
-        ("bayplan.plan_show", "abort", "bayplan.plan_abort.abort"),
+        ("policies.scoring.slack", "slack_at_most", "policies.slo.slack.slack_at_most"),
+        ("policies.plans.autoscalers", NAMESPACES, f"policies.values.scale_ups.{NAMESPACES}"),
+        ("extender.plans", "PlanTracker", "extender.plans.tracker.PlanTracker"),
     ],
-    ids=["module is gone", "module has stayed"],
+    ids=["name has changed", "module has moved", "module has stayed", "module is a package now"],
 )
 def test_a_program_is_told_the_new_name_at_its_own_line(module, name, new):
     told = python(f"from {module} import {name}").stderr
@@ -69,6 +73,27 @@ def test_old_modules_are_imported_in_every_form():
     code = "import policies.rails.job; from policies.rails import pdb; from policies.rails.bare import *"
 
     assert python(f"{code}; print(policies.rails.job.RAIL, pdb.RAIL, RAIL)").stdout == "job pdb bare\n"
+
+
+@pytest.mark.slow
+def test_a_module_that_has_moved_whole_is_imported_in_every_form():
+    code = "import policies.scoring.slack as a; from policies.scoring import slack as b; from extender.plans import *"
+
+    assert (
+        python(f"{code}; print(a.slack_at_most is b.slack_at_most, PlanTracker.__name__)").stdout
+        == "True PlanTracker\n"
+    )
+
+
+def test_a_module_that_has_moved_whole_has_no_lines_for_its_names():
+    places = (old.partition(":") for old in moved())
+    needless = [
+        f"{module}:{name}"
+        for module, _, name in places
+        if name and moved()[f"{module}:{name}"] == f"{moved().get(module)}:{name}"
+    ]
+
+    assert needless == []
 
 
 @pytest.mark.parametrize("package", shipped())
@@ -98,7 +123,7 @@ def test_what_never_existed_fails_as_usual():
 
 @pytest.mark.slow
 def test_new_names_do_not_read_the_table():
-    code = "import bayplan.descheduler; from policies._compat import moved; print(moved.cache_info().currsize)"
+    code = "import bayplan.services.descheduler; from policies._compat import moved; print(moved.cache_info().currsize)"
 
     assert python(code).stdout == "0\n"
 
@@ -203,8 +228,8 @@ def test_a_module_that_is_installed_without_its_source_is_imported(tmp_path, mon
 def test_a_mover_still_adds_its_lookups_to_a_context():
     mover = SimpleNamespace(obstacle=lambda pod: f"no quota for {pod}", find_autoscaler=lambda _: "hpa")
 
-    with pytest.warns(DeprecationWarning, match="Mover.inform is now"):
-        context = Mover.inform(mover, scene({})[1])
+    with pytest.warns(DeprecationWarning, match="SurgeRunner.inform is now"):
+        context = SurgeRunner.inform(mover, scene({})[1])
 
     assert (context.surge_obstacle("web-0"), context.autoscaler_of(None)) == ("no quota for web-0", "hpa")
 

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import check_unusable_nodes
 from policies.eviction.rails.workload import check_source_node

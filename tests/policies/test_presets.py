@@ -9,7 +9,7 @@ import pytest
 import yaml
 from pydantic.alias_generators import to_snake
 
-from bayplan.policy import load_preset, preset_names, preset_text
+from bayplan.policy.command import load_preset, preset_names, preset_text
 from policies.model.loading import content_hash
 from policies.model.policy import Policy, adaptive_queries, rate_window, with_rate_windows
 from policies.model.presets import builds_on

@@ -50,8 +50,9 @@ def public_names():
 def promised_names(recorded):
     """Return the recorded names of each module, and those that released names have moved to."""
     found = {module: {*names} for module, names in recorded.items()}
-    for module, _, name in (new.partition(":") for new in moved().values()):
-        found.setdefault(module, set()).add(name)
+    for old, new in moved().items():
+        module, _, name = new.partition(":")
+        found.setdefault(module, set()).update([name] if name else recorded.get(old, ()))
     return found
 
 

@@ -10,8 +10,8 @@ import yaml
 
 from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.holds import decode_hold, encode_hold
-from sources.kube.tolerances import decode_tolerances, encode_tolerances
-from sources.kube.totals import DAILY_TOTALS, decode_account, encode_account
+from sources.kube.report.slo_limits import decode_tolerances, encode_tolerances
+from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
 from tests.released import running
 from tests.released.reports import typed_fields
 

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 from policies.drains.holds import is_detached_for_drain
 from policies.model.loading import load
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from simulator.clock import ManualClock
 from simulator.kube.objects import merged, seconds
 from simulator.kube.server import ApiServer

@@ -98,3 +98,4 @@ def test_only_a_reference_to_that_very_name_is_a_use(other, is_use):
 
 def test_a_released_name_that_has_moved_is_not_new():
     assert "EvictionContext" in code.promised_names({})["policies.eviction.context"]
+    assert "old" in code.promised_names({"policies.scoring.slack": ["old"]})["policies.slo.slack"]

@@ -13,7 +13,7 @@ from simulator.kube.objects import merged
 from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, SolvePace
-from sources.kube.consolidation_report import decode_consolidation
+from sources.kube.report.consolidation import decode_consolidation
 from sources.policy_file import PolicyFile
 from tests.manifests import DEPLOY, documents, rights
 from tests.simulator.shop import Shop

@@ -22,7 +22,7 @@ from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.services import SimulatedDescheduler, SolvePace, policy_file
 from sources.kube.custom_resources import decode_record
-from sources.kube.decode import decode_node
+from sources.kube.decode.objects import decode_node
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
 from tests.depth import depth
 from tests.policies.eviction.rules.settling import Settling
@@ -197,7 +197,7 @@ def test_all_rules_settle(extender, seed):
 @pytest.mark.parametrize("seed", range(depth(1, 40)))
 def test_all_rules_settle_beside_consolidation(seed, monkeypatch):
     """With an even seed an autoscaler removes the emptied nodes. Otherwise they are opened again."""
-    monkeypatch.setattr("descheduler.consolidation.answers._SOLVE_EVERY", 60.0)
+    monkeypatch.setattr("descheduler.consolidation.cache._SOLVE_EVERY", 60.0)
     waits = {"minPodAge": "30s", "coolDown": IMPATIENT["coolDown"]}
     consolidation = {"mode": "enforce", "quietFor": "30s", "removeWithin": "4m", "margin": "0%", "limits": []}
     more = {

@@ -3,7 +3,7 @@
 import orjson
 import yaml
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import KINDS
 

@@ -5,12 +5,12 @@ from contextlib import closing
 
 import pytest
 
-from descheduler.drains.keeper import HoldKeeper
-from descheduler.moves import detaching, undoing
+from descheduler.drains.controller import DrainController
+from descheduler.moves.surge import patches, undo
 from evaluation.crashes.drains import Drainer
 from evaluation.crashes.runs import run
 from policies.drains import answers
-from policies.eviction import surge_steps
+from policies.surge import state_machine
 from simulator.cluster import SimulatedCluster, node
 
 
@@ -50,14 +50,14 @@ def finds(words):
 
 @pytest.mark.slow
 def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
-    monkeypatch.setattr(detaching, "attach", lambda *_, **__: True)
+    monkeypatch.setattr(patches, "attach", lambda *_, **__: True)
 
     assert finds("is still detached")
 
 
 @pytest.mark.slow
 def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
-    monkeypatch.setattr(undoing, "find_risk", lambda *_: None)
+    monkeypatch.setattr(undo, "find_risk", lambda *_: None)
 
     assert finds("expected the replacement")
 
@@ -65,9 +65,9 @@ def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
 @pytest.mark.slow
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
     monkeypatch.setattr(
-        surge_steps, "_why_waiting", lambda new, *_: None if new else (surge_steps.Cause.NOT_CREATED, "")
+        state_machine, "_why_waiting", lambda new, *_: None if new else (state_machine.Cause.NOT_CREATED, "")
     )
-    monkeypatch.setattr(surge_steps, "last_refusal", lambda *_: None)
+    monkeypatch.setattr(state_machine, "last_refusal", lambda *_: None)
     monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
 
     assert finds("Ready pods left, expected")
@@ -82,7 +82,7 @@ def test_runs_notice_a_drained_pod_that_is_let_go_too_early(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_holds_that_nobody_advances(monkeypatch):
-    monkeypatch.setattr(HoldKeeper, "look", lambda _: None)
+    monkeypatch.setattr(DrainController, "look", lambda _: None)
 
     assert finds("EvictionHold")
 

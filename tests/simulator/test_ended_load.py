@@ -109,6 +109,8 @@ def test_explain_says_that_the_load_has_ended(monkeypatch):
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
         monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
-        monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+        monkeypatch.setattr(
+            "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+        )  # no PromQL is evaluated
 
         assert "the newest samples put n1 at 8" in desk(f"explain pod shop/{shop.pods('web')[0]['metadata']['name']}")

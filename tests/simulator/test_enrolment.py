@@ -12,7 +12,7 @@ from descheduler.process.service import NotLeading, Process, report_rejected_pol
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.enrolment import NAME, scheduler_is_live, stranded_pods
 from tests.manifests import DEPLOY
 from tests.raw import raw_lease

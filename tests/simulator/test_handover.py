@@ -8,9 +8,9 @@ import yaml
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from descheduler.consolidation import answers
-from descheduler.consolidation.emptying import NO_RIGHT
-from policies.plans.consolidation.misses import Miss, MissTracker
+from descheduler.consolidation import cache
+from descheduler.consolidation.controller import NO_RIGHT
+from policies.consolidation.slo_misses import Miss, MissTracker
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
@@ -279,7 +279,7 @@ def test_without_the_right_it_says_so_and_moves_nothing(site):
 
 
 def test_observing_publishes_the_answer_and_solves_an_unchanged_problem_once(site, monkeypatch):
-    monkeypatch.setattr(answers, "_SOLVE_ANYWAY", 0)
+    monkeypatch.setattr(cache, "_SOLVE_ANYWAY", 0)
     site.start(mode="observe", components=["surge"]).hurry().until(site.report)
     site.cluster.clock.advance(310)
     site.hurry().until(lambda: site.report().at > site.server.now() - 60)

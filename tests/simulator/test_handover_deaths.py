@@ -60,6 +60,8 @@ def test_a_successor_opens_the_node_of_a_killed_descheduler(step, monkeypatch):
         assert not any(slot.plan for slot in slots)
         assert site.cluster.extender.service.memory.plans.active_plan.obeyed is None
 
-        monkeypatch.setattr("bayplan.give_back.cluster_connection", lambda _: nullcontext(site.server.connect("admin")))
+        monkeypatch.setattr(
+            "bayplan.controls.give_back.cluster_connection", lambda _: nullcontext(site.server.connect("admin"))
+        )
         result = CliRunner().invoke(main, ["give-back"])
         assert (result.exit_code, result.output, marks(site)) == (0, "No pod is detached\n", set())

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from bayplan import installations
+from bayplan.cluster import installations
 from tests.manifests import DEPLOY, NAMESPACE
 from tests.simulator.shop import Shop
 

@@ -9,8 +9,8 @@ from simulator.cluster import as_job
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
 from simulator.prometheus import SimulatedPrometheus
-from sources.kube.tolerances import decode_tolerances
-from sources.signals.latency_queries import title_of
+from sources.kube.report.slo_limits import decode_tolerances
+from sources.signals.slo.latency_queries import title_of
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

@@ -6,7 +6,7 @@ from contextlib import closing
 import pytest
 import yaml
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from extender.page.frames import FrameReader
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged

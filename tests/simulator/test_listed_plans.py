@@ -18,9 +18,9 @@ from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, SimulatedDescheduler, SolvePace
-from sources.kube.consolidation_report import decode_consolidation
 from sources.kube.custom_resources import decode_plan
-from sources.kube.totals import decode_daily_totals
+from sources.kube.report.consolidation import decode_consolidation
+from sources.kube.report.totals import decode_daily_totals
 from sources.policy_file import PolicyFile
 from tests.raw import raw_dump
 from tests.simulator.handover import rights_with

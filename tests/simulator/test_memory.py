@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from bayplan.trials.commands import _enforcing
-from policies.eviction.memory import GROWTH_SPAN
+from policies.buoyancy.memory_growth import GROWTH_SPAN
 from simulator.prometheus import SimulatedPrometheus
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial

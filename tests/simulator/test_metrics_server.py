@@ -15,7 +15,7 @@ from simulator.replay.trial import ReplayTrial
 from sources.prometheus.responses import SourceUnreachable
 from sources.recordings.reading import read_recording
 from sources.recordings.recorder import MetricsServerSampler
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from tests import recordings
 from tests.builders import GIB
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec

@@ -8,7 +8,7 @@ from descheduler.process.service import Process
 from policies.eviction.benefit import verdict_of
 from policies.values.evictions import RecordState, Verdict
 from policies.values.pods import LATENCY
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_tolerances import deploy_database
 

@@ -9,7 +9,7 @@ from simulator import page
 from simulator.cluster import SimulatedCluster
 from simulator.page import PageRecorder, write_page
 from simulator.services import OWN
-from sources.kube.consolidation_report import encode_consolidation
+from sources.kube.report.consolidation import encode_consolidation
 from tests.pages import MARKUP, POLICY, hot_cluster, record, recording_in
 from tests.raw import raw_object
 

@@ -2,12 +2,12 @@
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from policies.values.signals import Freshness
 from simulator.cluster import SimulatedCluster, deployment, node, spread_over_nodes
 from simulator.loads import DemandModel, NodeDemand, Profile
 from simulator.prometheus import SimulatedPrometheus, simulated_reader
-from sources.kube.decode import decode_node
+from sources.kube.decode.objects import decode_node
 from sources.recordings.format import with_queries
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory

@@ -6,7 +6,7 @@ from contextlib import closing
 import pytest
 import yaml
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile

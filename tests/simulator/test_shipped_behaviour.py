@@ -13,21 +13,21 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 # For each file: a function that decides, a seed that must call it, and words by which the recording shows the decision.
 # When a file moves or a function is renamed, change it here; nothing else in the recording names them.
 DECISIONS = {
-    "policies/eviction/rules/missed_objectives.py": ("_proposal", 200, "surging [objectives]"),
-    "policies/eviction/services/attempts.py": ("check_attempts", 200, "surging [objectives]"),
-    "policies/eviction/services/cure_gain.py": ("CureGain.check_worth", 200, "surging [objectives]"),
-    "policies/eviction/unlisted.py": ("unlisted_proposals", 213, "observed [expectedOverload] blog/"),
-    "policies/eviction/rules/even_out.py": ("_proposal_for", 202, "surging [evenOut]"),
-    "policies/eviction/evening/piles.py": ("Pile.surplus_on", 202, "an even share is"),
+    "policies/rules/slo/missed_objectives.py": ("_proposal", 200, "surging [objectives]"),
+    "policies/rules/slo/backoff.py": ("check_attempts", 200, "surging [objectives]"),
+    "policies/rules/slo/gain.py": ("CureGain.check_worth", 200, "surging [objectives]"),
+    "policies/eviction/observed_namespaces.py": ("unlisted_proposals", 213, "observed [expectedOverload] blog/"),
+    "policies/rules/balance/even_out.py": ("_proposal_for", 202, "surging [evenOut]"),
+    "policies/rules/balance/skew.py": ("Pile.surplus_on", 202, "an even share is"),
     "descheduler/cycle/stuck_nodes.py": ("_still_refused", 203, "cycle as before"),
     "descheduler/plans/pacing.py": ("SearchPace.note_no_move", 203, " solve {"),
-    "policies/placement/admission.py": ("preference_for", 205, " steered left-"),
+    "policies/placement/steering.py": ("preference_for", 205, " steered left-"),
     "policies/plans/purposes/unheld.py": ("PlaceUnheldPods.check_room", 205, '"trigger": "unheld"'),
-    "policies/plans/contests.py": ("Contest.refusal", 205, "would take the room on n1 first"),
-    "policies/scoring/risk_scores.py": ("_scores_by_cost", 208, " prioritize web-"),
-    "extender/siblings.py": ("SiblingTracker.siblings_of", 208, " prioritize web-"),
-    "extender/veto_waking.py": ("VetoWaker._nominate", 209, '"nominatedNodeName": "n2"'),
-    "extender/packed_calls.py": ("score_packed", 210, " prioritize web-"),
+    "policies/plans/competing_pods.py": ("Contest.refusal", 205, "would take the room on n1 first"),
+    "policies/buoyancy/risk_scores.py": ("_scores_by_cost", 208, " prioritize web-"),
+    "extender/trackers/siblings.py": ("SiblingTracker.siblings_of", 208, " prioritize web-"),
+    "extender/waiting/requeue_after_veto.py": ("VetoWaker._nominate", 209, '"nominatedNodeName": "n2"'),
+    "extender/http/packed_calls.py": ("score_packed", 210, " prioritize web-"),
     "policies/placement/sampling.py": ("missed_node", 211, '"nominatedNodeName": "gke-'),
 }
 SEEDS = sorted({seed for _, seed, _ in DECISIONS.values()})

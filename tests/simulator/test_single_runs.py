@@ -12,7 +12,7 @@ from policies.scope import protected_namespaces
 from policies.values.status import State
 from simulator.services import OWN
 from sources.policy_file import PolicyFile
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from tests.simulator.recommended import RecommendedShop, pod_spec
 from tests.simulator.test_paying_once import WEBHOOK
 from tests.simulator.test_plan_surges import plans

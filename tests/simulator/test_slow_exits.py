@@ -3,7 +3,7 @@
 import pytest
 
 from bayplan.status.moves import describe_moves
-from descheduler.ledger import keeper
+from descheduler.ledger import store
 from policies.eviction.benefit import verdict_of
 from policies.values.pods import MOVE_FOR_LOAD
 from simulator.kube.objects import kind_named
@@ -75,7 +75,7 @@ def test_a_later_overload_is_seen_after_a_quick_exit_and_a_restart(shop, probe):
 
 
 def test_an_exit_is_remembered_if_an_older_crd_drops_it(shop, monkeypatch):
-    monkeypatch.setattr(keeper, "_LANDING_FIELDS", keeper._LANDING_FIELDS - {"leftAt"})
+    monkeypatch.setattr(store, "_LANDING_FIELDS", store._LANDING_FIELDS - {"leftAt"})
     move_worker(shop)
     end_worker(shop)
     shop.uses("base", 6.5)

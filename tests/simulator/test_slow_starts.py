@@ -6,7 +6,7 @@ from policies.values.surges import SurgePhase
 from simulator.controllers.standard import Kubelets, set_ready, standard_controllers
 from simulator.drains import SimulatedDrain
 from simulator.kube.encoding import manifest
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.holds import decode_hold
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_plan_surges import plans

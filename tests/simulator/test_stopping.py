@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from policies.eviction import surge_steps
 from policies.eviction.reservations import Reservation
+from policies.surge import state_machine
 from policies.values.surges import Cause, SurgePhase
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
@@ -107,8 +107,8 @@ def fail_starts(site):
     model = decode_record(site.server.all("evictionrecords")[0])
     for name in ("cart", "search"):
         record = replace(model, name=name, pod_uid=name, workload=replace(model.workload, name=name))
-        failed = surge_steps.ended(
-            surge_steps.giving_back(record, Cause.NOT_READY, ""), SurgePhase.UNDONE, now=site.server.now()
+        failed = state_machine.ended(
+            state_machine.giving_back(record, Cause.NOT_READY, ""), SurgePhase.UNDONE, now=site.server.now()
         )
         site.server.put(encode_record(failed, OWN))
 

@@ -9,7 +9,7 @@ import pytest
 from bayplan.explain.inputs import LiveInputs
 from simulator.prometheus import SimulatedPrometheus, series_of
 from simulator.services import policy_file
-from sources.signals.narrowing import NarrowingReader
+from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.reader import Inventory, TraceScope
 from tests.builders import make_node
 from tests.drains.test_views import Desk
@@ -69,7 +69,9 @@ def test_explain_reads_the_pods_pressure_too(monkeypatch):
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
         monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
-        monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+        monkeypatch.setattr(
+            "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+        )  # no PromQL is evaluated
 
         assert "n1 uses only 82%" in desk(f"explain pod shop/{shop.pods('web')[0]['metadata']['name']}")
 

@@ -10,7 +10,7 @@ from simulator.kube.objects import merged
 from simulator.kube.store import key_of
 from simulator.scenarios.gaps import GapMeter
 from sources.kube.custom_resources import decode_plan
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_checkpoints import told
 

@@ -6,7 +6,7 @@ import pytest
 
 from policies.eviction.benefit import verdict_of
 from policies.values.evictions import Verdict
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

@@ -254,7 +254,9 @@ def test_explain_sees_the_work_before_a_pause_as_the_descheduler_does(monkeypatc
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
         monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
-        monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+        monkeypatch.setattr(
+            "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+        )  # no PromQL is evaluated
         command = f"explain pod {shop.name_of('worker', 'n1')}"
 
         shop.wait(120)

@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from descheduler.ledger.keeper import LedgerUnreadable
+from descheduler.ledger.store import LedgerUnreadable
 from policies.model.document import PolicyErrors
 from simulator.clock import ManualClock, SteppingEvent
 from sources.crashes import Crash
 from sources.kube.api import Forbidden, ServerError, Unreachable
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kubelet.client import KubeletError
 from sources.prometheus.responses import SourceTimedOut
 from sources.runtime import Health, TaskState, supervise

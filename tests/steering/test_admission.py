@@ -12,7 +12,7 @@ from simulator.kube.faults import Fail
 from simulator.kube.objects import merged, too_many_requests
 from simulator.services import OWN
 from sources.kube.custom_resources import encode_record
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.gates import lift_gate, list_gated
 from tests.steering.site import GATE_ROLES, GATES, ROLES
 

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.schedulers import GKE_SCHEDULER
+from bayplan.cluster.schedulers import GKE_SCHEDULER
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
 from extender.service import ExtenderService
 from policies.values.steering import GATE, STEERED_TO
@@ -61,9 +61,10 @@ def connect(monkeypatch, site, **changes):
     monkeypatch.setattr("bayplan.status.reading.has_leader", lambda *_: True)
     monkeypatch.setattr("bayplan.status.reading.get_page", lambda *_: AdminPage(200, b"ok\n"))
     monkeypatch.setattr(
-        "bayplan.live_signals.get_page", lambda *_, **__: AdminPage(200, json.dumps(process.describe_nodes()).encode())
+        "bayplan.cluster.signals.get_page",
+        lambda *_, **__: AdminPage(200, json.dumps(process.describe_nodes()).encode()),
     )
-    for module in ("status.command", "explain.command", "assess.command", "plan_solve", "live"):
+    for module in ("status.command", "explain.command", "assess.command", "plan.solve", "cluster.access"):
         monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(api))
 
 
@@ -150,8 +151,8 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
 
 def test_enrolment_points_to_the_pause(site, monkeypatch):
     site.server.put(service_pod("steering"))
-    monkeypatch.setattr("bayplan.enrolment._SETTLE_SECONDS", 0)
-    monkeypatch.setattr("bayplan.enrolment.cluster_connection", lambda _: nullcontext(site.server))
+    monkeypatch.setattr("bayplan.controls.enrolment._SETTLE_SECONDS", 0)
+    monkeypatch.setattr("bayplan.controls.enrolment.cluster_connection", lambda _: nullcontext(site.server))
 
     assert "to stop its moves, run `bayplan pause`" in run("enrolment", "stop")
 

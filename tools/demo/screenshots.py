@@ -14,7 +14,7 @@ from playwright.sync_api import Page
 
 from bayplan.assess.report import render_report
 from demo.example_shop import assess_shop
-from extender.admin import AdminServer
+from extender.http.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from launching.browser import chromium

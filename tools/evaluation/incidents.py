@@ -20,7 +20,7 @@ import flask
 
 from controlplane.incidents.collecting import Collector, collecting, fail_on, report
 from controlplane.incidents.kinds import Incident, IncidentKind, is_normal_blindness, is_own_error
-from descheduler.cycle.steps import Cycle
+from descheduler.cycle.cycle import Cycle
 from descheduler.reporting.decisions import CycleResult
 from policies.model.loading import LoadedPolicy
 from policies.values.status import CauseKind, State

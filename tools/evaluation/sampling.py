@@ -13,12 +13,12 @@ import numpy as np
 from evaluation.objectives.world import World, draw_world
 from evaluation.recorded.clusters import ClusterKind
 from evaluation.recorded.traces import TRACES, load_trace
+from policies.buoyancy.node_scores import EXTENDER_POINTS, HIGHEST_SCORE
+from policies.buoyancy.risk_scores import NodeRisks
+from policies.buoyancy.saturation import Flags
+from policies.buoyancy.slo_cost import ServiceCosts
 from policies.model.loading import load
 from policies.model.policy import Policy
-from policies.scoring.node_scores import EXTENDER_POINTS, HIGHEST_SCORE
-from policies.scoring.resource_scores import Flags
-from policies.scoring.risk_scores import NodeRisks
-from policies.scoring.service_costs import ServiceCosts
 from policies.values.signals import Floats
 from policies.values.tolerances import Service, Tolerances
 from simulator.estimate.cluster import ModelCluster

@@ -13,7 +13,7 @@ from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
 from policies.values.messages import IdleCause, cause_of, with_cause
 from sources.kube.api import ApiError
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches

@@ -8,7 +8,7 @@ from typing import Final
 
 from policies.values.drains import EvictionHold
 from sources.kube.api import ApiError, Conflict, NotFound
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore
 from sources.runtime import Clock
 

@@ -17,8 +17,8 @@ from policies.values.drains import Drainer, EvictionHold, EvictionRequest
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, TimedOut
-from sources.kube.decode import decode_cordoner, decode_node
-from sources.kube.decode_fields import decode_checked
+from sources.kube.decode.fields import decode_checked
+from sources.kube.decode.objects import decode_cordoner, decode_node
 from sources.kube.related import ObjectQuery, named
 from sources.kube.workload_index import workload_name
 from sources.runtime import Clock

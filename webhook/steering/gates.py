@@ -5,10 +5,10 @@ import threading
 from contextlib import suppress
 from typing import Final
 
-from policies.placement.admission import is_nominated_in_vain, node_to_nominate
+from policies.placement.steering import is_nominated_in_vain, node_to_nominate
 from policies.values.steering import GATE, NOMINATED_WITHIN
 from sources.kube.api import ApiError, Conflict, NotFound
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 from sources.kube.gates import UNBOUND_PODS, UnboundPod, lift_gate, nominate
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from webhook.reviewer import ReviewerDependencies
@@ -18,7 +18,7 @@ _LOG: Final = logging.getLogger("webhook.gates")
 _RETRY_EVERY: Final = 1.0
 
 
-class GateKeeper:
+class GateController:
     """Watches unbound pods from the moment that the policy asks for gates, as only then it has the right to."""
 
     def __init__(self, deps: ReviewerDependencies, moves: OpenMoves) -> None:

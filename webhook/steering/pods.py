@@ -1,4 +1,4 @@
-"""Reviews new pods: it asks `policies/placement/admission.py`, claims the move, and answers with a patch."""
+"""Reviews new pods: it asks `policies/placement/steering.py`, claims the move, and answers with a patch."""
 
 import logging
 from base64 import b64encode
@@ -10,17 +10,17 @@ import orjson
 from prometheus_client import Counter
 
 from policies.eviction.reservations import Reservation
-from policies.placement.admission import awaiting, preference_for
+from policies.placement.steering import awaiting, preference_for
 from policies.values.pods import Pod
 from policies.values.steering import PROBE_ANSWERED, PROBE_EVENT, Preference
 from sources.kube.api import ApiError, TimedApi
-from sources.kube.decode_pods import controller_of
+from sources.kube.decode.pods import controller_of
 from sources.kube.gates import may_lift_gates
 from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.preferred_terms import steered_fields
 from webhook.reviewer import Response, ReviewerDependencies, Task
 from webhook.steering.claims import Claims
-from webhook.steering.gates import GateKeeper
+from webhook.steering.gates import GateController
 from webhook.steering.moves import OpenMoves
 
 _LOG: Final = logging.getLogger("webhook.pods")
@@ -41,7 +41,7 @@ class PodReviewer:
         replica = Replica(deps.namespace, deps.pod_name, "steering")
         self._lease = ReplicaLease(api, replica, clock=self._clock, word=self._moves)
         self._claims = Claims(api, deps.namespace, self._clock)
-        self._gates = GateKeeper(deps, self._moves)
+        self._gates = GateController(deps, self._moves)
         self._failed_claims = 0
         self._answers = Counter("bayplan_webhook_pods", "New pods, by answer.", ("answer",), registry=deps.registry)
 

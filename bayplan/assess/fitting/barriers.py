@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from bayplan.assess.fitting.own_namespace import namespace_labels
 from sources.kube.api import KubeApi
-from sources.kube.decode_fields import label_selector
+from sources.kube.decode.fields import label_selector
 from sources.kube.listing import list_raw
 from sources.prometheus.service import Backend, PrometheusService
 from sources.snapshots.kubectl import Raw

@@ -7,8 +7,8 @@ from typing import Final, NamedTuple
 
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.surroundings import UNREADABLE
+from bayplan.cluster.providers import find_provider
 from bayplan.doctor.versions import SUPPORTED
-from bayplan.providers import find_provider
 from policies.values.cluster import Cluster
 from sources.kube.api import KubeApi
 

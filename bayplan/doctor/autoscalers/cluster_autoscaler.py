@@ -4,13 +4,13 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from bayplan.cluster.providers import find_provider
 from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, as_findings, check_wait
 from bayplan.doctor.autoscalers.finding import DeployedAutoscaler, find_deployed, has_live_status
 from bayplan.doctor.closable import about_hand_over, closable_nodes
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import InstallationReader
-from bayplan.providers import find_provider
-from policies.plans.consolidation.last_pods import DEFAULT_THRESHOLD, LONGEST_GRACE
+from policies.consolidation.last_pods import DEFAULT_THRESHOLD, LONGEST_GRACE
 from policies.values.cluster import Cluster, Node
 from policies.values.formatting import format_share
 from policies.values.handover import NODE_POOL

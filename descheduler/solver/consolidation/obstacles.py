@@ -7,7 +7,7 @@ import numpy as np
 from descheduler.solver.consolidation.cluster import covers
 from descheduler.solver.consolidation.packing import Packing
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
-from descheduler.solver.consolidation.ties import Tie
+from descheduler.solver.consolidation.ties import PodConstraint
 
 _LOOKED_AT: Final = 5_000  # pods whose destinations are looked up; beyond that, only the largest pod of each node
 
@@ -52,7 +52,7 @@ def _hardest_pod(packing: Packing, node: int, count: int) -> Obstacle:
     return Obstacle(ObstacleKind.NO_ROOM)
 
 
-def _is_needed(tie: Tie, pod: int, node: int, other: int) -> bool:
+def _is_needed(tie: PodConstraint, pod: int, node: int, other: int) -> bool:
     """Whether the plan could not end with this pod on the `other` node, as when it is another pod's only match."""
     tie.change(pod, node, other)
     holds = tie.holds()

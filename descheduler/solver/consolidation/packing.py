@@ -7,7 +7,7 @@ import numpy as np
 
 from descheduler.solver.arrays import NOWHERE, Bools, Ints
 from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows
-from descheduler.solver.consolidation.ties import Ties
+from descheduler.solver.consolidation.ties import PodConstraints
 
 _NODE: Final = -1  # in the undo log, in place of a pod
 
@@ -29,7 +29,7 @@ class Packing:
     """
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.ties = cluster, Ties(cluster.problem, cluster.home)
+        self.cluster, self.ties = cluster, PodConstraints(cluster.problem, cluster.home)
         self.where = list(cluster.home)
         self.free: Reals = cluster.free.copy()
         self.stays: Bools = np.ones(cluster.nodes, dtype=np.bool_)

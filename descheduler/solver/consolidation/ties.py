@@ -20,7 +20,7 @@ class DomainChoice(NamedTuple):
     only: bool = False
 
 
-class Tie:
+class PodConstraint:
     """One constraint, with the number of its pods in each topology domain. `pods` are all that it involves."""
 
     __slots__ = ("_counts", "_regions", "name", "pods")
@@ -79,7 +79,7 @@ def _others(counts: PodsPerDomain, own: int | None) -> set[int]:
     return domains
 
 
-class _AntiAffinity(Tie):
+class _AntiAffinity(PodConstraint):
     """Its roles are the pods with the term and the pods that match it, or one role if they are the same."""
 
     __slots__ = ()
@@ -99,7 +99,7 @@ class _AntiAffinity(Tie):
         return DomainChoice(taken)
 
 
-class _Affinity(Tie):
+class _Affinity(PodConstraint):
     """Its roles are the matching pods, and the pods with the term that have a match today and must keep one.
 
     The latter are split by whether they match the term themselves.
@@ -169,7 +169,7 @@ class SpreadArea:
         return len(self.remaining) <= self.needed and domain in self.remaining and self._nodes[domain] == 1
 
 
-class _Spread(Tie):
+class _Spread(PodConstraint):
     __slots__ = ("_area", "_carriers", "_final_skew", "_max_skew", "_min_domains")
 
     def __init__(self, spread: Spread, regions: DomainNodes, home: Sequence[int], area: SpreadArea) -> None:
@@ -223,14 +223,14 @@ class _Spread(Tie):
         return DomainChoice([NO_DOMAIN, *full])
 
 
-class Ties:
+class PodConstraints:
     """All constraints between a problem's pods. `of` has those of each pod that has any."""
 
     def __init__(self, problem: Problem, home: Sequence[int]) -> None:
         self._areas: dict[tuple[int, int], SpreadArea] = {}
         self.all = list(self._build(problem, home))
         self.areas = list(self._areas.values())
-        self.of: dict[int, list[Tie]] = {}
+        self.of: dict[int, list[PodConstraint]] = {}
         for tie in self.all:
             for pod in tie.pods:
                 self.of.setdefault(pod, []).append(tie)
@@ -244,7 +244,7 @@ class Ties:
         """Whether a pod that is counted on node `old` may now move to node `new`."""
         return pod not in self.of or all(tie.allows(pod, old, new) for tie in self.of[pod])
 
-    def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[Tie]:
+    def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[PodConstraint]:
         regions, sets = IdentityMemo(DomainNodes), IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
         nodes = tuple(range(len(problem.sites)))
         ports = (

@@ -10,10 +10,10 @@ from itertools import pairwise
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.failure_scope import FailureScope, find_outages
 from policies.eviction.rails.history import cool_down_seconds
-from policies.eviction.rails.outages import Outages, find_outages
+from policies.eviction.rails.surge_history import is_known_standby, why_constraint_is_at_risk
 from policies.eviction.slow_starts import wait_for, wait_for_replacement
-from policies.eviction.surge_history import is_known_standby, why_constraint_is_at_risk
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
@@ -220,20 +220,22 @@ def stopped_namespaces(context: EvictionContext) -> dict[str, Refusal]:
     return {name: _refusal(stopped[name], context, namespace=name) for name in sorted(stopped)}
 
 
-def _outages(unstarted: Callable[[EvictionContext], dict[WorkloadRef, float]], context: EvictionContext) -> Outages:
+def _outages(
+    unstarted: Callable[[EvictionContext], dict[WorkloadRef, float]], context: EvictionContext
+) -> FailureScope:
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
 
-    def find() -> Outages:
+    def find() -> FailureScope:
         failed_at = unstarted(context)
         for record in overdue_records(context):
             if record.workload and has_failed(record, context.view, times) and _is_short(record.workload, context):
                 failed_at[record.workload] = max(record.at, failed_at.get(record.workload, record.at))
-        return find_outages(failed_at, context) if len(failed_at) > most else Outages()
+        return find_outages(failed_at, context) if len(failed_at) > most else FailureScope()
 
     return context.view.memo((unstarted, most, times), find)
 
 
-def _stop_of(namespace: str, outages: Outages, context: EvictionContext) -> Refusal | None:
+def _stop_of(namespace: str, outages: FailureScope, context: EvictionContext) -> Refusal | None:
     """Return the stop that holds in a namespace. Without a name, return the one that holds for every pod in scope."""
     if outages.cluster:
         return _refusal(outages.cluster, context)

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from policies.eviction import pace
 from policies.eviction.benefit import is_for_load, is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import moves_with_siblings
+from policies.eviction.rails import max_in_flight
+from policies.eviction.rails.checkpoints import moves_with_siblings
 from policies.eviction.slow_starts import time_to_start, wait_for, wait_for_replacement
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
@@ -81,8 +81,8 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
     others = tuple(in_flight(ref, context))
     if len(others) < context.per_workload or moves_with_siblings(candidate.pod, context):
         return None
-    if pace.is_paced(candidate, context):
-        if pace.may_join(candidate, context, _flying(candidate, context)):
+    if max_in_flight.is_paced(candidate, context):
+        if max_in_flight.may_join(candidate, context, _flying(candidate, context)):
             return None
         return Refusal(IN_FLIGHT, f"{others[0]}; no more of its pods may move at once", Scope.WORKLOAD)
     most = f", {context.section}.victimsPerWorkload is {context.per_workload}" if len(others) > 1 else ""
@@ -142,7 +142,7 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
     starting = starting_siblings(candidate, context)
     if len(starting) < context.per_workload or moves_with_siblings(candidate.pod, context):
         return None
-    if pace.is_paced(candidate, context) and len(starting) <= len(_flying(candidate, context)):
+    if max_in_flight.is_paced(candidate, context) and len(starting) <= len(_flying(candidate, context)):
         return None  # they are replacements, which `in-flight` counts
     more = len(starting) - 1
     who = f"{starting[0]} and {more} more" if more else starting[0]
@@ -193,7 +193,11 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     if not pair:
         return None
     streak = unhelpful_streak(pair)
-    if not streak and pace.is_paced(candidate, context) and (context.purpose or pair[-1].rule == candidate.rule):
+    if (
+        not streak
+        and max_in_flight.is_paced(candidate, context)
+        and (context.purpose or pair[-1].rule == candidate.rule)
+    ):
         return None
     rest = cool_down_seconds(context.policy.eviction.cool_down, times=max(1, streak))
     left = pair[-1].at + rest - context.now
@@ -258,7 +262,7 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
     pod a second time without that wait.
     """
     moves = _moves(candidate.pod.uid, context)
-    if not moves or (len(moves) == 1 and context.purpose and pace.is_paced(candidate, context)):
+    if not moves or (len(moves) == 1 and context.purpose and max_in_flight.is_paced(candidate, context)):
         return None
     landed = max(moves[0].at, moves[0].verification.ready_at or 0.0)
     rest = cool_down_seconds(context.policy.eviction.cool_down, times=len(moves))

@@ -7,7 +7,7 @@ from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.pace import is_paced_plan
+from policies.eviction.rails.max_in_flight import is_paced_plan
 from policies.model.eviction import Limit, tightened
 from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef

@@ -17,22 +17,22 @@ from functools import cache
 from types import MappingProxyType
 from typing import Final, TypeAlias
 
-from policies.eviction import pace
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import moves_as_job
 from policies.eviction.rails import (
     cluster,
     failed_starts,
     history,
     limits,
+    max_in_flight,
     pod,
-    state,
+    stateful,
     storage,
     surge,
     work,
     workload,
 )
-from policies.eviction.surge_history import why_constraint_is_at_risk
+from policies.eviction.rails.checkpoints import moves_as_job
+from policies.eviction.rails.surge_history import why_constraint_is_at_risk
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
@@ -52,7 +52,7 @@ WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
 _NO_COOL_DOWNS: Final[Mapping[WorkloadOnNode, float]] = MappingProxyType({})
 
 
-class Hold(IntEnum):
+class RefusalDuration(IntEnum):
     """For how long a rail's refusal holds."""
 
     PACE = auto()  # it decides when pods move, not whether
@@ -104,7 +104,7 @@ class Rail:
     check: Callable[[Candidate, EvictionContext], Refusal | None]
     prose: str = ""
     _: KW_ONLY
-    hold: Hold = Hold.LASTING
+    hold: RefusalDuration = RefusalDuration.LASTING
     lasts: Callable[[Candidate, EvictionContext], bool] | None = None
     reads: Reads = Reads.OTHER
     traits: Trait = Trait.NONE
@@ -118,9 +118,9 @@ class Rail:
         # Checks run for every pod of a plan, by position, so they skip the wrapper that accepts old keywords.
         object.__setattr__(self, "check", inspect.unwrap(self.check))
 
-    def hold_on(self, candidate: Candidate, context: EvictionContext) -> Hold:
+    def hold_on(self, candidate: Candidate, context: EvictionContext) -> RefusalDuration:
         """Return for how long this rail's refusal of a candidate holds."""
-        return Hold.LASTING if self.lasts is not None and self.lasts(candidate, context) else self.hold
+        return RefusalDuration.LASTING if self.lasts is not None and self.lasts(candidate, context) else self.hold
 
 
 def _veto_never_expires(candidate: Candidate, context: EvictionContext) -> bool:
@@ -132,7 +132,7 @@ def _has_too_few_replicas(candidate: Candidate, context: EvictionContext) -> boo
     return owner is None or (owner.wanted or 0) <= context.policy.eviction.min_ready_replicas
 
 
-_BRIEF, _PACE = Hold.BRIEF, Hold.PACE
+_BRIEF, _PACE = RefusalDuration.BRIEF, RefusalDuration.PACE
 _NO_CLEAN_UP, _AT_START = Trait.NOT_FOR_CLEAN_UPS, Trait.ONLY_AT_START
 _ONLY_MOVES: Final = Trait.NOT_FOR_RESTARTS | _NO_CLEAN_UP
 _AWAITS_RECOVERY: Final = Trait.NOT_FOR_UNREADY_RESTARTS | _NO_CLEAN_UP | _AT_START
@@ -145,7 +145,7 @@ CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         cluster.READABLE,
         cluster.check_readable,
-        hold=Hold.OPEN_ENDED,
+        hold=RefusalDuration.OPEN_ENDED,
         traits=_WAITED_FOR,
         state=State.BLIND,
         protects="objects that could not be read",
@@ -171,7 +171,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(pod.SCOPE, pod.check_scope, protects="excluded namespaces", remedy="widen `scope.namespaces`"),
     Rail(pod.BARE, pod.check_bare, protects="having no controller"),
     Rail(pod.POD_GROUP, pod.check_pod_group, protects="groups that must run together"),
-    Rail(pod.JOB, pod.check_job, hold=Hold.OPEN_ENDED, reads=Reads.POD, protects="running Jobs"),
+    Rail(pod.JOB, pod.check_job, hold=RefusalDuration.OPEN_ENDED, reads=Reads.POD, protects="running Jobs"),
     Rail(pod.COMPLETED, pod.check_completed, traits=_NO_CLEAN_UP),
     Rail(pod.TERMINATING, pod.check_terminating, traits=Trait.AFTER_EVICTION),
     Rail(pod.PENDING, pod.check_pending, hold=_BRIEF, traits=_ONLY_MOVES),
@@ -180,7 +180,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         pod.VETOES,
         pod.check_vetoes,
-        hold=Hold.LONG,
+        hold=RefusalDuration.LONG,
         lasts=_veto_never_expires,
         reads=Reads.POD,
         protects="annotations that forbid eviction",
@@ -215,8 +215,8 @@ RAILS: Final[tuple[Rail, ...]] = (
         remedy='annotate the StatefulSets with `bayplan.dev/move-for-load: "true"`',
     ),
     Rail(
-        state.DATA_STORE,
-        state.check_data_store,
+        stateful.DATA_STORE,
+        stateful.check_data_store,
         reads=Reads.WORKLOAD,
         traits=_NO_CLEAN_UP,
         protects="being a data store's only replica",
@@ -233,7 +233,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         work.WORK_IN_PROGRESS,
         work.check_work_in_progress,
-        hold=Hold.OPEN_ENDED,
+        hold=RefusalDuration.OPEN_ENDED,
         lasts=work.never_seen_idle,
         traits=_NO_CLEAN_UP | Trait.NOT_FOR_UNREADY_RESTARTS,
         protects="signs of work in progress (they move only while idle)",
@@ -443,7 +443,7 @@ def refusal_in_turn(
     candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] = _NO_COOL_DOWNS
 ) -> Refusal | None:
     """Return why a plan's step will be refused in its turn. A paced step waits for its workload's earlier ones."""
-    if not (context.chosen.of_workload(context.ref(candidate)) and pace.is_paced(candidate, context)):
+    if not (context.chosen.of_workload(context.ref(candidate)) and max_in_flight.is_paced(candidate, context)):
         return first_plan_refusal(candidate, context, resting=resting)
     obstacle = surge.find_obstacle(candidate, context) if candidate.surge else None
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import keeps_checkpoints, moves_as_job, why_job_stays
+from policies.eviction.rails.checkpoints import keeps_checkpoints, moves_as_job, why_job_stays
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, opts_out
 from policies.values import pods
@@ -20,6 +20,7 @@ from policies.values.pods import (
     SAFE_TO_EVICT,
     SAFE_VOLUMES,
     Phase,
+    Pod,
     duration,
     volume_names,
 )
@@ -301,3 +302,14 @@ def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal |
     if candidate.pod.detached is None:
         return None
     return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")
+
+
+def is_evictable_kind(pod: Pod) -> bool:
+    """Return whether a pod is of a kind that may be evicted and would be recreated on another node."""
+    return (
+        pod.owner is not None
+        and not traits_of(pod.owner).per_node
+        and not pod.static
+        and pod.priority_class not in SYSTEM_CRITICAL
+        and pod.priority < SYSTEM_PRIORITY
+    )

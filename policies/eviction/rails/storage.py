@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import opts_in
-from policies.eviction.rolling_update import find_sign, is_stateless, unreleased_volumes
+from policies.eviction.rails.rolling_update import find_sign, is_stateless, unreleased_volumes
+from policies.eviction.rails.stateful import opts_in
 from policies.model.policy import Policy
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.plans import CONSOLIDATION, RELIEF, RULE

@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import find_second_writer, is_single
-from policies.eviction.surge_history import why_never_finished
-from policies.eviction.verdict.copies import Copies, check_copies, detached_labels, why_opted_out
+from policies.eviction.rails.stateful import find_second_writer, is_single
+from policies.eviction.rails.surge_history import why_never_finished
+from policies.eviction.rails.two_copies import Copies, check_copies, detached_labels, why_opted_out
 from policies.values.cluster import Cluster, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
 from policies.values.pods import Pod, is_stateful

@@ -3,8 +3,8 @@
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import opts_in
-from policies.eviction.work_in_progress import can_be_seen_idle, describe_work
+from policies.eviction.rails.stateful import opts_in
+from policies.eviction.rails.work_in_progress import can_be_seen_idle, describe_work
 from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.pods import MOVE_FOR_LOAD
 

@@ -2,10 +2,10 @@
 
 from typing import Final
 
-from policies.eviction import pace
 from policies.eviction.context import EvictionContext
-from policies.eviction.jobs import moves_as_job
-from policies.eviction.rails.state import is_single, opts_in
+from policies.eviction.rails import max_in_flight
+from policies.eviction.rails.checkpoints import moves_as_job
+from policies.eviction.rails.stateful import is_single, opts_in
 from policies.feasibility.replacement import replacement_scheduler
 from policies.model.policy import Policy
 from policies.scope import scheduler_by_enrolment
@@ -47,7 +47,7 @@ def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | N
         ref = context.ref(candidate)
         return Refusal(ROLLOUT, f"the state of {ref} is unknown{_cause(ref, context)}", Scope.WORKLOAD)
     # A Deployment seems to be scaling until it has replaced a detached pod.
-    if workload.rollout is None or pace.wave_of(candidate, context):
+    if workload.rollout is None or max_in_flight.wave_of(candidate, context):
         return None
     return Refusal(ROLLOUT, f"{workload.ref} is in a rollout: {workload.rollout}", Scope.WORKLOAD)
 
@@ -129,7 +129,9 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         return None
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
-    if left < floor and pace.is_paced_plan(context):  # its outright evictions wait until its surges have succeeded
+    if left < floor and max_in_flight.is_paced_plan(
+        context
+    ):  # its outright evictions wait until its surges have succeeded
         ready = context.view.ready_in(context.ref(candidate))
         left += sum(one.candidate.surge and one.candidate.pod.uid in ready for one in context.victims)
     if left >= floor or candidate.surge or moves_as_job(candidate.pod, context):

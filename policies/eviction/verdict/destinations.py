@@ -12,13 +12,14 @@ from typing import Final, overload
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.buoyancy.headroom import BatchMoveScores, lacks_headroom, move_effects
+from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
+from policies.buoyancy.saturation import below
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import helped, is_unhelpful
-from policies.eviction.rules import buoyancy
 from policies.eviction.spreading import must_keep_spread, spread_of
-from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, move_effects
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
     NO_USEFUL_MOVE,
@@ -29,15 +30,14 @@ from policies.eviction.verdict.intents import (
     intent_of,
 )
 from policies.eviction.verdict.nodes import closed_nodes, last_resorts
-from policies.eviction.verdict.tolerance import intolerable_nodes
+from policies.eviction.verdict.slo_limits import intolerable_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.preferences import preference_costs
 from policies.feasibility.replacement import beside_original
+from policies.model.rules.load import BUOYANCY
 from policies.scope import sick_nodes
-from policies.scoring.moves import UNCOUNTABLE_MARGIN
-from policies.scoring.resource_scores import below
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
 from policies.values.formatting import format_duration, format_headroom, format_share
@@ -290,7 +290,7 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
     compares the source with the destination and ignores the pod's usage.
     """
     score = candidate.pod_scores.get(contested)
-    return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
+    return candidate.rule == BUOYANCY and score is not None and not below(0.0, score)
 
 
 def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForecast) -> Mask:

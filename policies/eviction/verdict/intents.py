@@ -8,8 +8,8 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain, best_first
+from policies.eviction.rails.two_copies import Copies
 from policies.eviction.steering import node_at_risk, why_move_would_miss
-from policies.eviction.verdict.copies import Copies
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
 from policies.model.policy import Policy

@@ -7,6 +7,7 @@ from functools import partial
 
 import numpy as np
 
+from policies.buoyancy.headroom import lacks_headroom
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.known_load import UNKNOWN_LOAD
@@ -19,7 +20,6 @@ from policies.eviction.verdict.destinations import (
     promising_destinations,
     search_destinations,
 )
-from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
     NO_HEADROOM,
@@ -34,9 +34,9 @@ from policies.eviction.verdict.intents import (
     is_for_webhook,
     with_advice,
 )
-from policies.eviction.verdict.method import surge_or_evict
 from policies.eviction.verdict.nodes import closed_nodes, nodes_with_kept_room, why_closed
-from policies.eviction.verdict.tolerance import check_tolerated
+from policies.eviction.verdict.slo_limits import check_tolerated
+from policies.eviction.verdict.surge_or_evict import surge_or_evict
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.evictions import Action, Candidate, Refusal, Scope, Victim
 from policies.values.formatting import format_share

@@ -5,6 +5,7 @@ from typing import ClassVar, Final, Literal
 from policies.model.rules.base import RuleSettings
 from policies.values.evictions import Urgency
 
+BUOYANCY: Final = "buoyancy"
 SOFT_SLO: Final = "soft-slo"
 
 
@@ -25,4 +26,4 @@ class BuoyancyRule(RuleSettings):
     urgency: ClassVar[Urgency] = Urgency.LOAD
     built_in: ClassVar[bool] = True
 
-    type: Literal["buoyancy"] = "buoyancy"
+    type: Literal["buoyancy"] = BUOYANCY

@@ -19,7 +19,7 @@ class PlanPurpose:
     """What a plan is for: when it is made, which rails apply to it, and how its gain is checked.
 
     The planner and the executor ask a plan's purpose instead of looking at its trigger. The problem to solve for each
-    purpose is built in `descheduler/plans/posing.py`.
+    purpose is built in `descheduler/plans/problem/by_purpose.py`.
     """
 
     # The plan's trigger, and the rule in its eviction records.

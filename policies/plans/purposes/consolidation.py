@@ -4,14 +4,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
+from policies.consolidation.immovable import ImmovablePods
+from policies.consolidation.limits import under_consolidation
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict import intents
 from policies.model.plan import DAY
 from policies.model.policy import Policy
-from policies.plans.consolidation.immovable import ImmovablePods
-from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
+from policies.plans.trimming import victim_is_running
 from policies.values.cluster import is_closed
 from policies.values.evictions import Refusal, Scope
 from policies.values.handover import is_being_removed, is_deletion_candidate

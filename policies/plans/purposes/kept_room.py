@@ -8,9 +8,9 @@ from policies.eviction.verdict import intents
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
-from policies.plans.gains import victim_is_running
+from policies.plans.kept_room import moved_lately, moves_left, newly_unschedulable
 from policies.plans.purposes.base import PlanPurpose
-from policies.plans.room import moved_lately, moves_left, newly_unschedulable
+from policies.plans.trimming import victim_is_running
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
 from policies.values.plans import KEEP_ROOM, Plan, PlanAction

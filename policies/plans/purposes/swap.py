@@ -9,8 +9,8 @@ from policies.eviction.forecast import awaiting_replacement
 from policies.eviction.swaps import Swap
 from policies.eviction.verdict import intents
 from policies.model.policy import Policy, swapping_rules
+from policies.plans.pod_counts import tallies
 from policies.plans.purposes.base import PlanPurpose
-from policies.plans.tallies import tallies
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.formatting import format_duration

@@ -3,12 +3,12 @@
 from dataclasses import replace
 
 from policies.eviction.context import EvictionContext
-from policies.plans.contests import RIVAL, find_contests
+from policies.plans.competing_pods import RIVAL, find_contests
 from policies.plans.end_state import check_end_state
 from policies.plans.failures import part_for
-from policies.plans.gains import NOBODY, still_wanted
 from policies.plans.purposes.base import PlacePendingPods
 from policies.plans.reservations import kind_of
+from policies.plans.trimming import NOBODY, still_wanted
 from policies.scope import is_unbound
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope

@@ -11,8 +11,8 @@ from policies.feasibility.violations.base import Check
 from policies.feasibility.violations.listing import DEFAULT_CHECKS
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
-from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
+from policies.plans.trimming import victim_is_running
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.index import ClusterIndex

@@ -7,9 +7,9 @@ import pytest
 
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
-from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
+from policies.rules.registry import RuleInput, rules_for
 from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, HostPort, Preferences, SpreadConstraint, Toleration

@@ -4,7 +4,7 @@ import pytest
 
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
-from policies.plans.consolidation.spare import free_room
+from policies.consolidation.spare_room import free_room
 from policies.values.consolidation import Move
 from policies.values.pods import Constraints
 from tests.descheduler.consolidation.clusters import ANY_POD, HOST, cluster_of, context_of

@@ -7,12 +7,12 @@ from functools import reduce
 
 import pytest
 
-from bayplan.consolidation import describe_gain
+from bayplan.plan.consolidation import describe_gain
 from descheduler.consolidation.gains import find_gains
 from descheduler.consolidation.survey import ConsolidationInput
-from policies.plans.consolidation.immovable import ImmovablePods
-from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.consolidation.remedies import Remedies
+from policies.consolidation.immovable import ImmovablePods
+from policies.consolidation.limits import under_consolidation
+from policies.consolidation.remedies import Remedies
 from policies.values.cluster import Pdb
 from policies.values.handover import NODE_POOL
 from policies.values.pods import DO_NOT_DISRUPT, NO_EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume

@@ -7,12 +7,12 @@ import pytest
 
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
-from policies.plans.consolidation.local_data import nodes_with_data
+from policies.consolidation.local_data import nodes_with_data
 from policies.values.cluster import VOLUMES
 from policies.values.volumes import Claim
 from simulator.cluster import deployment
 from sources.kube import listing
-from sources.kube.trimming import trimmed_list
+from sources.kube.decode.trimming import trimmed_list
 from sources.kube.workloads import workloads_of
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot

@@ -7,7 +7,7 @@ import pytest
 
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
-from policies.scoring.expected_use import HISTORY_POINTS, ReplicaUse
+from policies.buoyancy.expected_use import HISTORY_POINTS, ReplicaUse
 from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.consolidation import Move
 from policies.values.evictions import Landing

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from policies.consolidation.immovable import ImmovablePods
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
-from policies.plans.consolidation.immovable import ImmovablePods
 from policies.values.cluster import CLOSED_TAINT, Pdb, Taint, WorkloadRef
 from policies.values.evictions import Landing
 from policies.values.handover import DELETION_CANDIDATE, format_time

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
+from policies.consolidation.batches import next_moves, seconds_needed
+from policies.consolidation.quiet import Trouble, unquiet_nodes, why_not_quiet
+from policies.consolidation.reopening import why_abandoned, why_overdue
 from policies.eviction.rails.order import first_refusal
-from policies.plans.consolidation.opening import why_abandoned, why_overdue
-from policies.plans.consolidation.pacing import next_moves, seconds_needed
-from policies.plans.consolidation.quiet import Trouble, unquiet_nodes, why_not_quiet
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.consolidation import Move
 from policies.values.evictions import Candidate, RecordState

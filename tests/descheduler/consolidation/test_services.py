@@ -12,8 +12,8 @@ from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.solver.opening import open_solver
+from policies.consolidation.slo_misses import MissTracker, find_misses
 from policies.eviction.context import EvictionContext
-from policies.plans.consolidation.misses import MissTracker, find_misses
 from policies.scope import workload_of
 from policies.values.tolerances import Service, Tolerances
 from simulator.clock import ManualClock

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.cycle.state import stranded_pods
-from policies.plans.claimed import PlanClaims
+from policies.plans.beside_moves import PlanClaims
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import WorkloadRef

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from descheduler.moves.rereading import ListedClusters
-from policies.eviction.rules.registry import Rule
+from policies.rules.registry import Rule
 from policies.values.evictions import Candidate, PlacementGain, Proposal
 from policies.values.signals import SignalHistory
 from tests.descheduler.cycles import refusals

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.scoring.expected_use import HISTORY_STEP
+from policies.buoyancy.expected_use import HISTORY_STEP
 from policies.values.evictions import Landing
 from simulator.kube.objects import merged, timestamp
 from sources.kube.custom_resources import encode_record

@@ -5,10 +5,10 @@ import pytest
 from descheduler.cycle.signals import measure_pods
 from descheduler.cycle.state import evaluate
 from descheduler.cycle.status import status_of
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from policies.values.status import State
 from simulator.prometheus import SequentialQueries
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.cycles import policy
 from tests.descheduler.scripted import ScriptedSignals

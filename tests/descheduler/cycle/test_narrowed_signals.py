@@ -14,14 +14,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.cycle.steps import Cycle
+from descheduler.cycle.cycle import Cycle
 from policies.eviction import choosing
-from policies.eviction.rules.registry import RULES, Rule
+from policies.rules.registry import RULES, Rule
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
-from sources.signals import narrowing
-from sources.signals.narrowing import NarrowingReader
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus import narrowing
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.prometheus.reader import PrometheusReader
 from tests.descheduler.site import Process, Site
 from tests.raw import raw_node
 

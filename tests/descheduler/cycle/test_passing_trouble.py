@@ -6,7 +6,7 @@ from policies.values.sightings import Sightings
 from simulator.cluster import deployment, spread_over_nodes
 from simulator.kube.faults import Unconnected
 from simulator.services import policy_file
-from sources.kube.sightings import MISPLACED_SINCE, MOST_STORED, decode_sightings, encode_sightings
+from sources.kube.report.misplaced_since import MISPLACED_SINCE, MOST_STORED, decode_sightings, encode_sightings
 from tests.descheduler.site import Site
 from tests.descheduler.surging import PROBE, layout, surge, surge_rights
 

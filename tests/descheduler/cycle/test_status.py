@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.reporting.reporter import encode_state
-from extender.state import decode_report
+from extender.caches import decode_report
 from policies.model.enforcing import enforcing_in
 from policies.values.status import CauseKind, State, Status
 from simulator.kube.faults import Fail

@@ -16,10 +16,11 @@ from descheduler.moves.rereading import ListedClusters
 from descheduler.reporting.decisions import DecisionKind
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import DateHeader, QueryRefused, SourceTimedOut
-from sources.signals import opening, splitting
+from sources.signals import factory
+from sources.signals.prometheus.retrying import RetryingSource
+from sources.signals.promql import splitting
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory
-from sources.signals.retrying import RetryingSource
 from sources.signals.stores import ParentStore
 from tests.backfilled import prometheus_with
 from tests.builders import GIB, NOW
@@ -89,7 +90,7 @@ class Descheduler(Process):
     @cached_property
     def reader(self):
         """The reader, which lives as long as the process."""
-        return opening.open_signals(self.site.policy, lambda: self.inventory, clock=self.site.clock)
+        return factory.open_signals(self.site.policy, lambda: self.inventory, clock=self.site.clock)
 
     def _signals(self, _loaded, inventory):
         self.inventory = inventory
@@ -133,9 +134,9 @@ class Trial:
                 trial.process.pause(trial.seconds_per_round)
             return ask_all(runner, queries, ask)
 
-        monkeypatch.setattr(opening, "PrometheusSource", Source)
+        monkeypatch.setattr(factory, "PrometheusSource", Source)
         monkeypatch.setattr(
-            opening,
+            factory,
             "RetryingSource",
             partial(RetryingSource, pause=lambda seconds: self.waited.update({threading.get_ident(): seconds})),
         )

@@ -9,7 +9,7 @@ from policies.values.surges import DETACHED, SURGE, TEMPLATE_HASH
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from sources.kube.api import ServerError
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import NOW
 from tests.policies.drains.cases import MARKS, POD, make_hold
 from tests.raw import raw_node, raw_object, raw_pod
@@ -78,7 +78,7 @@ def test_reads_are_shared_briefly_and_never_for_pods(server, clock, path, pause,
 
 
 def test_pod_that_would_lose_its_cilium_identity_is_not_detached(server, detach, monkeypatch):
-    monkeypatch.setattr("descheduler.moves.obstacles.runs_cilium", lambda _: True)
+    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: True)
     server.put(raw_object("networking.k8s.io/v1", "NetworkPolicy", "all", spec={"podSelector": {}}))
 
     assert "Cilium identity" in detach()

@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
-from descheduler.ledger import keeper as ledger
-from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.ledger import store as ledger
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
 from simulator.clock import START, ManualClock
 from simulator.kube.faults import After, Before, Fail, LostAnswer, LostRequest, Unconnected
@@ -23,12 +23,12 @@ RECORDS = "*/evictionrecords*"
 UNKNOWN = EvictionAnswer(AnswerKind.UNKNOWN, "2 s passed")
 
 
-def keeper(server: ApiServer, writer: str = "a") -> LedgerKeeper:
+def keeper(server: ApiServer, writer: str = "a") -> LedgerStore:
     """Return the ledger's keeper in one process."""
-    return LedgerKeeper(server.connect(writer), namespace="bayplan-system", writer=writer, clock=server.clock)
+    return LedgerStore(server.connect(writer), namespace="bayplan-system", writer=writer, clock=server.clock)
 
 
-def write(keeper: LedgerKeeper, name: str = "uid-web-0", state: RecordState = RecordState.INTENT) -> EvictionRecord:
+def write(keeper: LedgerStore, name: str = "uid-web-0", state: RecordState = RecordState.INTENT) -> EvictionRecord:
     """Write a record and return it."""
     return keeper.write(make_record(), name=name, state=state)
 

@@ -3,7 +3,7 @@
 import pytest
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
-from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from policies.values.evictions import Landing, RecordState, Verification
 from simulator.kube.faults import Unconnected
 from tests.descheduler.builders import make_record
@@ -33,7 +33,7 @@ def api(server):
 @pytest.fixture
 def ours(server, api):
     """Return a keeper that has just listed a ledger of many records from half an hour ago."""
-    made = LedgerKeeper(api, namespace="bayplan-system", writer="a", clock=server.clock)
+    made = LedgerStore(api, namespace="bayplan-system", writer="a", clock=server.clock)
     made.read()
     for number in range(OLD):
         write(made, f"old-{number}", RecordState.OBSERVED)

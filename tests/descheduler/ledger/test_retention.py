@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.ledger.keeper import deletable_records
+from descheduler.ledger.store import deletable_records
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS
 from policies.values.evictions import Candidate, Landing, RecordState

@@ -5,14 +5,14 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.ledger import keeper, verifying
+from descheduler.ledger import store, verifying
+from policies.buoyancy.departed_load import long_ago, read_ledger
 from policies.eviction import benefit
 from policies.eviction.context import preview_context
 from policies.eviction.forecast import awaiting_replacement, forecast_of
 from policies.eviction.rails import failed_starts
 from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.limits import evictions_in_window
-from policies.eviction.rules.departures import long_ago, read_ledger
 from policies.totals.adding import add_entries, counts_after, open_account, with_fewer_marks, with_first_moves
 from policies.totals.following import recent_moves
 from policies.totals.moves import count_aftermath, count_moves
@@ -37,7 +37,7 @@ def found_by_readers(records, cluster, *, observing):
         "limits": [evictions_in_window(candidate, limit, context) for limit in POLICY.eviction.limits],
         "recent moves": recent_moves(records, POLICY, now=NOW),
         "aftermath": [*count_aftermath(records, cluster, POLICY)],
-        "expired": [record.name for record in keeper.expired_records(records, POLICY, now=NOW)],
+        "expired": [record.name for record in store.expired_records(records, POLICY, now=NOW)],
     }
 
 
@@ -99,7 +99,7 @@ def test_departures_are_the_same_if_every_eviction_is_examined(seed, monkeypatch
 
         with monkeypatch.context() as patch:
             evictions = [record for record in version.where() if record.counts]
-            patch.setattr("policies.eviction.rules.departures._felt_since", lambda *_, all_=evictions: all_)
+            patch.setattr("policies.buoyancy.departed_load._felt_since", lambda *_, all_=evictions: all_)
             assert found == read(tuple(version))
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from descheduler.drains.starting import SharedReads, SurgeStarter
-from descheduler.moves import detaching
+from descheduler.moves.surge import patches
 from policies.values.drains import DAEMON_POD, UNCOUNTED, Drainer
 from policies.values.pods import DO_NOT_DISRUPT
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
@@ -46,9 +46,9 @@ def test_hash_and_controller_are_swapped_and_swapped_back(server, kind, stand_in
     raw = put(server, labels={TEMPLATE_HASH: None} | {kind.hash_label: "abc"}, ownerReferences=[own, other])
     owners = [own | {"controller": False}, other]
 
-    detaching.detach(server, raw, move="own/a", deadline=NOW, stand_in=stand_in)
+    patches.detach(server, raw, move="own/a", deadline=NOW, stand_in=stand_in)
     during = stored(server)["metadata"]
-    detaching.attach(server, stored(server))
+    patches.attach(server, stored(server))
     after = stored(server)["metadata"]
 
     assert during["labels"] == {"app": "web", mark: "abc"}
@@ -66,9 +66,9 @@ def test_hash_and_controller_are_swapped_and_swapped_back(server, kind, stand_in
     ],
 )
 def test_owners_annotations_outlast_a_surge(server, own, uncounting, added):
-    detaching.detach(server, put(server, annotations=own or None), move="own/a", deadline=NOW, uncounting=uncounting)
+    patches.detach(server, put(server, annotations=own or None), move="own/a", deadline=NOW, uncounting=uncounting)
     during = annotations(server)
-    detaching.attach(server, stored(server))
+    patches.attach(server, stored(server))
 
     assert during == own | {MOVE: "own/a", MOVE_DEADLINE: "2027-01-15T08:00:00.000000Z"} | (uncounting if added else {})
     assert annotations(server) == own
@@ -77,7 +77,7 @@ def test_owners_annotations_outlast_a_surge(server, own, uncounting, added):
 def test_pod_that_has_lost_all_but_its_mark_is_given_back(server):
     put(server, labels={TEMPLATE_HASH: None, DEPLOYMENT.mark: "abc"}, annotations=None, ownerReferences=None)
 
-    detaching.attach(server, detaching.read_detached(server, POD, move="own/a"))
+    patches.attach(server, patches.read_detached(server, POD, move="own/a"))
 
     assert stored(server)["metadata"]["labels"] == POD.labels
 
@@ -89,17 +89,17 @@ def test_pod_that_has_lost_all_but_its_mark_is_given_back(server):
 def test_only_live_pods_of_a_move_count_as_detached_by_it(server, fields, listed, read):
     server.put(raw_pod(labels={DETACHED: "abc"}, **fields))
 
-    assert len(detaching.list_detached(server)) == listed
-    assert bool(detaching.read_detached(server, POD, move="own/a")) is read
+    assert len(patches.list_detached(server)) == listed
+    assert bool(patches.read_detached(server, POD, move="own/a")) is read
 
 
 def test_only_a_dry_run_accepts_a_pod_that_has_changed(server):
     outdated = put(server)
-    detaching.cheapen(server, POD)
+    patches.cheapen(server, POD)
 
-    detaching.detach(server, outdated, move="own/a", deadline=NOW, dry_run=True)
+    patches.detach(server, outdated, move="own/a", deadline=NOW, dry_run=True)
     with pytest.raises(Conflict):
-        detaching.detach(server, outdated, move="own/a", deadline=NOW)
+        patches.detach(server, outdated, move="own/a", deadline=NOW)
 
     assert annotations(server) == {DELETION_COST: str(LOWEST_COST)}
 
@@ -109,7 +109,7 @@ def test_workload_stands_in_only_under_the_extended_fence(server, missing):
     server.put(raw_replica_set(replicas=0, owner=None if missing == "workload" else raw_deployment()))
     server.put(*[FENCE] * (missing != "fence"))
 
-    found = detaching.read_stand_in(server, make_pod(owner=None) if missing == "owner" else POD)
+    found = patches.read_stand_in(server, make_pod(owner=None) if missing == "owner" else POD)
 
     assert (found and found["uid"]) == (None if missing else "uid-web")
 

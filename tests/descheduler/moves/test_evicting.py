@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionGate, RetryBackoff
 from policies.values.evictions import RecordState, Refusal
@@ -141,7 +141,7 @@ def test_after_a_refusal_the_next_attempt_has_a_record_of_its_own(server: ApiSer
 
 def test_a_record_that_appears_between_list_and_create_wins(server: ApiServer, put_pod: PutPod) -> None:
     process, pod = Process(server), put_pod()
-    other = LedgerKeeper(server.connect("b"), namespace="bayplan-system", writer="b", clock=server.clock)
+    other = LedgerStore(server.connect("b"), namespace="bayplan-system", writer="b", clock=server.clock)
     draft = evicting.draft_record(victim(pod), policy_hash="")
     race = Before(lambda: other.write(draft, name="uid-web-0", state=RecordState.INTENT))
     server.faults.add(race, method="POST", path=RECORDS, user="a")

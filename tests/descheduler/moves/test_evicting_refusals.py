@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from descheduler.evictor import ApiEvictor
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import (
     STALE,
     EvictionDependencies,
@@ -39,7 +39,7 @@ def evict(server, clock, put_pod):
             draft=lambda one: draft_record(one, policy_hash=""),
         )
         deps = EvictionDependencies(
-            keeper=LedgerKeeper(server, namespace="bayplan-system", writer="a", clock=clock),
+            keeper=LedgerStore(server, namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,

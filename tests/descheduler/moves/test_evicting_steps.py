@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import (
     EvictionDependencies,
     EvictionGate,
@@ -25,7 +25,7 @@ from policies.values.surges import Surge, SurgePhase
 from simulator.clock import ManualClock
 from simulator.kube.objects import merged
 from simulator.kube.server import ApiServer
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import RESERVATIONS
 from tests.builders import NOW, make_pod
 from tests.policies.drains.cases import table
@@ -50,7 +50,7 @@ class Run:
             draft=lambda victim: draft_record(victim, policy_hash=""),
         )
         usual_deps = EvictionDependencies(
-            keeper=LedgerKeeper(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
+            keeper=LedgerStore(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.moves.undoing import Undoer
+from descheduler.moves.surge.undo import Undoer
 from descheduler.reporting.decisions import DecisionKind
 from simulator.controllers.standard import set_ready
 from simulator.kube.encoding import manifest

@@ -2,7 +2,7 @@
 
 import pytest
 
-from descheduler.moves.obstacles import PATCH_FAILED, ObstacleFinder
+from descheduler.moves.surge.obstacles import PATCH_FAILED, ObstacleFinder
 from policies.values.messages import PatchCause, cause_of
 from policies.values.workload_kinds import ROLLOUT
 from simulator.kube.faults import Fail
@@ -38,7 +38,7 @@ CASES = {
 
 @table(("given", "expected"), CASES)
 def test_obstacle(server, clock, monkeypatch, given, expected):
-    monkeypatch.setattr("descheduler.moves.obstacles.runs_cilium", lambda _: given.get("cilium", False))
+    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: given.get("cilium", False))
     labels, finder = given.get("labels", POD.labels), ObstacleFinder(server, clock=clock, namespace="own")
     server.put(raw_pod(given.get("name", POD.name), labels=labels), *given.get("around", ()))
 

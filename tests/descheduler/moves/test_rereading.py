@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from descheduler.cycle.live_snapshot import take_live_snapshot
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from descheduler.moves.rereading import ContextReader, ControlsReader, ListedClusters
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import KnownLoad

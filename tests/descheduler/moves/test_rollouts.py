@@ -103,7 +103,7 @@ def test_a_pdb_that_goes_by_the_scale_forbids_it(budget):
 
 
 def test_cilium_forbids_it(monkeypatch):
-    monkeypatch.setattr("descheduler.moves.obstacles.runs_cilium", lambda _: True)
+    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: True)
 
     assert "Cilium identity" in why_it_stays(rollout())
 

@@ -1,11 +1,11 @@
-"""Each check of the `Mover` by itself, without a cycle that would have refused the move earlier."""
+"""Each check of the `SurgeRunner` by itself, without a cycle that would have refused the move earlier."""
 
 import pytest
 
 from descheduler.evictor import AnswerKind
-from descheduler.moves import detaching
 from descheduler.moves.evicting import draft_record
-from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.moves.surge import patches
+from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.model.drains import Drains
 from policies.values.controls import Pause
 from policies.values.drains import HoldPhase
@@ -13,7 +13,7 @@ from policies.values.evictions import RecordState, Refusal
 from policies.values.surges import MOVE, Autoscaler, Cause, SurgePhase
 from simulator.kube.faults import Fail, Unconnected
 from simulator.kube.objects import Failure, merged
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
 from sources.kube.leases import encode_pause
 from tests.descheduler.acts import victim
@@ -202,12 +202,12 @@ def test_no_second_surge_once_a_third_pod_has_turned_unready():
 
 @pytest.mark.parametrize(("seconds", "detached"), [(1, True), (2, False)])
 def test_pod_that_is_older_than_the_patch_ends_the_surge_only_if_that_was_held_up(move, monkeypatch, seconds, detached):
-    patch = detaching.detach
+    patch = patches.detach
 
     def patch_late(*args, **more):
         patch(*args, **more)
         return move.record.surge.started_at + seconds
 
-    monkeypatch.setattr(detaching, "detach", patch_late)
+    monkeypatch.setattr(patches, "detach", patch_late)
 
     assert move.start() is detached

@@ -10,7 +10,7 @@ from policies.values.drains import HoldPhase, mark_of
 from policies.values.surges import MOVE, TEMPLATE_HASH, Cause, SurgePhase
 from simulator.kube.faults import Fail, LostRequest, Unconnected
 from simulator.kube.objects import Failure, merged
-from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
 from tests.descheduler.acts import EVICTIONS, RECORDS
 from tests.descheduler.moves.test_surging import Move

@@ -4,8 +4,8 @@ import math
 
 import pytest
 
-from descheduler.moves import detaching
-from policies.eviction.surge_steps import in_phase
+from descheduler.moves.surge import patches
+from policies.surge.state_machine import in_phase
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DELETION_COST, LOWEST_COST, Cause
 from simulator.kube.faults import Before, Fail
@@ -25,7 +25,7 @@ def basic_fence(monkeypatch):
     def deny(*_):
         raise Forbidden(403, message="Bayplan may change only the annotations …")
 
-    monkeypatch.setattr(detaching, "cheapen", deny)
+    monkeypatch.setattr(patches, "cheapen", deny)
 
 
 def landed(replicas=3):
@@ -322,7 +322,7 @@ def test_undo_waits_while_a_rollout_lacks_a_pod_that_it_counted_on(unavailable, 
 
 
 def test_surge_whose_patch_a_siblings_successor_has_overtaken_costs_only_its_own_replacement(monkeypatch):
-    site, before, detach = single(replicas=3), set(), detaching.detach
+    site, before, detach = single(replicas=3), set(), patches.detach
     process = site.process()
 
     def held_up(*arguments, **how):
@@ -332,7 +332,7 @@ def test_surge_whose_patch_a_siblings_successor_has_overtaken_costs_only_its_own
             process.pause(4)
         return detach(*arguments, **how)
 
-    monkeypatch.setattr(detaching, "detach", held_up)
+    monkeypatch.setattr(patches, "detach", held_up)
     process.run()
     CHANGES["paused"](site)
     process.run(after=15)

@@ -186,7 +186,7 @@ def test_under_the_extended_fence_the_deployment_controls_the_pod_and_a_cordon_u
     ("policies", "extended", "surges"), [(True, False, False), (False, False, True), (True, True, True)]
 )
 def test_basic_mark_is_not_put_on_a_pod_whose_cilium_identity_matters(policies, extended, surges, monkeypatch):
-    monkeypatch.setattr("descheduler.moves.obstacles.runs_cilium", lambda _: True)
+    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: True)
     site = extend_fence(single()) if extended else single()
     if policies:
         site.server.put(manifest("networkpolicies", name="all") | {"spec": {"podSelector": {}}})

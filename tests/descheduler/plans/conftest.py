@@ -2,7 +2,7 @@
 
 import pytest
 
-from descheduler.plans.replicas import Replicas
+from descheduler.plans.extender_leases import Replicas
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from tests.descheduler.plans.site import OWN

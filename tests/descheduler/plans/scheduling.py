@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final
 
-from extender.polling import Sources
+from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from policies.model.loading import LoadedPolicy
 from policies.values.plans import Plan

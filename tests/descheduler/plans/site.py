@@ -10,15 +10,15 @@ from dataclasses import dataclass, field
 from threading import Event
 from typing import Any
 
-from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.plans.cluster_view import ListingClusterReader, ScalableOwnersReader
-from descheduler.plans.context import PlanDependencies, PlanMetrics
+from descheduler.plans.dependencies import PlanDependencies, PlanMetrics
+from descheduler.plans.extender_leases import Replicas
 from descheduler.plans.planner import Planner
-from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue
-from descheduler.plans.solving import PlanningResult, PlanSolver
-from descheduler.plans.store import PlanStore, SlotKeeper
+from descheduler.plans.solve.request_solver import PlanningResult, PlanSolver
+from descheduler.plans.store import PlanSlotStore, PlanStore
 from descheduler.process.leader_election import Elector, LeaseSettings
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
@@ -199,7 +199,7 @@ class Process:
         self.metrics = Metrics()
         holder = f"{name}-{random.random()}"
         self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=holder), clock=site.clock)
-        self.slot = SlotKeeper(api, namespace=OWN, holder=holder, clock=site.clock)
+        self.slot = PlanSlotStore(api, namespace=OWN, holder=holder, clock=site.clock)
         self.replicas = Replicas(api, namespace=OWN, clock=site.clock)
         self.gate = EvictionGate()
         self.queue = PlanRequestQueue()
@@ -212,7 +212,7 @@ class Process:
             store=PlanStore(api, namespace=OWN, clock=site.clock),
             slot=self.slot,
             replicas=self.replicas,
-            keeper=LedgerKeeper(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
+            keeper=LedgerStore(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
             events=EventWriter(api, instance=name, clock=site.clock),
             reporter=Reporter(api, namespace=OWN),
             metrics=PlanMetrics(self.metrics.registry),

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.posing import ComputedPlan
+from descheduler.plans.problem.by_purpose import ComputedPlan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import open_solver, options_of
 from policies.values.cluster import Cluster

@@ -4,7 +4,7 @@ from threading import Event
 
 import pytest
 
-from descheduler.plans.effort import pods_to_judge
+from descheduler.plans.problem.yielding import pods_to_judge
 from policies.eviction.context import preview_context
 from policies.model.loading import load_preset
 from policies.values.cluster import Cluster, Node

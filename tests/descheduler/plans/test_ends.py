@@ -150,7 +150,7 @@ def test_end_whose_writing_fails_is_written_later_with_its_own_reason() -> None:
 
 def test_no_word_is_without_a_way_to_it() -> None:
     folder = ROOT / "descheduler" / "plans"
-    source = "\n".join(file.read_text() for file in folder.glob("*.py"))
+    source = "\n".join(file.read_text() for file in folder.rglob("*.py"))
 
     words = set(re.findall(r'word="([a-z-]+)"', source))
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from descheduler.plans.nominations import pending_nominations
+from descheduler.plans.execution.nominations import pending_nominations
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, Quota
 from simulator.kube.rbac import Rights, rights_of

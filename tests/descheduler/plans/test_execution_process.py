@@ -2,7 +2,7 @@
 
 import pytest
 
-from descheduler.plans.guard import retry_transient
+from descheduler.plans.execution.guard import retry_transient
 from descheduler.plans.outcome import StopReason
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import Before

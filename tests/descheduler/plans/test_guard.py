@@ -7,7 +7,7 @@ import pytest
 
 from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import STALE
-from descheduler.plans.guard import (
+from descheduler.plans.execution.guard import (
     AbortWatcher,
     BlockingSolveStop,
     GuardedEvictor,
@@ -16,9 +16,9 @@ from descheduler.plans.guard import (
     RepairStop,
     retry_transient,
 )
-from descheduler.plans.installation import install
+from descheduler.plans.execution.installation import install
 from descheduler.plans.outcome import StopReason
-from policies.plans.gains import ABSENT
+from policies.plans.trimming import ABSENT
 from policies.values.controls import Pause
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import After, Fail, LostAnswer, LostRequest, Unconnected

@@ -7,8 +7,8 @@ from threading import Event
 import pytest
 
 from descheduler.evictor import AnswerKind
-from descheduler.plans.context import PlanDependencies
-from descheduler.plans.guard import (
+from descheduler.plans.dependencies import PlanDependencies
+from descheduler.plans.execution.guard import (
     AbortWatcher,
     BlockingSolveStop,
     GuardedEvictor,
@@ -17,9 +17,9 @@ from descheduler.plans.guard import (
     RepairStop,
     retry_transient,
 )
-from descheduler.plans.installation import install
+from descheduler.plans.execution.installation import install
+from descheduler.plans.execution.surges import PlanSurges
 from descheduler.plans.outcome import StopReason
-from descheduler.plans.surges import PlanSurges
 from policies.eviction.known_load import Samples
 from policies.model.eviction import Steering
 from policies.plans.purposes.base import PlacePendingPods
@@ -306,7 +306,7 @@ def test_companion_follows_an_evicted_pod_at_once(guard, monkeypatch, then, expe
 def test_companions_go_once_all_are_replaced_and_have_passed_the_rails(guard, monkeypatch):
     def refusals(vetoed="", **phases):
         monkeypatch.setattr(
-            "descheduler.plans.surges.last_refusal",
+            "descheduler.plans.execution.surges.last_refusal",
             lambda candidate, _: Refusal("veto", "no") if candidate.pod.name == vetoed else None,
         )
         run = follow_together(guard, monkeypatch, **{"a": "Landed", "b": "Landed"} | phases)
@@ -333,9 +333,9 @@ def test_only_open_surges_are_spared(guard, monkeypatch):
 def test_other_half_of_a_swap_is_judged_by_new_load_and_with_this_surge(guard, monkeypatch, purpose, expected):
     seen = []
     monkeypatch.setattr(PlanDependencies, "reread", lambda *_, load: seen.append(load) or make_situation())
-    monkeypatch.setattr("descheduler.plans.surges.last_refusal", lambda *_: None)
+    monkeypatch.setattr("descheduler.plans.execution.surges.last_refusal", lambda *_: None)
     monkeypatch.setattr(
-        "descheduler.plans.surges.check_awaited_room",
+        "descheduler.plans.execution.surges.check_awaited_room",
         lambda _plan, _node, context, _purpose: seen.append([one.name for one in context.records]),
     )
     monkeypatch.setattr(PlanDependencies, "measure_plan", lambda *_: "measured")

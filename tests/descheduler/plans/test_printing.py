@@ -10,9 +10,9 @@ import pytest
 from rich.console import Console
 
 from descheduler.plans.dry_run import PricePoint
-from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.printing import PROOFS, ObjectiveRow, as_json, print_tables, rows
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
+from descheduler.plans.problem.by_purpose import NOTHING_PENDING, ComputedPlan
 from descheduler.solver.solution import Proof, Solution, doing_nothing
 from policies.values.evictions import Refusal
 from tests.builders import make_cluster, make_node, make_pod

@@ -7,7 +7,7 @@ import pytest
 
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.requests import PlanRequest, relief_request
-from descheduler.plans.solving import PlanningResult
+from descheduler.plans.solve.request_solver import PlanningResult
 from policies.model.plan import Plan
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import hot

@@ -10,9 +10,9 @@ from click.testing import CliRunner
 from pydantic import ValidationError
 
 from bayplan.cli import main
-from descheduler.plans.posing import SolveInput
+from descheduler.plans.problem.by_purpose import SolveInput
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue
-from descheduler.plans.solving import PlanSolver
+from descheduler.plans.solve.request_solver import PlanSolver
 from descheduler.solver.opening import in_process
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room

@@ -6,7 +6,7 @@ from threading import Event
 import pytest
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.shortlist import shortlisted_pods
+from descheduler.plans.problem.shortlist import shortlisted_pods
 from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.solution import Proof
 from policies.eviction.context import preview_context

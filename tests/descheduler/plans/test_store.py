@@ -5,14 +5,14 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.plans.store import PlanStore, SlotKeeper, SlotTaken, closed
+from descheduler.plans.store import PlanSlotStore, PlanStore, SlotTaken, closed
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, PlanProgress
 from simulator.clock import ManualClock
 from simulator.kube.faults import Before, Delayed, Fail, LostAnswer, LostRequest
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import decode_slot
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode.fields import MalformedObject
 
 OWN = "bayplan-system"
 ENTRY = PlanEntry(action=PlanAction.PLACE, namespace="shop", pod="web-0", uid="u1", target="n1")
@@ -151,12 +151,12 @@ PLAN = Plan(name="plan-1", uid="u1", revision=1)
 
 
 @pytest.fixture
-def keeper(server: ApiServer, clock: ManualClock) -> SlotKeeper:
-    return SlotKeeper(server.connect("a"), namespace=OWN, holder="a", clock=clock)
+def keeper(server: ApiServer, clock: ManualClock) -> PlanSlotStore:
+    return PlanSlotStore(server.connect("a"), namespace=OWN, holder="a", clock=clock)
 
 
-def other(server: ApiServer, clock: ManualClock) -> SlotKeeper:
-    return SlotKeeper(server.connect("b"), namespace=OWN, holder="b", clock=clock)
+def other(server: ApiServer, clock: ManualClock) -> PlanSlotStore:
+    return PlanSlotStore(server.connect("b"), namespace=OWN, holder="b", clock=clock)
 
 
 def renewal(server: ApiServer) -> int:
@@ -165,21 +165,21 @@ def renewal(server: ApiServer) -> int:
     return decode_slot(found).renewal
 
 
-def test_first_plan_makes_the_slot(keeper: SlotKeeper) -> None:
+def test_first_plan_makes_the_slot(keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
 
     seen = keeper.read()
     assert (seen.plan, seen.version, seen.holder) == ("plan-1", "u1/1", "a")
 
 
-def test_plan_of_somebody_else_is_not_pushed_out(server: ApiServer, clock: ManualClock, keeper: SlotKeeper) -> None:
+def test_plan_of_somebody_else_is_not_pushed_out(server: ApiServer, clock: ManualClock, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
 
     with pytest.raises(SlotTaken, match="holds plan plan-1, owned by a"):
         other(server, clock).take(Plan(name="plan-2", uid="u2"))
 
 
-def test_next_revision_takes_the_place_of_the_one_before(keeper: SlotKeeper) -> None:
+def test_next_revision_takes_the_place_of_the_one_before(keeper: PlanSlotStore) -> None:
     keeper.take(Plan(name="plan-1", uid="u1", revision=0))
 
     keeper.take(PLAN)
@@ -188,7 +188,7 @@ def test_next_revision_takes_the_place_of_the_one_before(keeper: SlotKeeper) -> 
 
 
 def test_each_renewal_changes_the_slot_and_counts_from_its_start(
-    server: ApiServer, clock: ManualClock, keeper: SlotKeeper
+    server: ApiServer, clock: ManualClock, keeper: PlanSlotStore
 ) -> None:
     keeper.take(PLAN)
     before = renewal(server)
@@ -201,7 +201,7 @@ def test_each_renewal_changes_the_slot_and_counts_from_its_start(
     assert keeper.renewed_for() == pytest.approx(1.5)
 
 
-def test_failed_renewal_confirms_nothing(server: ApiServer, clock: ManualClock, keeper: SlotKeeper) -> None:
+def test_failed_renewal_confirms_nothing(server: ApiServer, clock: ManualClock, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     server.faults.add(Fail(Failure(500, "InternalError", "no")), method="PUT")
     clock.advance(1)
@@ -212,7 +212,7 @@ def test_failed_renewal_confirms_nothing(server: ApiServer, clock: ManualClock, 
     assert keeper.renew()
 
 
-def test_lost_answer_of_a_renewal_is_found_out_by_the_next_one(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_lost_answer_of_a_renewal_is_found_out_by_the_next_one(server: ApiServer, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     server.faults.add(LostAnswer(), method="PUT")
 
@@ -222,7 +222,7 @@ def test_lost_answer_of_a_renewal_is_found_out_by_the_next_one(server: ApiServer
     assert keeper.renewed_for() == 0
 
 
-def test_slot_that_was_taken_away_is_not_renewed(server: ApiServer, clock: ManualClock, keeper: SlotKeeper) -> None:
+def test_slot_that_was_taken_away_is_not_renewed(server: ApiServer, clock: ManualClock, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     rival = other(server, clock)
     assert rival.clear(leads=lambda: True).plan == "plan-1"
@@ -234,7 +234,7 @@ def test_slot_that_was_taken_away_is_not_renewed(server: ApiServer, clock: Manua
     assert rival.read().plan == "plan-2"
 
 
-def test_plan_that_was_put_in_by_a_lost_request_is_not_believed(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_plan_that_was_put_in_by_a_lost_request_is_not_believed(server: ApiServer, keeper: PlanSlotStore) -> None:
     server.faults.add(LostRequest(), method="POST")
 
     with pytest.raises(Exception, match="no answer within"):
@@ -244,7 +244,7 @@ def test_plan_that_was_put_in_by_a_lost_request_is_not_believed(server: ApiServe
     assert keeper.renewed_for() == math.inf
 
 
-def test_freeing_empties_what_a_lost_answer_left_behind(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_freeing_empties_what_a_lost_answer_left_behind(server: ApiServer, keeper: PlanSlotStore) -> None:
     server.faults.add(LostAnswer(), method="POST")
     with pytest.raises(Exception, match="no answer within"):
         keeper.take(PLAN)
@@ -255,7 +255,7 @@ def test_freeing_empties_what_a_lost_answer_left_behind(server: ApiServer, keepe
 
 
 def test_freeing_leaves_the_plan_of_somebody_else_alone(
-    server: ApiServer, clock: ManualClock, keeper: SlotKeeper
+    server: ApiServer, clock: ManualClock, keeper: PlanSlotStore
 ) -> None:
     other(server, clock).take(Plan(name="plan-2", uid="u2"))
 
@@ -264,7 +264,7 @@ def test_freeing_leaves_the_plan_of_somebody_else_alone(
     assert keeper.read().plan == "plan-2"
 
 
-def test_own_plan_that_stayed_behind_is_pushed_out(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_own_plan_that_stayed_behind_is_pushed_out(server: ApiServer, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     server.faults.add(Fail(Failure(500, "InternalError", "no")), method="GET")
     keeper.free()
@@ -274,7 +274,7 @@ def test_own_plan_that_stayed_behind_is_pushed_out(server: ApiServer, keeper: Sl
     assert keeper.read().plan == "plan-2"
 
 
-def test_slot_that_is_not_found_for_a_moment_is_not_taken_for_free(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_slot_that_is_not_found_for_a_moment_is_not_taken_for_free(server: ApiServer, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     server.faults.add(Fail(Failure(404, "NotFound", "the server could not find the requested resource")))
 
@@ -283,7 +283,7 @@ def test_slot_that_is_not_found_for_a_moment_is_not_taken_for_free(server: ApiSe
     assert keeper.read().plan == "plan-1"
 
 
-def test_slot_that_cannot_be_freed_is_not_held_any_more(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_slot_that_cannot_be_freed_is_not_held_any_more(server: ApiServer, keeper: PlanSlotStore) -> None:
     keeper.take(PLAN)
     server.faults.add(Fail(Failure(500, "InternalError", "no")), method="GET")
 
@@ -293,6 +293,6 @@ def test_slot_that_cannot_be_freed_is_not_held_any_more(server: ApiServer, keepe
     assert not keeper.renew()
 
 
-def test_clearing_an_empty_slot_writes_nothing(server: ApiServer, keeper: SlotKeeper) -> None:
+def test_clearing_an_empty_slot_writes_nothing(server: ApiServer, keeper: PlanSlotStore) -> None:
     assert keeper.clear(leads=lambda: True).plan is None
     assert [call.verb for call in server.calls] == ["get"]

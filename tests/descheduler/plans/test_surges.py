@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.plans.solving import PlanSolver
+from descheduler.plans.solve.request_solver import PlanSolver
 from descheduler.solver.opening import open_solver
 from policies.plans.surges import order_surges, why_order_fails
 from policies.plans.validation import validate_plan

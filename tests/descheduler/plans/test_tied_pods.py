@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.partition import PodPartition
-from descheduler.plans.tied_pods import with_tied_pods
+from descheduler.plans.problem.node_bound_pods import with_tied_pods
+from descheduler.plans.problem.partition import PodPartition
 from descheduler.solver.opening import open_solver
 from policies.plans.progress import progress
 from policies.plans.validation import validate_plan

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.posing import ComputedPlan
-from descheduler.plans.solving import PlanSolver
-from descheduler.plans.why_not import explain
+from descheduler.plans.problem.by_purpose import ComputedPlan
+from descheduler.plans.solve.request_solver import PlanSolver
+from descheduler.plans.solve.why_not import explain
 from descheduler.solver.opening import in_process
 from descheduler.solver.solution import Proof
 from policies.model.eviction import Limit

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from descheduler.cycle.steps import Cycle
+from descheduler.cycle.cycle import Cycle
 from descheduler.plans.planner import Planner
 from descheduler.plans.requests import PlanRequest
 from descheduler.process.probes import ProbeCallbacks, ProbeServer

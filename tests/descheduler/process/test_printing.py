@@ -6,7 +6,7 @@ import json
 import pytest
 from rich.console import Console
 
-from descheduler.plans.solving import PlanningResult
+from descheduler.plans.solve.request_solver import PlanningResult
 from descheduler.process import printing
 from descheduler.reporting.decisions import CycleResult
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase

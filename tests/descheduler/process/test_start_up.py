@@ -7,7 +7,7 @@ from threading import Event
 import pytest
 
 from descheduler.process.service import DeschedulerConfig, Process
-from extender.polling import Sources
+from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock
 from simulator.cluster import node

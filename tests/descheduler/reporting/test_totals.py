@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from descheduler.cycle.totals import TotalsKeeper
+from descheduler.cycle.totals import TotalsCounter
 from descheduler.reporting.totals import _MOST_BYTES, with_totals
 from policies.totals.adding import add_entries, open_account
 from policies.totals.following import MOST_FOLLOWED
@@ -15,7 +15,7 @@ from policies.values.gains import Followed, FollowedMove, Miss
 from policies.values.totals import DAY, Entry, Figure
 from simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from simulator.kube.objects import merged
-from sources.kube.totals import DAILY_TOTALS, decode_account, decode_daily_totals
+from sources.kube.report.totals import DAILY_TOTALS, decode_account, decode_daily_totals
 from tests.descheduler.cycles import hot
 from tests.descheduler.site import OWN
 from tests.totals import totals_in
@@ -139,7 +139,7 @@ def test_damaged_totals_are_unknown_and_then_begin_anew(damage, caplog):
 
 @pytest.mark.expects_traceback("daily totals: ZeroDivisionError")
 def test_an_error_in_counting_stops_neither_the_move_nor_the_report(monkeypatch):
-    monkeypatch.setattr(TotalsKeeper, "count", lambda *_, **__: 1 / 0)
+    monkeypatch.setattr(TotalsCounter, "count", lambda *_, **__: 1 / 0)
     site = hot()
 
     site.process().run()

@@ -4,8 +4,8 @@ import threading
 
 import pytest
 
-from descheduler.plans.from_solution import to_plan
-from descheduler.plans.problem import build
+from descheduler.plans.problem.builder import build
+from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.solution import Options, Solution
 from policies.values.cluster import Cluster

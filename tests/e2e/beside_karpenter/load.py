@@ -7,7 +7,7 @@ from controlplane.exporter import Exporter
 from controlplane.karpenter import INSTANCE_TYPE
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
-from policies.scoring.expected_use import history_times
+from policies.buoyancy.expected_use import history_times
 from simulator.kube.objects import seconds
 from tests.e2e.beside_karpenter.cluster import AGE
 from tests.e2e.beside_karpenter.layout import TYPES

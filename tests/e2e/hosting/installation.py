@@ -12,7 +12,7 @@ from bayplan.cli import main
 from controlplane.waiting import http_ok, wait_until
 from launching.cluster_objects import PODS, RECORDS, REPORT
 from policies.model.loading import load
-from sources.kube.sightings import MISPLACED_SINCE
+from sources.kube.report.misplaced_since import MISPLACED_SINCE
 from tests.manifests import NAMESPACE
 
 _ADMIN_PORT = 8889

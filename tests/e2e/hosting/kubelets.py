@@ -11,7 +11,7 @@ import requests
 from controlplane import objects
 from controlplane.api import ApiRefusedError
 from simulator.kube.objects import seconds, timestamp
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from tests.e2e import isolated
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.containers import PodSandbox, is_runnable

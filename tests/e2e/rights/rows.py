@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from descheduler.reporting.events import COMPONENT
-from extender.waking import ANNOTATION
+from extender.waiting.requeue import ANNOTATION
 from policies.values.steering import CONFIGURATION, GATE, PROBE_EVENT
 from sources.kube.enrolment import PROBE
 from sources.kube.leases import PAUSE, leases_path

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.arrivals import overloading_surges
+from policies.rules.load.arriving_load import overloading_surges
 from policies.values.evictions import Candidate, RecordState, Verification
 from policies.values.surges import Surge, SurgePhase
 from tests.builders import make_pod

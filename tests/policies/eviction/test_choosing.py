@@ -6,7 +6,7 @@ import pytest
 
 from policies.eviction.choosing import choose
 from policies.eviction.known_load import Samples
-from policies.eviction.unlisted import listed_proposals, unlisted_proposals
+from policies.eviction.observed_namespaces import listed_proposals, unlisted_proposals
 from policies.eviction.verdict.judging import recheck
 from policies.model.eviction import Limit
 from policies.model.plan import Plan

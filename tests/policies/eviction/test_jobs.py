@@ -9,7 +9,7 @@ import pytest
 from bayplan.assess.hold_reasons import describe_hold
 from descheduler.ledger.verifying import verify
 from policies.eviction.context import preview_context
-from policies.eviction.jobs import evictions_left, moves_as_job, moves_with_siblings, with_willing_jobs
+from policies.eviction.rails.checkpoints import evictions_left, moves_as_job, moves_with_siblings, with_willing_jobs
 from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.pod import check_job
 from policies.model.loading import load, load_preset
@@ -18,8 +18,8 @@ from policies.values.evictions import Candidate, Landing, Victim
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE
 from policies.values.pods import CHECKPOINTS, DEFAULT_SCHEDULER, INDEX_FAILURES, Owner, Phase
 from simulator.cluster import as_job, deployment
-from sources.kube.decode_controllers import decode_job
-from sources.kube.trimming import trimmed_list
+from sources.kube.decode.controllers import decode_job
+from sources.kube.decode.trimming import trimmed_list
 from sources.kube.workloads import assemble_cluster
 from tests.builders import NOW, make_pod
 from tests.descheduler.builders import make_record

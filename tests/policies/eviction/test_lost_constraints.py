@@ -4,17 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.ledger.keeper import deletable_records
-from policies.eviction.lost_constraints import find_lost_constraint
-from policies.eviction.obstacles import lasting_refusals
-from policies.eviction.surge_history import why_constraint_is_at_risk
+from descheduler.ledger.store import deletable_records
+from policies.eviction.rails.lost_constraints import find_lost_constraint
+from policies.eviction.rails.surge_history import why_constraint_is_at_risk
+from policies.explain.evaluation import lasting_refusals
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, Owner
 from policies.values.steering import Preference
 from policies.values.surges import Cause, Surge, SurgePhase
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.preferred_terms import with_preference
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.policies.situations import make_policy, make_record, make_situation

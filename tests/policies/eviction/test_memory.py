@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 
 from descheduler.cycle.state import evaluate, propose
-from descheduler.ledger.keeper import Ledger
+from descheduler.ledger.store import Ledger
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import EvictionCase, judge_eviction
-from policies.eviction.rules import analysis
-from policies.eviction.rules.registry import rules_for
+from policies.explain.evaluation import EvictionCase, judge_eviction
 from policies.model.loading import load
+from policies.rules import analysis
+from policies.rules.registry import rules_for
 from policies.values.evictions import Landing
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, SignalHistory, Traces

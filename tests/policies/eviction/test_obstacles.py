@@ -3,8 +3,8 @@
 import pytest
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.remedies import opt_in_command
+from policies.explain.evaluation import EvictionCase, judge_eviction
 from policies.model.loading import load_preset
 from policies.values.cluster import Taint
 from policies.values.pods import MOVE_FOR_LOAD

@@ -4,13 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.own_limits import limit_troubles, pods_to_check_for_pressure
-from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.analysis import analyse_signals, resources_to_query, with_pod_use
+from policies.rules.analysis import analyse_signals, resources_to_query, with_pod_use
+from policies.rules.load import overloaded_nodes
+from policies.rules.load.throttling import limit_troubles, pods_to_check_for_pressure
+from policies.rules.slo import soft_slo
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, Traces
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from tests.builders import make_node, make_pod
 from tests.policies.eviction.rules.breaches import WEB, breached
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
@@ -28,7 +29,7 @@ def propose(*, use, cores, past=Traces(), ready=True):  # noqa: B008  # frozen
     policy = make_policy("cpu", signal={"pressure": "q"})
     analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
     pods = make_grid({"default/limited": [cores], "default/other": [2.0]})
-    return buoyancy.propose(with_pod_use(replace(analysis, past_cpu=past), {"cpu": pods}))
+    return overloaded_nodes.propose(with_pod_use(replace(analysis, past_cpu=past), {"cpu": pods}))
 
 
 def used(*cores):
@@ -76,7 +77,7 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     ],
 )
 def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses, refused):
-    assert rails(buoyancy.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
+    assert rails(overloaded_nodes.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
 
 
 @pytest.mark.parametrize(
@@ -96,7 +97,7 @@ def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses,
 def test_the_pods_own_pressure_tells_throttling_from_contention(use, own, others, refused):
     waits = Traces(times=make_times(40), use=make_grid({"default/limited-0": own, "default/other": others}))
 
-    proposals = buoyancy.propose(replace(beside_limits(16, 100, [use]), pod_pressure=waits))
+    proposals = overloaded_nodes.propose(replace(beside_limits(16, 100, [use]), pod_pressure=waits))
 
     assert rails(proposals) == ["own-limit"] * refused
 

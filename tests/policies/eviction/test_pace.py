@@ -4,17 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.pace import may_join, most_at_once, open_surges, spare_pods, wave_of
 from policies.eviction.rails.failed_starts import find_rest
 from policies.eviction.rails.history import check_cool_down, check_in_flight, check_just_moved, check_starting
 from policies.eviction.rails.limits import check_limits
+from policies.eviction.rails.max_in_flight import may_join, most_at_once, open_surges, spare_pods, wave_of
 from policies.eviction.rails.order import check_max_grace, refusal_in_turn
+from policies.eviction.rails.two_copies import Copies, check_copies
 from policies.eviction.rails.workload import check_ready_floor
-from policies.eviction.surge_steps import next_step
-from policies.eviction.verdict.copies import Copies, check_copies
 from policies.model.loading import load
 from policies.plans.purposes.base import RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS
+from policies.surge.state_machine import next_step
 from policies.values.evictions import Landing, RecordState, Verification, Victim
 from policies.values.pods import Constraints, SpreadConstraint
 from policies.values.surges import SURGE, TEMPLATE_HASH, Autoscaler, Cause, Detachment, Strategy, Surge, SurgePhase

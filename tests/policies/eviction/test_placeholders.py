@@ -10,7 +10,7 @@ from policies.eviction.verdict.judging import recheck
 from policies.values.cluster import Pdb
 from policies.values.pods import Owner
 from policies.values.resources import LabelSelector
-from sources.kube.decode_pods import decode_lean_pod, decode_pod
+from sources.kube.decode.pods import decode_lean_pod, decode_pod
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.situations import chosen, make_policy, make_proposal, make_replicas, make_situation, make_standings
 from tests.raw import raw_pod

@@ -5,13 +5,12 @@ from dataclasses import replace
 import pytest
 
 from descheduler.ledger.verifying import verify
-from policies.eviction import surge_history
-from policies.eviction.rails import outages
+from policies.eviction.rails import failure_scope, surge_history
 from policies.eviction.rails.failed_starts import LandingTimes, overdue_records
 from policies.eviction.rails.history import is_in_flight, starting_siblings
+from policies.eviction.rails.two_copies import Copies, check_copies
 from policies.eviction.slow_starts import time_to_start
-from policies.eviction.surge_steps import after_refusal, begin, cause_of_ending, next_step
-from policies.eviction.verdict.copies import Copies, check_copies
+from policies.surge.state_machine import after_refusal, begin, cause_of_ending, next_step
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Landing, RecordState, Refusal, Verification
 from policies.values.health import ContainerHealth, PodCondition, PodHealth
@@ -222,6 +221,6 @@ def test_the_breaker_counts_a_pod_as_stuck_only_once_its_time_is_over(allowed, s
     context = with_new_pod(allowed, seconds, new)
     failed_at = {WorkloadRef("Deployment", "default", "other"): NOW - 3 * HOUR}
 
-    new_pods = vars(outages)["_new_pods"](context, besides=failed_at)
+    new_pods = vars(failure_scope)["_new_pods"](context, besides=failed_at)
 
     assert len(new_pods.stuck) == (0 if starts else 1)

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.overload_gain import OverloadGain
@@ -12,7 +13,6 @@ from policies.eviction.swaps import find_swaps
 from policies.eviction.verdict.destinations import search_destinations
 from policies.feasibility.preferences import ZONE
 from policies.model.policy import Steering
-from policies.scoring.overload import RiskModel
 from policies.values.controls import Controls
 from policies.values.evictions import Proposal, Victim
 from policies.values.pods import Constraints, Preferences

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction import surge_steps
-from policies.eviction.needless_surges import needless_surges
+from policies.surge import state_machine
+from policies.surge.needless import needless_surges
 from policies.values.cluster import NodeCondition
 from policies.values.controls import Controls
 from policies.values.evictions import Landing, Refusal, as_evidence
@@ -45,7 +45,7 @@ def step(given):
     before = record(pod_uid=POD.uid, **given.pop("record", {}))
     before = replace(before, surge=replace(before.surge, generation=0, **given.pop("surge", {})))
     state = given.pop("state", {})
-    return surge_steps.next_step(before, surge_steps.MoveState(context=scene(given)[1], **state))
+    return state_machine.next_step(before, state_machine.MoveState(context=scene(given)[1], **state))
 
 
 def outcome(given):
@@ -140,7 +140,7 @@ def test_resumed_surge_is_no_longer_stalled():
     }
 )
 def test_record_names_the_replacement_unless_none_is_needed(given, expected):
-    seen = surge_steps.ended(step(given), SurgePhase.DONE, now=NOW).verification
+    seen = state_machine.ended(step(given), SurgePhase.DONE, now=NOW).verification
 
     assert (seen.replacement, seen.ready_at, seen.landing) == expected
 
@@ -165,16 +165,16 @@ def test_standby_was_never_ready(given, expected):
     }
 )
 def test_surge_begins_with_what_is_known_of_its_workload(given, expected):
-    surge = surge_steps.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
+    surge = state_machine.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
 
     assert (surge.phase, surge.generation, surge.replicas, surge.deadline) == (*expected, NOW + 600)
 
 
 def test_undo_replaces_its_last_obstacle():
-    first = surge_steps.after_undoing(
-        surge_steps.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted=""
+    first = state_machine.after_undoing(
+        state_machine.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted=""
     )
-    second = surge_steps.after_undoing(first, obstacle="", evicted="new")
+    second = state_machine.after_undoing(first, obstacle="", evicted="new")
 
     assert first.surge.message == "paused; the pod stays detached: a PDB"
     assert second.surge.message == "paused; the replacement new was evicted"
@@ -187,21 +187,21 @@ def test_undo_replaces_its_last_obstacle():
     }
 )
 def test_last_check(given, expected):
-    assert_says(surge_steps.last_refusal(*scene(given)), expected)
+    assert_says(state_machine.last_refusal(*scene(given)), expected)
 
 
 @pytest.mark.parametrize("uid", [POD.uid, "gone"])
 def test_drain_ends_the_wait_for_a_pod_that_is_not_detached(uid):
-    state = surge_steps.MoveState(context=scene(CORDONED)[1])
+    state = state_machine.MoveState(context=scene(CORDONED)[1])
 
-    assert surge_steps.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
+    assert state_machine.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
 
 
 @cases({"the same message": ({}, "; stuck"), "a new one": ({"message": "undone"}, "")})
 def test_postscript_lasts_as_long_as_its_message(given, expected):
-    stuck = surge_steps.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
+    stuck = state_machine.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
 
-    assert surge_steps.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected
+    assert state_machine.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected
 
 
 @cases(

@@ -6,13 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.undoing import Replica, ReplicaSetState, find_risk
+from policies.surge.undo import Replica, ReplicaSetState, find_risk
 from policies.values.evictions import SETTLES_AFTER, RecordState, Verification
 from policies.values.pods import Phase
 from policies.values.surges import DELETION_COST, LOWEST_COST, Surge, SurgePhase
 from simulator.controllers.ranking import in_deletion_order
 from simulator.kube.objects import merged, timestamp
-from sources.kube.replicas import _decode_replica
+from sources.kube.surge.replicas import _decode_replica
 from tests.builders import NOW, make_pod
 from tests.policies.situations import make_record
 from tests.raw import raw_pod

@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from policies.eviction import obstacles
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.rails.order import RAILS, Rail
-from policies.eviction.what_if import nearest_changes
+from policies.explain import evaluation
+from policies.explain.evaluation import EvictionCase, judge_eviction
+from policies.explain.what_if import nearest_changes
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scope import Namespaces, Scope
 from policies.values.cluster import Taint, WorkloadRef
@@ -81,7 +81,7 @@ def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
 
 def test_the_effect_on_a_rail_that_it_has_never_heard_of_is_found(monkeypatch):
     night = Rail("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None, "")
-    monkeypatch.setattr(obstacles, "rails_for", lambda _: (*RAILS, night))
+    monkeypatch.setattr(evaluation, "rails_for", lambda _: (*RAILS, night))
     assert leaves(make_case()) == {"77s pass": ()}
 
 

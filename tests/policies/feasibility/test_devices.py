@@ -6,11 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.plans.partition import partition_pods
+from descheduler.plans.problem.partition import partition_pods
+from policies.consolidation.immovable import ImmovablePods
 from policies.eviction.context import preview_context
 from policies.feasibility.devices import selectors
-from policies.plans.consolidation.immovable import ImmovablePods
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.snapshots.from_objects import snapshot_from_objects
 from tests.builders import NOW
 from tests.devices import (

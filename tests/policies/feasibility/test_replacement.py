@@ -6,8 +6,8 @@ from policies.feasibility.replacement import Replacements
 from policies.model.scope import Scheduler
 from policies.values.pods import HostPort
 from simulator.kube.objects import merged
-from sources.kube.decode_controllers import decode_replica_set
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.controllers import decode_replica_set
+from sources.kube.decode.pods import decode_pod
 from sources.kube.workloads import assemble_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import ADAPTER, Snapshot, dump_snapshot, snapshot_of

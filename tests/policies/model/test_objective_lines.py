@@ -4,12 +4,12 @@ import numpy as np
 import pytest
 import yaml
 
+from policies.buoyancy.contention import Trigger
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.model.objectives import parse_goal
-from policies.scoring.contention import Trigger
-from policies.scoring.goals import find_goals
-from policies.scoring.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
+from policies.slo.latency_objectives import find_goals
+from policies.slo.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
 from policies.values.pods import LATENCY
 from tests.builders import NOW, make_cluster, make_pod, make_workload
 from tests.goals import LINE, policy_with

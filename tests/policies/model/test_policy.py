@@ -2,7 +2,7 @@
 
 import pytest
 
-from bayplan.policy import load_preset, preset_text
+from bayplan.policy.command import load_preset, preset_text
 from policies.model.loading import load
 from policies.model.policy import adaptive_queries, rate_window, scrape_interval, with_rate_windows
 

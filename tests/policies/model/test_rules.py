@@ -4,12 +4,12 @@ from datetime import datetime
 
 import pytest
 
-from policies.eviction.rules.registry import BUILDERS, RULES, rules_for
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load
 from policies.model.policy import swapping_rules
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.windows import TimeWindow
+from policies.rules.registry import BUILDERS, RULES, rules_for
 
 
 def loaded(rules, more=""):

@@ -5,11 +5,11 @@ from functools import reduce
 
 import pytest
 
-from policies.eviction.rules.registry import rules_for
 from policies.model import switches
 from policies.model.document import PolicyErrors
 from policies.model.loading import field_at, load, load_preset, policy_to_dict
 from policies.model.presets import preset_names
+from policies.rules.registry import rules_for
 
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 

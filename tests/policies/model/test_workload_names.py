@@ -7,12 +7,12 @@ import numpy as np
 import pytest
 import yaml
 
+from policies.buoyancy.assumed_load import estimate_use_of
+from policies.buoyancy.expected_use import HISTORY_POINTS, history_times
 from policies.model.loading import load, load_preset
 from policies.model.presets import preset_names, preset_text
 from policies.model.workload_names import measured_name, measured_name_of_pod
 from policies.scope import workload_of
-from policies.scoring.assumed_load import estimate_use_of
-from policies.scoring.expected_use import HISTORY_POINTS, history_times
 from policies.values.pods import Owner
 from policies.values.signals import Grid, ResourceReadings, SignalHistory, UseHistory
 from tests.builders import NOW, make_pod

@@ -5,11 +5,11 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from policies.buoyancy.ranking import Rating, Ratings, rate_node
 from policies.model.buoyancy import Buoyancy
 from policies.model.scope import Scope
 from policies.placement.filter import PlacementView
 from policies.scope import PodScope
-from policies.scoring.ranking import Rating, Ratings, rate_node
 from policies.values.signals import Confidence, NodeStanding
 
 OWN_NAMESPACE = "bayplan-system"

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 
 import numpy as np
 
+from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.model.signals import Signals
-from policies.scoring.resource_scores import Saturation, compute_saturation
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from tests.builders import NOW
 

@@ -20,7 +20,7 @@ from policies.placement.filter import (
     may_empty,
     most_refusals,
 )
-from policies.plans.in_force import PlanInForce
+from policies.plans.active_plan import PlanInForce
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Constraints, Owner, Pod, PodTerm
 from policies.values.resources import LabelSelector

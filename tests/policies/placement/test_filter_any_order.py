@@ -7,8 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.placement.filter import decide_filter
+from policies.plans.active_plan import PlanInForce
 from policies.plans.claims import Claims
-from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import KindOnNode, bound_counts, wanted_counts
 from policies.values.pods import Pod
 from tests.builders import make_pod, make_resources

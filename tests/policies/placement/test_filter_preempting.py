@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from policies.buoyancy.assumed_load import WorkloadPod
 from policies.placement.preempt import (
     HELD,
     PASSING,
@@ -12,10 +13,9 @@ from policies.placement.preempt import (
     PreemptionOption,
     decide_preempt,
 )
+from policies.plans.active_plan import PlanInForce
 from policies.plans.claims import Claims, claim_place
-from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import KindOnNode, kind
-from policies.scoring.assumed_load import WorkloadPod
 from policies.values.pods import Constraints, Pod, PodTerm
 from policies.values.resources import LabelSelector
 from tests.builders import make_pod, make_resources

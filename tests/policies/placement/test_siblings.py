@@ -9,7 +9,7 @@ from policies.feasibility.scheduler_scores import HOSTNAME
 from policies.placement.siblings import Siblings, sibling_nodes, siblings_to_avoid, spread_among
 from policies.values.cluster import Taint
 from policies.values.pods import Owner
-from sources.kube.decode_fields import pod_constraints
+from sources.kube.decode.fields import pod_constraints
 from tests.builders import NOW, make_node, make_pod
 from tests.extender.test_ranking import Extender
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
+from policies.plans.active_plan import PlanInForce
 from policies.plans.claims import Claims
-from policies.plans.in_force import PlanInForce
 from policies.plans.pod_view import PodPlanView, pod_plan_view
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, Quota

@@ -8,7 +8,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.plans.end_state import check_end_state
-from policies.plans.gains import (
+from policies.plans.progress import progress
+from policies.plans.reservations import remaining_counts
+from policies.plans.trimming import (
     NOBODY,
     check_absent_pods,
     gang_needs,
@@ -16,8 +18,6 @@ from policies.plans.gains import (
     still_wanted,
     why_step_is_needless,
 )
-from policies.plans.progress import progress
-from policies.plans.reservations import remaining_counts
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Group, Owner, Phase

@@ -6,9 +6,9 @@ from dataclasses import replace
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.plans.gains import PlanLoss, reduce_plan
+from policies.plans.pod_counts import tallies
 from policies.plans.reservations import KindOnNode, kind, wanted_counts
-from policies.plans.tallies import tallies
+from policies.plans.trimming import PlanLoss, reduce_plan
 from policies.values.plans import Plan
 from tests.policies.plans.making import controller
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.plans.in_force import SILENT_FOR, UNACKNOWLEDGED_FOR, ObeyedPlan, PlanInForce, SlotObservation, obey
+from policies.plans.active_plan import SILENT_FOR, UNACKNOWLEDGED_FOR, ObeyedPlan, PlanInForce, SlotObservation, obey
 from policies.plans.reservations import kind, kind_of
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from policies.values.pods import Pod

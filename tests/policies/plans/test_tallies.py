@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from policies.plans.tallies import detect_rollout, replica_change, workloads_by_controller
+from policies.plans.pod_counts import detect_rollout, replica_change, workloads_by_controller
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.pods import Owner, Phase, Pod
 from tests.builders import make_pod, make_workload

@@ -5,15 +5,15 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from descheduler.plans.from_solution import entry_for
+from descheduler.plans.solve.from_solution import entry_for
 from policies.eviction.context import preview_context
 from policies.model.loading import load
-from policies.plans.contests import find_contests
+from policies.plans.competing_pods import find_contests
 from policies.plans.failures import part_for
-from policies.plans.gains import NOBODY
 from policies.plans.keepers import keepers_for
 from policies.plans.lifecycle import failed_plan_cool_downs
 from policies.plans.purposes.registry import purpose_of
+from policies.plans.trimming import NOBODY
 from policies.plans.unheld import back_off_key, left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.plans import UNHELD, Plan

@@ -5,8 +5,8 @@ from typing import Any, TypeAlias
 
 import numpy as np
 
+from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.model.signals import ResourceSignal, Signals
-from policies.scoring.resource_scores import Saturation, compute_saturation
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 
 NOW = 1_800_000_000.0

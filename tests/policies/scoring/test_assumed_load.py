@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.scoring.assumed_load import (
+from policies.buoyancy.assumed_load import (
     LoadChange,
     LoadChanges,
     PodPopulation,
@@ -22,8 +22,8 @@ from policies.scoring.assumed_load import (
     use_ratio,
     with_load,
 )
-from policies.scoring.node_scores import score_nodes
-from policies.scoring.resource_scores import Anchors
+from policies.buoyancy.node_scores import score_nodes
+from policies.buoyancy.saturation import Anchors
 from policies.values.pods import Phase, Pod
 from tests.builders import make_node, make_pod
 from tests.policies.scoring.histories import NOW, make_saturation, make_signals

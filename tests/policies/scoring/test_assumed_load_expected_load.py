@@ -5,8 +5,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from policies.buoyancy.assumed_load import LoadEstimator, PodTransition, WorkloadPod
 from policies.model.signals import ResourceSignal, Signals
-from policies.scoring.assumed_load import LoadEstimator, PodTransition, WorkloadPod
 from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.policies.placement.measured import make_history, make_saturation
 

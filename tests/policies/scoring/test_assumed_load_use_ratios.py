@@ -2,8 +2,8 @@
 
 import pytest
 
+from policies.buoyancy.assumed_load import PodTransition, use_ratios
 from policies.model.signals import ResourceSignal, Signals
-from policies.scoring.assumed_load import PodTransition, use_ratios
 from tests.builders import NOW, make_pod, make_resources
 from tests.policies.placement.measured import make_history
 

@@ -9,8 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
-from policies.model.signals import Signals
-from policies.scoring.contention import (
+from policies.buoyancy.contention import (
     DepartedLoad,
     Departure,
     ResourceArithmetic,
@@ -25,7 +24,8 @@ from policies.scoring.contention import (
     pod_buoyancy,
     without_departed,
 )
-from policies.scoring.resource_scores import Saturation, compute_saturation
+from policies.buoyancy.saturation import Saturation, compute_saturation
+from policies.model.signals import Signals
 from policies.values.signals import Floats, ResourceReadings
 from tests.policies.scoring.histories import NOW, make_grid, make_history, make_saturation, make_signals
 
@@ -285,7 +285,7 @@ def test_an_eviction_is_left_out_only_once_it_changes_nothing(ago: int, lag: int
     hot = replace(hot, newest_sample=np.full_like(hot.newest_sample, NOW - lag))
 
     found = without_departed(hot, left, arithmetic=ARITHMETIC)
-    monkeypatch.setattr("policies.scoring.contention._seen_before", lambda *_: -math.inf)
+    monkeypatch.setattr("policies.buoyancy.contention._seen_before", lambda *_: -math.inf)
 
     assert np.array_equal(found.scores, without_departed(hot, left, arithmetic=ARITHMETIC).scores, equal_nan=True)
 

@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
-from policies.scoring.assumed_load import PodTransition, estimate_use
-from policies.scoring.expected_use import HISTORY_POINTS, history_times
+from policies.buoyancy.assumed_load import PodTransition, estimate_use
+from policies.buoyancy.expected_use import HISTORY_POINTS, history_times
 from policies.values.signals import Grid, ResourceReadings, SignalHistory, UseHistory
 from tests import recordings
 from tests.builders import NOW, make_pod

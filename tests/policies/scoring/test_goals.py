@@ -4,11 +4,11 @@ import pytest
 
 from policies.model.loading import load
 from policies.scope import service_of
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.pods import LATENCY, Owner
 from policies.values.tolerances import Service, Tolerances
-from sources.kube.tolerances import TOLERANCES, decode_tolerances, encode_tolerances
+from sources.kube.report.slo_limits import TOLERANCES, decode_tolerances, encode_tolerances
 from sources.snapshots.masking import name_masker
 from tests.builders import NOW, make_pod
 

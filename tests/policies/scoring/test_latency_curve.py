@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from policies.scoring.latency_curve import faded, log_ratio, tolerated_use, with_samples
+from policies.buoyancy.slo_latency_curve import faded, log_ratio, tolerated_use, with_samples
 from policies.values.tolerances import CurvePoint
 
 

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.verdict.headroom import BatchMoveScores, move_effects
-from policies.scoring.moves import MoveScores, move_effect, put_on, taken_off
+from policies.buoyancy.headroom import BatchMoveScores, move_effects
+from policies.buoyancy.move_effects import MoveScores, move_effect, put_on, taken_off
 
 SHARES = st.floats(0, 2)
 

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
-from policies.scoring.node_scores import (
+from policies.buoyancy.node_scores import (
     IncludeSlack,
     NodeSlacks,
     filter_buoyancy,
@@ -20,7 +20,7 @@ from policies.scoring.node_scores import (
     score_buoyancy,
     score_nodes,
 )
-from policies.scoring.resource_scores import Saturation, compute_saturation
+from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.values.signals import Confidence, Floats
 from tests.policies.scoring.histories import make_grid, make_history, make_saturation, make_signals
 

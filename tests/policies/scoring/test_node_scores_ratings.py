@@ -5,9 +5,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
-from policies.scoring.node_scores import NodeSlacks, score_nodes
-from policies.scoring.ranking import Rating, rate_all, rate_node
-from policies.scoring.resource_scores import Saturation
+from policies.buoyancy.node_scores import NodeSlacks, score_nodes
+from policies.buoyancy.ranking import Rating, rate_all, rate_node
+from policies.buoyancy.saturation import Saturation
 from policies.values.signals import Confidence, Floats, Freshness
 from tests.policies.placement.cases import make_standing
 

@@ -3,8 +3,7 @@
 import numpy as np
 import pytest
 
-from policies.scoring.expected_use import deviations, expected_use, history_times
-from policies.scoring.overload import (
+from policies.buoyancy.expected_overload import (
     NodeLoads,
     RiskModel,
     added_overload,
@@ -15,6 +14,7 @@ from policies.scoring.overload import (
     move_price,
     swap_gains,
 )
+from policies.buoyancy.expected_use import deviations, expected_use, history_times
 
 NAN = float("nan")
 

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.scoring.resource_scores import (
+from policies.buoyancy.saturation import (
     Anchors,
     above,
     amount,

@@ -5,9 +5,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.scoring.node_scores import EXTENDER_POINTS
-from policies.scoring.overload import RiskModel
-from policies.scoring.risk_scores import (
+from policies.buoyancy.expected_overload import RiskModel
+from policies.buoyancy.node_scores import EXTENDER_POINTS
+from policies.buoyancy.risk_scores import (
     NO_ZONE,
     UNSAFE_TIME,
     Danger,

@@ -9,9 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
+from policies.buoyancy.contention import Trigger
 from policies.model.signals import samples_wanted
-from policies.scoring.contention import Trigger
-from policies.scoring.slack import (
+from policies.slo.slack import (
     IndicatorSamples,
     SoftLimit,
     SoftLimitResults,

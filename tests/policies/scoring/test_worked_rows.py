@@ -5,12 +5,12 @@ import math
 import numpy as np
 import pytest
 
-from policies.scoring.assumed_load import LoadChange, SampleWindow, assumed_node_load
-from policies.scoring.contention import Trigger, detect_contention, pod_buoyancy
-from policies.scoring.moves import MoveScores, move_effect
-from policies.scoring.node_scores import NodeSlacks, neutral_score, score_nodes
-from policies.scoring.resource_scores import Anchors, compute_saturation, gated, normalise
-from policies.scoring.slack import IndicatorSamples, SoftLimit, average_slack, evaluate_soft_limit, slacks_of
+from policies.buoyancy.assumed_load import LoadChange, SampleWindow, assumed_node_load
+from policies.buoyancy.contention import Trigger, detect_contention, pod_buoyancy
+from policies.buoyancy.move_effects import MoveScores, move_effect
+from policies.buoyancy.node_scores import NodeSlacks, neutral_score, score_nodes
+from policies.buoyancy.saturation import Anchors, compute_saturation, gated, normalise
+from policies.slo.slack import IndicatorSamples, SoftLimit, average_slack, evaluate_soft_limit, slacks_of
 from policies.values.signals import Confidence
 from tests.policies.scoring.histories import STEP, make_grid, make_history, make_saturation, make_signals, make_times
 from tests.policies.scoring.rows import (

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from policies.totals.adding import add_entries, open_account, with_fewer_marks, with_fewer_names
 from policies.values.totals import DAY, Entry, Figure
-from sources.kube.totals import decode_account, encode_account
+from sources.kube.report.totals import decode_account, encode_account
 
 EMPTY = open_account(DAY)
 

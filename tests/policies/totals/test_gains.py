@@ -14,7 +14,7 @@ from policies.values.evictions import Benefit, Landing, RecordState
 from policies.values.gains import Followed
 from policies.values.tolerances import Service, Tolerances
 from policies.values.totals import DAY, Figure
-from sources.kube.followed import decode_followed, encode_followed
+from sources.kube.report.followed_moves import decode_followed, encode_followed
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.builders import make_policy
 from tests.policies.situations import make_record

@@ -6,7 +6,7 @@ import pytest
 
 from policies.values.surges import DELETION_COST
 from policies.values.work_signs import WEB_SERVER
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from tests.raw import raw_pod
 
 PORT = {"ports": [{"containerPort": 8080}]}

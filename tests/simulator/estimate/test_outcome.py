@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from bayplan.policy import preset_text
+from bayplan.policy.command import preset_text
 from policies.model.eviction import Limit
 from policies.model.loading import load
 from simulator.estimate.buoyancy import BuoyancyStrategy

@@ -12,17 +12,19 @@ lost here, but they take no time.
 
 from functools import partial
 
-from extender import polling as extender_polling
-from extender.signal_reader import ReadServer
+from extender.scores import polling as extender_polling
+from extender.scores.reader_process import ReadServer
 from simulator.metrics_server import _MetricsApi
 from simulator.prometheus import InProcessSlacks
 from simulator.workers import InProcessWorker, received_policy
 from sources.kube.api import ServerError, TimedOut
 from sources.kubelet import polling as kubelet_polling
 from sources.metrics_server.past import UsagePast
-from sources.signals import interval_queries, narrowing, opening, queries
+from sources.signals import factory, queries
 from sources.signals.background import BackgroundTask
-from sources.signals.retrying import RetryingSource
+from sources.signals.prometheus import narrowing
+from sources.signals.prometheus.retrying import RetryingSource
+from sources.signals.promql import interval_queries
 from tests.simulator.monitoring.counters import CounterScraper
 from tests.simulator.monitoring.kubelets import KubeletClient, Kubelets
 from tests.simulator.monitoring.network import Loss, Network
@@ -55,7 +57,7 @@ class Sources:
             monkeypatch.setattr(module, "ThreadPoolExecutor", self.network.thread_pool)
         monkeypatch.setattr(BackgroundTask, "run", lambda _, work: work())
         monkeypatch.setattr(kubelet_polling, "time", self._clock)
-        monkeypatch.setattr(opening, "list_endpoints", lambda _: self.kubelets.endpoints())
+        monkeypatch.setattr(factory, "list_endpoints", lambda _: self.kubelets.endpoints())
 
     def lose_scrape(self, node):
         """Let each source miss its next scrape of a node."""
@@ -67,7 +69,7 @@ class Sources:
     def for_descheduler(self, wait):
         """Return what opens the readers of one descheduler process."""
         past = UsagePast()
-        return lambda policy, inventory: self._open(opening.open_signals, policy, inventory, wait=wait, past=past)
+        return lambda policy, inventory: self._open(factory.open_signals, policy, inventory, wait=wait, past=past)
 
     def for_extender(self):
         """Return what opens the sources of one extender process."""
@@ -77,7 +79,7 @@ class Sources:
             if config.policy.signals.source == "prometheus":
                 signals = self._in_child(config.policy, config.inventory)
             else:
-                signals = self._open(opening.open_load, config.policy, config.inventory, past=past)
+                signals = self._open(factory.open_load, config.policy, config.inventory, past=past)
             slacks = None
             if config.wants_slack:
                 slacks = InProcessSlacks(
@@ -90,7 +92,7 @@ class Sources:
     def _in_child(self, policy, inventory):
         def start(policy_text):
             received = received_policy(policy_text)
-            return ReadServer(lambda known: self._open(opening.open_signals, received, known)).respond
+            return ReadServer(lambda known: self._open(factory.open_signals, received, known)).respond
 
         return extender_polling.SubprocessSignalReader(policy, inventory, start_worker=lambda _: InProcessWorker(start))
 
@@ -101,9 +103,9 @@ class Sources:
         api = _MetricsServer(_MetricsApi(self.metrics_server), self.network, wait)
         pause = partial(self.network.spend, wait=wait)
         with self._monkeypatch.context() as patch:
-            patch.setattr(opening, "PrometheusSource", lambda *_, **__: prometheus)
-            patch.setattr(opening, "RetryingSource", partial(RetryingSource, pause=pause))
-            patch.setattr(opening, "connect_kubelets", lambda *_: kubelets)
+            patch.setattr(factory, "PrometheusSource", lambda *_, **__: prometheus)
+            patch.setattr(factory, "RetryingSource", partial(RetryingSource, pause=pause))
+            patch.setattr(factory, "connect_kubelets", lambda *_: kubelets)
             return open_reader(policy, inventory, api=api, clock=self._clock, past=past)
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from policies.model.loading import load
 from policies.values.signals import Freshness
-from sources.kube.decode import decode_node
+from sources.kube.decode.objects import decode_node
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 from tests.simulator.monitoring.prometheus import Prometheus

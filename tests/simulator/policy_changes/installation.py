@@ -7,7 +7,7 @@ import orjson
 import yaml
 from prometheus_client.parser import text_string_to_metric_families
 
-from extender.admin import create_admin_app
+from extender.http.admin import create_admin_app
 from policies.values.pods import LATENCY
 from policies.values.steering import PROBE_EVENT
 from simulator.kube.objects import merged

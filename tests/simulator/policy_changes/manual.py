@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 
-from bayplan.policy import preset_names
+from bayplan.policy.command import preset_names
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.model.policy import Policy

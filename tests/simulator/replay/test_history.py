@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from policies.scoring.expected_use import history_times
+from policies.buoyancy.expected_use import history_times
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from simulator.loads import DemandModel

@@ -21,7 +21,7 @@ from simulator.kube.server import ApiServer
 from simulator.replay.objects import recorded_states, supporting_objects
 from simulator.replay.trial import ReplayTrial
 from simulator.trials.outcome import OutcomeCollector
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.listing import list_cluster
 from sources.recordings.reading import read_recording
 from tests.builders import NOW, make_pod, make_workload

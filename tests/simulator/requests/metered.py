@@ -20,7 +20,7 @@ from simulator.cluster import SimulatedCluster
 from simulator.prometheus import SimulatedPrometheus
 from simulator.samples import RunningPod, running
 from sources.prometheus.client import PrometheusSource
-from sources.signals.latency_queries import title_of
+from sources.signals.slo.latency_queries import title_of
 from tests.simulator.requests.exporters import Exporter, Kind, Labels
 
 _P99_IN_DEVIATIONS = 2.326  # of a normal distribution

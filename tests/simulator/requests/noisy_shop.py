@@ -11,7 +11,7 @@ import numpy as np
 from policies.values.pods import LATENCY
 from simulator.controllers.workloads import DEPLOYMENTS
 from sources.kube.custom_resources import decode_record
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.requests.exporters import EXPORTERS
 from tests.simulator.requests.metered import Requests, metered, probes_and_streams

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.values.pods import LATENCY
-from sources.kube.tolerances import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances
 from tests.simulator.recommended import RecommendedShop
 from tests.simulator.requests.exporters import EXPORTERS
 from tests.simulator.requests.metered import Requests, metered, probes_and_streams

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from bayplan.trials.commands import _default_policy, _enforcing
 from evaluation.stage import recommended
 from policies.model.document import PolicyErrors

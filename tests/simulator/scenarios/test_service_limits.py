@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from bayplan.trials.commands import _consolidating, _enforcing
 from simulator.scenarios.model import read_scenario
 from simulator.scenarios.trial import ScenarioTrial

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from extender.app import create_app
-from extender.decisions import ExtenderHandler
+from extender.handler import ExtenderHandler
+from extender.http.app import create_app
 from extender.metrics import RequestMetrics
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler

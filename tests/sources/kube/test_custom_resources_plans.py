@@ -32,7 +32,7 @@ from sources.kube.custom_resources import (
     plans_path,
     slots_path,
 )
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from tests.builders import NOW
 
 CREATED = "2027-01-15T08:00:00Z"  # NOW

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from policies.values.pods import Group
-from sources.kube.decode import decode_coscheduled, decode_pod_group
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.objects import decode_coscheduled, decode_pod_group
+from sources.kube.decode.pods import decode_pod
 from tests.sources.kube.raw import raw_pod
 
 LWS = "leaderworkerset.sigs.k8s.io"

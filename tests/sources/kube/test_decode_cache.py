@@ -2,7 +2,7 @@
 
 import tracemalloc
 
-from sources.kube.decode_fields import DecodeCache
+from sources.kube.decode.fields import DecodeCache
 
 
 def test_a_cache_entry_takes_little_more_memory_than_its_key():

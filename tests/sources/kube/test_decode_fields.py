@@ -2,7 +2,7 @@
 
 import pytest
 
-from sources.kube.decode_fields import ListDecoder
+from sources.kube.decode.fields import ListDecoder
 
 
 def raw(value, **metadata):

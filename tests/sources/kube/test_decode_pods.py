@@ -22,8 +22,8 @@ from policies.values.pods import (
 from policies.values.resources import CPU, MEMORY, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement
 from policies.values.volumes import Attachment
 from simulator.kube.encoding import encode_pod
-from sources.kube.decode_fields import MalformedObject, decode_checked, pod_constraints
-from sources.kube.decode_pods import decode_lean_pod, decode_pod, pod_requests
+from sources.kube.decode.fields import MalformedObject, decode_checked, pod_constraints
+from sources.kube.decode.pods import decode_lean_pod, decode_pod, pod_requests
 from tests.builders import GIB, NOW, make_pod
 from tests.sources.kube.raw import raw_pod
 

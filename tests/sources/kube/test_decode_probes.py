@@ -3,8 +3,8 @@
 import orjson
 import pytest
 
-from sources.kube.decode_probes import decode_start_allowance
-from sources.kube.trimming import trimmed_list
+from sources.kube.decode.probes import decode_start_allowance
+from sources.kube.decode.trimming import trimmed_list
 
 TEN_MINUTES = {"startupProbe": {"failureThreshold": 60}}
 

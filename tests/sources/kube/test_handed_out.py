@@ -7,9 +7,9 @@ import pytest
 from policies.feasibility.replacement import expected_replacement
 from policies.values.resources import CPU, MEMORY
 from simulator.kube.encoding import encode_pod
-from sources.kube.decode_pods import decode_lean_pod, decode_pod
-from sources.kube.quotas import quota_shortfall
-from sources.kube.trimming import trimmed_list
+from sources.kube.decode.pods import decode_lean_pod, decode_pod
+from sources.kube.decode.trimming import trimmed_list
+from sources.kube.surge.quotas import quota_shortfall
 from tests.builders import GIB, NOW
 from tests.policies.feasibility.test_devices import answer, cluster_of
 from tests.raw import raw_pod, raw_workload

@@ -18,8 +18,7 @@ from policies.values.resources import (
     milli,
     whole,
 )
-from sources.kube.decode import decode_node, decode_pdb
-from sources.kube.decode_fields import (
+from sources.kube.decode.fields import (
     DecodeCache,
     amount,
     label_selector,
@@ -28,6 +27,7 @@ from sources.kube.decode_fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
+from sources.kube.decode.objects import decode_node, decode_pdb
 from tests.builders import GIB, NOW
 from tests.sources.kube.raw import raw_node
 

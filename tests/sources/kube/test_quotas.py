@@ -2,7 +2,7 @@
 
 import pytest
 
-from sources.kube.quotas import quota_shortfall
+from sources.kube.surge.quotas import quota_shortfall
 
 SIZE = {"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": {"cpu": "2"}}
 POD = {"spec": {"containers": [{"name": "main", "resources": SIZE}], "priorityClassName": "high"}}

@@ -6,7 +6,7 @@ from policies.scope import owners
 from policies.values.cluster import WorkloadRef
 from simulator.kube.objects import merged
 from sources.kube import listing
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.kube.workloads import assemble_cluster
 from tests.builders import NOW
 from tests.descheduler.cycles import refusals

@@ -6,7 +6,7 @@ import pytest
 
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.volumes import Volume
-from sources.kube.decode import (
+from sources.kube.decode.objects import (
     decode_claim,
     decode_csi_driver,
     decode_csi_node,

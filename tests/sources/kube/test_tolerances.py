@@ -6,8 +6,8 @@ import zlib
 import pytest
 
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
-from sources.kube import tolerances
-from sources.kube.tolerances import TOLERANCES, decode_last_use, decode_tolerances, encode_tolerances
+from sources.kube.report import slo_limits
+from sources.kube.report.slo_limits import TOLERANCES, decode_last_use, decode_tolerances, encode_tolerances
 
 CURVE = (CurvePoint(0.5, -0.25, 3.0),)
 
@@ -37,7 +37,7 @@ def test_a_damaged_annotation_means_that_nothing_is_known(text):
 
 @pytest.mark.parametrize(("nodes", "fits"), [(3, True), (500, False)])
 def test_the_nodes_use_never_displaces_a_curve(nodes, fits, monkeypatch):
-    monkeypatch.setattr(tolerances, "_MOST_BYTES", 600)
+    monkeypatch.setattr(slo_limits, "_MOST_BYTES", 600)
     known, use = Tolerances(services={"shop/web": Service(curve=CURVE)}), {f"n{at}": 0.25 for at in range(nodes)}
 
     report = {"metadata": {"annotations": {TOLERANCES: encode_tolerances(known, use)}}}
@@ -46,7 +46,7 @@ def test_the_nodes_use_never_displaces_a_curve(nodes, fits, monkeypatch):
 
 
 def test_the_most_sensitive_services_are_kept_if_not_all_fit(monkeypatch):
-    monkeypatch.setattr(tolerances, "_MOST_BYTES", 600)
+    monkeypatch.setattr(slo_limits, "_MOST_BYTES", 600)
     services = {f"shop/w{at}": Service(tolerates=1 - at / 300, curve=CURVE) for at in range(200)}
 
     text = encode_tolerances(Tolerances(services=services))

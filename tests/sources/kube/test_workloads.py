@@ -5,11 +5,11 @@ from typing import Any
 
 import pytest
 
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values import cluster
 from policies.values.cluster import PODS, WorkloadRef
 from policies.values.pods import LATENCY, Owner
-from sources.kube.decode_controllers import (
+from sources.kube.decode.controllers import (
     decode_daemon_set,
     decode_deployment,
     decode_job,

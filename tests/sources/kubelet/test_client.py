@@ -11,7 +11,7 @@ from simulator.kube.server import ApiServer
 from sources.kube.client import connect
 from sources.kubelet.client import SUMMARY_PATH, Endpoint, KubeletClient, KubeletError, list_endpoints
 from sources.kubelet.polling import KubeletPoller
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from sources.signals.reader import Inventory
 from tests.builders import make_node
 from tests.raw import raw_node

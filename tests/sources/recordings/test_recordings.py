@@ -8,7 +8,7 @@ from unittest.mock import Mock
 import numpy as np
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from policies.model.loading import load
 from policies.values.pods import Owner
 from simulator.kube.objects import timestamp

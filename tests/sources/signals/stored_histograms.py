@@ -15,12 +15,12 @@ import pytest
 from bench.loads.remote_write import encode_samples, receiving_prometheus, write
 from controlplane.processes import RunSandbox
 from policies.model.objectives import parse_goal
-from policies.scoring.goals import WorkloadGoal
+from policies.slo.latency_objectives import WorkloadGoal
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused
-from sources.signals.latency import LatencyReader
-from sources.signals.latency_queries import title_of
-from sources.signals.latency_readings import VALUE
+from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_queries import title_of
+from sources.signals.slo.latency_readings import VALUE
 from tests.backfilled import Undated
 from tests.builders import NOW, make_pod
 from tests.goals import LINE, policy_with

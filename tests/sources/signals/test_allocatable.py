@@ -6,8 +6,8 @@ import pytest
 from policies.values.resources import Resources
 from policies.values.signals import Freshness
 from sources.prometheus.responses import Series
-from sources.signals.allocatable import share_of_allocatable
 from sources.signals.grids import NodeNameResolver, tabulate
+from sources.signals.prometheus.allocatable import share_of_allocatable
 from tests.builders import NOW, make_node
 from tests.descheduler.scripted import ScriptedSignals
 

@@ -9,10 +9,10 @@ import pytest
 from controlplane.waiting import wait_until
 from sources.prometheus.responses import Series
 from sources.signals.background import FEWEST_NODES, BackgroundTask
-from sources.signals.fallbacks import Fallbacks
+from sources.signals.prometheus.calm_nodes import ScreeningReader
+from sources.signals.promql.fallbacks import Fallbacks
+from sources.signals.promql.splitting import Splitter
 from sources.signals.reader import Inventory
-from sources.signals.screening import ScreeningReader
-from sources.signals.splitting import Splitter
 from tests.builders import NOW, make_node
 from tests.goals import policy_with
 

@@ -7,13 +7,13 @@ from statistics import NormalDist
 import numpy as np
 import pytest
 
-from policies.eviction.rules.analysis import analyse_signals
-from policies.eviction.services.declared import declared_objectives
 from policies.model.objectives import parse_goal
-from policies.scoring.goals import find_goals
+from policies.rules.analysis import analyse_signals
+from policies.rules.slo.declared import declared_objectives
+from policies.slo.latency_objectives import find_goals
 from policies.values.signals import SignalHistory
-from sources.signals.buckets import proven_values
-from sources.signals.latency_readings import VALUE, with_readings
+from sources.signals.slo.buckets import proven_values
+from sources.signals.slo.latency_readings import VALUE, with_readings
 from tests.builders import NOW
 from tests.goals import LINE, annotated, policy_with
 from tests.simulator.requests.exporters import MICROMETER

@@ -8,7 +8,7 @@ from functools import partial
 import numpy as np
 import pytest
 
-from policies.eviction.rules.analysis import analyse_signals, undecided
+from policies.rules.analysis import analyse_signals, undecided
 from simulator.clock import ManualClock
 from sources.prometheus.responses import SourceUnreachable
 from sources.signals.combined import CombinedReader

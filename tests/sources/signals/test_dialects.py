@@ -4,15 +4,16 @@ import re
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Node
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import AnswerPartial, QueryRefused, Series, Span
-from sources.signals import interval_queries, queries
+from sources.signals import queries
 from sources.signals.grids import NodeNameResolver
-from sources.signals.narrowing import NarrowedQueryRunner, narrow
-from sources.signals.node_selectors import node_pattern
+from sources.signals.prometheus.narrowing import NarrowedQueryRunner, narrow
+from sources.signals.prometheus.node_selectors import node_pattern
+from sources.signals.promql import interval_queries
 from sources.signals.reader import Inventory
 from tests.sources.http_fake import Reply
 from tests.sources.prometheus.answers import AT, INSTANT, RANGE, one, success

@@ -8,17 +8,17 @@ from functools import partial
 import numpy as np
 import pytest
 
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from policies.values.pods import LATENCY
 from simulator.clock import ManualClock
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
-from sources.signals import fail_fast
 from sources.signals.combined import CombinedReader
-from sources.signals.known_histograms import KNOWN_HISTOGRAMS
-from sources.signals.latency import LatencyReader
-from sources.signals.latency_queries import title_of
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus import fail_fast
+from sources.signals.prometheus.reader import PrometheusReader
+from sources.signals.slo.known_histograms import KNOWN_HISTOGRAMS
+from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_queries import title_of
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.goals import LINE, ConstantIstio, inventory_for, policy_with
 from tests.sources.kubelet.fake import FakeKubelet, FakeKubelets

@@ -6,7 +6,7 @@ import promql_parser
 import pytest
 import yaml
 
-from sources.signals.latency_queries import DOTTED_RESOURCE_LABELS, PodPatterns, histograms
+from sources.signals.slo.latency_queries import DOTTED_RESOURCE_LABELS, PodPatterns, histograms
 from tests.goals import policy_with
 from tests.sources.signals.stored_histograms import FAST, ISTIO, OTEL, SLOW, resource, scraped, verdicts
 

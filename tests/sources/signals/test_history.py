@@ -3,13 +3,13 @@
 import numpy as np
 import pytest
 
-from policies.scoring.expected_use import HISTORY_POINTS, HISTORY_STEP, history_times
-from policies.scoring.node_scores import with_last_known
+from policies.buoyancy.expected_use import HISTORY_POINTS, HISTORY_STEP, history_times
+from policies.buoyancy.node_scores import with_last_known
 from policies.values.cluster import Node
 from simulator.clock import ManualClock
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused, Series
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
 from tests import recordings
 from tests.builders import NOW

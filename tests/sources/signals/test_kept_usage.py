@@ -7,18 +7,18 @@ import numpy as np
 import orjson
 import pytest
 
+from policies.buoyancy.assumed_load import estimate_use
+from policies.buoyancy.node_scores import aged
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
 from policies.model.policy import with_rate_windows
-from policies.scoring.assumed_load import estimate_use
-from policies.scoring.node_scores import aged
 from policies.values.pods import Owner, Pod
 from policies.values.resources import Resources
 from sources.kube.api import ApiResponse, ServerError
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.metrics_server.lists import _pieces
 from sources.metrics_server.past import UsagePast
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from sources.signals.reader import Inventory, TraceScope, pod_use_failure
 from tests.builders import GIB, make_node, make_pod
 

@@ -6,9 +6,9 @@ from contextlib import closing
 import numpy as np
 import pytest
 
+from policies.buoyancy.node_scores import score_nodes
+from policies.buoyancy.saturation import Measured, compute_saturation, coverage
 from policies.model.kubelet import MAX_NODES
-from policies.scoring.node_scores import score_nodes
-from policies.scoring.resource_scores import Measured, compute_saturation, coverage
 from policies.values.signals import Confidence, Freshness
 from sources.signals.reader import Inventory, TraceScope
 from tests.builders import GIB, make_node

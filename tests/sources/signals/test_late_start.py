@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import Any
 
 from policies.model.signals import Prometheus
-from sources.signals.opening import open_signals
+from sources.signals.factory import open_signals
 from sources.signals.reader import Inventory
 from tests.builders import make_node
 from tests.sources.http_fake import HttpFake, Reply

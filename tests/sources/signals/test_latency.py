@@ -7,17 +7,17 @@ from functools import partial
 import numpy as np
 import pytest
 
-from policies.eviction.rules.analysis import analyse_signals, undecided
-from policies.eviction.services.declared import declared_objectives
-from policies.scoring.goals import find_goals
+from policies.rules.analysis import analyse_signals, undecided
+from policies.rules.slo.declared import declared_objectives
+from policies.slo.latency_objectives import find_goals
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import SourceUnreachable
 from sources.signals.combined import CombinedReader
-from sources.signals.latency import LatencyReader
-from sources.signals.opening import keeps_reader, open_signals
+from sources.signals.factory import keeps_reader, open_signals
 from sources.signals.reader import HistoryScope, Inventory
+from sources.signals.slo.latency import LatencyReader
 from tests.builders import NOW, make_node, make_resources
 from tests.goals import LINE, ConstantIstio, annotated, inventory_for, policy_with
 from tests.recordings import SLO, VALUES

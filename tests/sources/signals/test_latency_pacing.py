@@ -3,12 +3,12 @@
 import numpy as np
 import pytest
 
-from policies.scoring.goals import find_goals
+from policies.slo.latency_objectives import find_goals
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import SourceUnreachable
-from sources.signals.latency import LatencyReader
-from sources.signals.latency_pacing import PacedGoalReader
-from sources.signals.latency_readings import AGE, VALUE
+from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_pacing import PacedGoalReader
+from sources.signals.slo.latency_readings import AGE, VALUE
 from tests.builders import NOW
 from tests.goals import LINE, ConstantIstio, annotated, policy_with
 

@@ -5,8 +5,8 @@ from contextlib import closing
 
 import pytest
 
-from policies.eviction.rules.analysis import analyse_signals
-from sources.signals.prometheus_reader import PrometheusReader
+from policies.rules.analysis import analyse_signals
+from sources.signals.prometheus.reader import PrometheusReader
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_resources
 from tests.goals import LINE, annotated, inventory_for, policy_with

@@ -6,15 +6,15 @@ from contextlib import closing
 import numpy as np
 import pytest
 
-from policies.eviction.memory import PodsToSize
+from policies.buoyancy.memory_growth import PodsToSize
 from policies.values.signals import Undecided
 from simulator.clock import ManualClock
 from sources.prometheus.responses import DateHeader, QueryRefused, Series, SourceTimedOut
-from sources.signals.narrowing import NarrowedQueryRunner, NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
+from sources.signals.prometheus.large_clusters import SparingSource
+from sources.signals.prometheus.narrowing import NarrowedQueryRunner, NarrowingReader
 from sources.signals.queries import resource_queries, selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
-from sources.signals.sparing import SparingSource
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy

@@ -6,7 +6,7 @@ from itertools import combinations, product
 
 import pytest
 
-from sources.signals.matchers import between, one_of, with_cheap_matchers
+from sources.signals.promql.matchers import between, one_of, with_cheap_matchers
 
 VALUES = sorted("".join(one) for length in range(3) for one in product("-.]a", repeat=length))
 

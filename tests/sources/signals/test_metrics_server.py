@@ -9,7 +9,7 @@ from policies.model.signals import ResourceSignal, Signals
 from policies.values.cluster import Node
 from policies.values.signals import Freshness
 from sources.kube.api import ApiResponse, NotFound
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
 from sources.signals.reader import Inventory, pod_use_failure
 from tests.builders import GIB, make_node

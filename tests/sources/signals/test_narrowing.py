@@ -2,8 +2,8 @@
 
 import pytest
 
-from bayplan.policy import load_preset
-from sources.signals.narrowing import narrow
+from bayplan.policy.command import load_preset
+from sources.signals.prometheus.narrowing import narrow
 from sources.signals.queries import all_queries
 
 

@@ -9,10 +9,10 @@ from policies.model.slos import Slo
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.prometheus.responses import QueryRefused
+from sources.signals.factory import open_signals
 from sources.signals.metrics_server import MetricsServerReader
-from sources.signals.opening import open_signals
 from sources.signals.probing import Probe, probe
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_node

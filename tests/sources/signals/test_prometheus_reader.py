@@ -7,14 +7,14 @@ from typing import Any
 import numpy as np
 import pytest
 
+from policies.buoyancy.saturation import compute_saturation, coverage
 from policies.model.scope import Selector
 from policies.model.slos import Slo
-from policies.scoring.resource_scores import compute_saturation, coverage
 from policies.values.signals import Freshness
 from simulator.clock import ManualClock
 from sources.prometheus.responses import DateHeader, QueryRefused, SourceUnreachable
 from sources.signals.grids import PodNameResolver
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query
 from sources.signals.reader import Inventory, SignalReader
 from tests.builders import make_node

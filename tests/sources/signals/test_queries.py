@@ -6,7 +6,7 @@ from itertools import pairwise
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from simulator.clock import ManualClock
 from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
 from sources.signals.queries import QueryFailure, ThreadedQueryRunner, all_queries, selectors

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from policies.eviction.rules import buoyancy
-from policies.eviction.rules.analysis import analyse_signals, with_pod_use
+from policies.rules.analysis import analyse_signals, with_pod_use
+from policies.rules.load import overloaded_nodes
 from policies.values.resources import Resources, whole
 from policies.values.signals import ResourceReadings
 from sources.kubelet.client import Endpoint
@@ -92,10 +92,10 @@ def test_the_throttled_pod_explains_its_nodes_pressure():
         cluster, history, records=(), policy=make_policy("cpu", signal={"pressure": "q", "gate": 0.6})
     )
 
-    assert rails(buoyancy.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
+    assert rails(overloaded_nodes.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
     assert sorted(waits.use.values[:, -1]) == pytest.approx([0.28, 0.81], abs=0.05)
     measured = replace(seen, pod_pressure=replace(waits, times=make_times(1)))
-    assert rails(buoyancy.propose(with_pod_use(measured, {"cpu": use}))) == ["own-limit"]
+    assert rails(overloaded_nodes.propose(with_pod_use(measured, {"cpu": use}))) == ["own-limit"]
 
 
 @pytest.mark.parametrize("story", EXPECTED)

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from sources.signals.real_requests import probe_routes, unless_matched
+from sources.signals.slo.real_requests import probe_routes, unless_matched
 from tests.sources.signals.stored_histograms import FAST, OTEL, SLOW, scraped, verdicts
 
 real_prometheus = pytest.mark.promtool, pytest.mark.slow

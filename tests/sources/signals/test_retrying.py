@@ -15,7 +15,7 @@ from sources.prometheus.responses import (
     SourceUnreachable,
     Span,
 )
-from sources.signals.retrying import RetryingSource
+from sources.signals.prometheus.retrying import RetryingSource
 
 ANSWER = [Series({"node": "n1"}, [0.0], [1.0])]
 BUSY = QueryRefused(503, "busy")

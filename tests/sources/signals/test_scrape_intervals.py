@@ -5,9 +5,9 @@ import pytest
 from policies.model.policy import Policy
 from simulator.clock import ManualClock
 from sources.prometheus.responses import SourceUnreachable
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.prometheus.reader import PrometheusReader
+from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.reader import Inventory
-from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.signals.stores import ParentStore
 from tests.builders import make_node
 from tests.sources.signals.source_fake import AT, FakeSource, policy_of

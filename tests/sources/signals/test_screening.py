@@ -8,14 +8,14 @@ from itertools import accumulate
 import numpy as np
 import pytest
 
-from policies.eviction.rules.analysis import analyse_signals, undecided
-from policies.scoring.node_scores import aged, next_expiry
-from policies.scoring.resource_scores import compute_saturation
+from policies.buoyancy.node_scores import aged, next_expiry
+from policies.buoyancy.saturation import compute_saturation
+from policies.rules.analysis import analyse_signals, undecided
 from sources.prometheus.responses import QueryRefused
-from sources.signals.narrowing import NarrowingReader
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.promql.screening_queries import lighter_form, screened_signal, screens_of
 from sources.signals.queries import with_offset
 from sources.signals.reader import HistoryScope, Inventory
-from sources.signals.screening_queries import lighter_form, screened_signal, screens_of
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import GIB, NOW, make_cluster, make_node
 from tests.goals import policy_with

@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 
+from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.model.scope import Selector
 from policies.model.signals import Prometheus, Signals
 from policies.model.slos import Slo
-from policies.scoring.node_scores import NO_SLACKS, NodeSlacks
 from policies.values.pods import Phase, Pod
 from simulator.clock import ManualClock
 from sources.prometheus.responses import QueryRefused

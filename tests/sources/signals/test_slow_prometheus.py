@@ -10,11 +10,11 @@ import pytest
 import urllib3
 
 from descheduler.process.service import Process
-from extender.polling import SubprocessSignalReader
+from extender.scores.polling import SubprocessSignalReader
 from simulator.clock import ManualClock
-from sources.signals.narrowing import NarrowingReader
 from sources.signals.prober import probe_in_child
 from sources.signals.probing import Targets
+from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.queries import ThreadedQueryRunner, selectors
 from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller

@@ -14,10 +14,10 @@ from bench.loads.remote_write import encode_samples, receiving_prometheus, write
 from controlplane.processes import RunSandbox
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import QueryRefused, SourceTimedOut, Span
-from sources.signals.narrowing import only_for
+from sources.signals.prometheus.large_clusters import SparingSource
+from sources.signals.prometheus.narrowing import only_for
 from sources.signals.queries import CLUSTER_LABELS, all_queries, duplicate_objects_query, selectors
 from sources.signals.reader import Inventory
-from sources.signals.sparing import SparingSource
 from tests.goals import policy_with
 from tests.policies.test_presets import CASES
 from tests.sources.signals.source_fake import FakeSource

@@ -9,7 +9,7 @@ from itertools import count
 import pytest
 import yaml
 
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.snapshots.from_objects import snapshot_from_objects
 from sources.snapshots.kubectl import parse_objects
 from sources.snapshots.reading import SnapshotErrors, read_snapshot

@@ -116,7 +116,7 @@ def test_a_file_that_was_written_by_hand_needs_no_system_pods(objects, tmp_path)
 @pytest.fixture
 def bayplan(tmp_path, monkeypatch):
     """Run a command on files with a pending pod, and with only one of cart's three."""
-    for module in ("plan_solve", "trials.commands"):
+    for module in ("plan.solve", "trials.commands"):
         monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", lambda *_: threading.Event())
     monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
     (tmp_path / "part.json").write_text(get(*WEB, *CART[:3], *raw_workload("new", nodes=(None,))))

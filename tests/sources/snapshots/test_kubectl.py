@@ -123,7 +123,7 @@ def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
 @pytest.mark.expects_blind("this query was not recorded")
 def test_every_command_that_reads_a_snapshot_takes_it_and_says_what_it_lacks(command, tmp_path, monkeypatch):
     monkeypatch.setattr("sources.recordings.reading.SNAPSHOT_DURATION", 15.0)
-    for module in ("trials.commands", "plan_solve"):
+    for module in ("trials.commands", "plan.solve"):
         monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", threading.Event)
     (tmp_path / "pods.json").write_text(json.dumps(listed([*NODES, *PODS])))
 

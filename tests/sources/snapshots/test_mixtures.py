@@ -7,7 +7,7 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode.fields import rfc3339
 from sources.snapshots.reading import SnapshotErrors, read_kubectl_files, read_snapshot
 from tests.builders import NOW
 from tests.raw import raw_namespace, raw_node, raw_workload

@@ -11,7 +11,7 @@ from typing import Final
 from bench import population
 from bench.loads import fleet, remote_write, traits
 from bench.population import ClusterSize
-from policies.scoring.expected_use import history_times
+from policies.buoyancy.expected_use import history_times
 
 _GIB: Final = 2**30
 _POD_MEMORY: Final = 0.7 * _GIB

@@ -23,7 +23,7 @@ from bench.loads.serving import serve
 from bench.loads.traits import holding_record, old_records, with_traits
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL
+from descheduler.ledger.store import OBSERVED_PREFIX, PERIOD_LABEL
 
 PODS_PER_NODE: Final = 30
 CORES: Final = 32

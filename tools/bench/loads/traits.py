@@ -6,7 +6,7 @@ from typing import Final
 from bench import population
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL, period_at
+from descheduler.ledger.store import OBSERVED_PREFIX, PERIOD_LABEL, period_at
 from launching.cluster_objects import OWN
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification, as_evidence

@@ -19,7 +19,7 @@ from policies.values.pods import Owner, Pod
 from policies.values.resources import CPU, MEMORY, Resources
 from sources.kube.api import KubeApi
 from sources.kube.client import connect
-from sources.signals.opening import open_load
+from sources.signals.factory import open_load
 from sources.signals.reader import Inventory
 
 _POLICY: Final = "{preset: recommended-v2, signals: {source: metrics-server}}"

@@ -23,13 +23,13 @@ from controlplane import objects
 from controlplane.objects import NodeShape, Object
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.model.loading import load
 from policies.model.rules.catalog import RULE_TYPES
+from policies.rules.registry import RuleInput, rules_for
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.pods import Phase
-from sources.kube.decode import decode_node
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.objects import decode_node
+from sources.kube.decode.pods import decode_pod
 
 _ZONE: Final = "topology.kubernetes.io/zone"
 _HOST: Final = "kubernetes.io/hostname"

@@ -11,7 +11,7 @@ from simulator.kube.objects import Raw
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import PODS, Writer, is_ready
 from sources.kube.custom_resources import decode_record
-from sources.kube.decode import decode_node
+from sources.kube.decode.objects import decode_node
 
 
 @dataclass

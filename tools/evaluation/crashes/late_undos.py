@@ -6,8 +6,8 @@ from functools import partial
 from typing import Final
 
 from controlplane.observer import replica_set_of
-from descheduler.ledger.keeper import LedgerKeeper
-from descheduler.moves.undoing import Undoer
+from descheduler.ledger.store import LedgerStore
+from descheduler.moves.surge.undo import Undoer
 from evaluation.crashes.fences import DELETION_COST
 from policies.values.controls import Pause
 from simulator.controllers.standard import set_ready
@@ -82,7 +82,7 @@ class LateUndos:
     def _give_back(self, _key: Key) -> None:
         """Do as the command does, beside a descheduler that goes on working."""
         api, clock = self._server.connect(GIVE_BACK), self._server.clock
-        keeper = LedgerKeeper(api, namespace=OWN, writer="", clock=clock)
+        keeper = LedgerStore(api, namespace=OWN, writer="", clock=clock)
         Undoer(api, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True).give_back_all("by hand")
 
     def _annotate(self, key: Key, annotations: Raw) -> None:

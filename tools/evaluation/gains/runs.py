@@ -11,7 +11,7 @@ from policies.values.totals import Figure
 from simulator.prometheus import contentions, running
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
-from sources.kube.totals import decode_daily_totals
+from sources.kube.report.totals import decode_daily_totals
 
 _OWN_SCHEDULER: Final = {"scope": {"enrolment": False, "schedulerNames": ["default-scheduler"]}}
 _LAYOUTS: Final[dict[str, dict[str, Any]]] = {

@@ -9,7 +9,7 @@ from typing import Final
 import numpy as np
 
 from evaluation.recorded.traces import SLOTS_PER_DAY, STEP, UsageTrace
-from policies.scoring.resource_scores import TOLERANCE
+from policies.buoyancy.saturation import TOLERANCE
 from policies.values.signals import Floats
 from simulator.estimate.cluster import spread_points
 from simulator.estimate.history import ClusterHistory, Indices, fill_gaps

@@ -13,7 +13,7 @@ from evaluation import pages
 from evaluation.recorded.clusters import KINDS, build_cluster
 from evaluation.recorded.strategies import BASELINE, STRATEGIES, preset
 from evaluation.recorded.traces import TRACES, MissingTraceError, load_trace
-from policies.scoring.overload import RiskModel
+from policies.buoyancy.expected_overload import RiskModel
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import estimate

@@ -8,7 +8,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.scoring.resource_scores import Flags
+from policies.buoyancy.saturation import Flags
 from policies.values.signals import Floats
 from simulator.estimate.cluster import ModelCluster, Strategy
 from simulator.estimate.history import Indices

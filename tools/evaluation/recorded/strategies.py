@@ -6,9 +6,9 @@ from functools import cache, partial
 from typing import Final
 
 from evaluation.recorded import peers
+from policies.buoyancy.expected_overload import risk_model
 from policies.model.loading import load_preset
 from policies.model.policy import Policy
-from policies.scoring.overload import risk_model
 from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.overload import OverloadStrategy

@@ -14,7 +14,7 @@ from evaluation.spread.figures import Figures, measure
 from evaluation.spread.risks import Risks, count_overloaded_nodes
 from evaluation.spread.scenes import Scene, node_name
 from evaluation.spread.users import Users
-from policies.scoring.expected_use import HISTORY_STEP
+from policies.buoyancy.expected_use import HISTORY_STEP
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.clock import START
 from simulator.cluster import SimulatedCluster

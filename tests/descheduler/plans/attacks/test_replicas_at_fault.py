@@ -4,7 +4,7 @@ import threading
 
 import pytest
 
-from descheduler.plans.replicas import Replicas
+from descheduler.plans.extender_leases import Replicas
 from policies.values.plans import PlanPhase
 from simulator.clock import ManualClock
 from simulator.kube.faults import After, Before, Fail

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 
-from descheduler.plans.context import ClusterReader, ReadCluster
+from descheduler.plans.dependencies import ClusterReader, ReadCluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import Victim
 from policies.values.plans import Plan

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from descheduler.plans.problem import BuiltProblem
+from descheduler.plans.problem.builder import BuiltProblem
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Assignment, Proof, Solution, doing_nothing
 from policies.eviction.context import EvictionContext

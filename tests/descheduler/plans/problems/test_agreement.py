@@ -6,8 +6,8 @@ import pytest
 from hypothesis import event, given
 from hypothesis import strategies as st
 
-from descheduler.plans.from_solution import to_plan
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
+from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.problem import build
+from descheduler.plans.problem.builder import build
 from policies.values.cluster import Taint
 from policies.values.pods import Constraints, HostPort, Pod, PodTerm, SpreadConstraint, Toleration
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
 from descheduler.solver.problem import Budget
 from policies.model.eviction import Limit
 from policies.model.plan import Plan as PlanPolicy

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.from_solution import order_steps, to_plan
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
+from descheduler.plans.solve.from_solution import order_steps, to_plan
 from descheduler.solver.problem import Item, PodAffinity, Problem, Site
 from policies.plans.reservations import remaining_counts
 from policies.values.evictions import Refusal

@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.partition import partition_pods
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
+from descheduler.plans.problem.partition import partition_pods
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.solution import Options

@@ -6,7 +6,7 @@ from typing import Any
 from hypothesis import event, given
 from hypothesis import strategies as st
 
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem

@@ -1,6 +1,6 @@
 """Constraints of many workloads over one topology share what they say of the nodes."""
 
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
 from tests.builders import make_cluster, make_node, make_pod

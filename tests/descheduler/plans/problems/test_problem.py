@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
 from policies.model.eviction import Eviction
 from policies.model.policy import Policy
 from policies.values.pods import Constraints, Owner, Pod

@@ -2,9 +2,9 @@
 
 import threading
 
-from descheduler.plans.from_solution import to_plan
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.problem.builder import BuiltProblem, build
+from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import in_process
 from descheduler.solver.solution import Options

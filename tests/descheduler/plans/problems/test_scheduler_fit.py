@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.plans.from_solution import to_plan
-from descheduler.plans.problem import build
+from descheduler.plans.problem.builder import build
+from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
 from policies.eviction.verdict.destinations import destinations
 from policies.model.scope import Scheduler
+from policies.plans.active_plan import PlanInForce
 from policies.plans.barriers import BarrierKind, barriers
-from policies.plans.in_force import PlanInForce
 from policies.plans.lifecycle import SolveConditions, state_hash
 from policies.plans.progress import broken_reservation
 from policies.plans.validation import validate_plan, validate_step
@@ -19,9 +19,9 @@ from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from policies.values.resources import Resources
 from sources.kube.custom_resources import decode_plan, encode_plan
-from sources.kube.decode import decode_device_class, decode_node
-from sources.kube.decode_fields import rfc3339
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.fields import rfc3339
+from sources.kube.decode.objects import decode_device_class, decode_node
+from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod

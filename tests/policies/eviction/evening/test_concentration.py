@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from policies.eviction.evening.concentration import concentrated_controllers
-from policies.scoring.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
+from policies.buoyancy.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
+from policies.rules.balance.concentration import concentrated_controllers
 from policies.values.cluster import Cluster, Taint
 from policies.values.handover import NODE_POOL
 from policies.values.indexer import Indexer

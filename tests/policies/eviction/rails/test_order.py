@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RAILS, Hold, first_plan_refusal, under_plan, under_plan_rules
+from policies.eviction.rails.order import RAILS, RefusalDuration, first_plan_refusal, under_plan, under_plan_rules
 from policies.model.eviction import Limit
 from policies.model.plan import Plan, PlanEviction
 from policies.model.policy import Policy
@@ -138,7 +138,7 @@ def test_floor_holds_for_good_only_without_a_spare_replica(wanted, lasts):
     (rail,) = (one for one in RAILS if one.name == "ready-floor")
     context = make_situation(make_cluster([], [make_pod()], [make_workload(wanted=wanted)]))
 
-    assert (rail.hold_on(make_candidate(), context) is Hold.LASTING) is lasts
+    assert (rail.hold_on(make_candidate(), context) is RefusalDuration.LASTING) is lasts
 
 
 @pytest.mark.parametrize(("disruptions", "victims"), [(0, 1), (1, 1), (7, 7)])

@@ -5,7 +5,7 @@ import math
 import pytest
 
 from policies.eviction.rails import order
-from policies.eviction.rails.order import Hold, Rail, Trait
+from policies.eviction.rails.order import Rail, RefusalDuration, Trait
 from tests.builders import NOW
 from tests.policies.drains.cases import WEB
 from tests.policies.eviction.scenes import REPAIR, RESTART, SURGES, UNREAD, UNREADY, WEBHOOK, assert_says, cases, scene
@@ -40,7 +40,7 @@ def test_rails_that_apply(given, expected):
 
 @pytest.mark.parametrize("given", [UNREAD, {"workload": {"wanted": None}, "eviction": {"minReadyReplicas": 0}}])
 def test_floor_lasts_for_a_workload_of_unknown_size(given):
-    assert order.RAIL_NAMED["ready-floor"].hold_on(*scene(given)) is Hold.LASTING
+    assert order.RAIL_NAMED["ready-floor"].hold_on(*scene(given)) is RefusalDuration.LASTING
 
 
 def test_plan_remembers_the_limits_of_single_moves():

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from policies.consolidation.limits import under_consolidation
+from policies.consolidation.pins import PinFinder, can_wait_for
 from policies.eviction.rails.failed_starts import PODS_NOT_STARTING, check_pods_not_starting
 from policies.eviction.rails.order import cluster_halts
-from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.consolidation.pins import PinFinder, can_wait_for
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Scope
 from tests.builders import NOW, make_cluster, make_node, make_pod

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rails import pod, state, storage
+from policies.eviction.rails import pod, stateful, storage
 from policies.scope import ENROLL
 from policies.values.evictions import Refusal
 from policies.values.pods import (
@@ -116,11 +116,11 @@ def test_new_veto_or_changed_permission_voids_a_decision(before, now, expected):
     }
 )
 def test_data_store(given, expected):
-    assert_says(state.check_data_store(*scene(given)), expected)
+    assert_says(stateful.check_data_store(*scene(given)), expected)
 
 
 def test_pod_of_an_unknown_workload_can_opt_in():
-    assert state.opts_in("key", make_pod(annotations={"key": "true"}), None)
+    assert stateful.opts_in("key", make_pod(annotations={"key": "true"}), None)
 
 
 @cases(

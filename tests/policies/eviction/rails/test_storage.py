@@ -2,7 +2,7 @@
 
 import pytest
 
-from bayplan.policy import load_preset
+from bayplan.policy.command import load_preset
 from policies.eviction.rails.order import first_plan_refusal, first_refusal, under_plan
 from policies.eviction.rails.storage import (
     check_device_claims,
@@ -15,7 +15,7 @@ from policies.model.loading import load
 from policies.values.evictions import Candidate
 from policies.values.pods import DO_NOT_DISRUPT, EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, DeviceClaim, Owner
 from policies.values.resources import COUNTED, Resources
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.reading import parse_snapshot
 from sources.snapshots.snapshot import Snapshot, dump_snapshot

@@ -3,7 +3,7 @@
 import pytest
 
 from policies.eviction.rails.surge import runs_alone
-from policies.eviction.verdict.copies import why_unavailable
+from policies.eviction.rails.two_copies import why_unavailable
 from policies.values.surges import SURGE, Strategy
 from policies.values.volumes import Attachment
 from tests.builders import NOW, make_cluster, make_pod, make_workload

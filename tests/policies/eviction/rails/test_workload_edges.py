@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from policies.eviction.rails import surge, workload
-from policies.eviction.verdict.copies import why_not_covered
+from policies.eviction.rails.two_copies import why_not_covered
 from policies.values.pods import Owner
 from policies.values.sightings import Sightings
 from policies.values.surges import Autoscaler, Strategy

@@ -5,8 +5,8 @@ from functools import cache
 
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.model.loading import load
+from policies.rules.registry import RuleInput, rules_for
 from policies.values.cluster import Cluster, Taint
 from policies.values.pods import Constraints, SpreadConstraint
 from tests.builders import make_cluster, make_node, make_pod

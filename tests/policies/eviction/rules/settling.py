@@ -8,7 +8,7 @@ import numpy as np
 
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.rules.registry import RuleInput, rules_for
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification

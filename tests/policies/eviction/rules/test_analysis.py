@@ -9,17 +9,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.rules import analysis, buoyancy, soft_slo
-from policies.eviction.rules.analysis import (
-    SignalAnalysis,
-    analyse_signals,
-    arithmetic,
-    is_evictable_kind,
-    without_departed_load,
-)
-from policies.eviction.rules.objectives import node_slacks
+from policies.buoyancy.node_scores import score_nodes
+from policies.eviction.rails.pod import is_evictable_kind
 from policies.model.policy import Policy
-from policies.scoring.node_scores import score_nodes
+from policies.rules import analysis
+from policies.rules.analysis import SignalAnalysis, analyse_signals, arithmetic, without_departed_load
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
+from policies.slo.evaluation import node_slacks
 from policies.values.cluster import Cluster
 from policies.values.evictions import Proposal
 from policies.values.pods import Owner, Pod
@@ -115,7 +112,7 @@ def world_of(raw: Raw, *, columns: int = LONG, cluster: Cluster = CLUSTER, polic
 
 
 def proposals(world: SignalAnalysis) -> tuple[Proposal, ...]:
-    return soft_slo.propose(world) + buoyancy.propose(world)
+    return soft_slo.propose(world) + overloaded_nodes.propose(world)
 
 
 def refusable(world: SignalAnalysis) -> dict[str, float | None]:
@@ -188,7 +185,7 @@ def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -
 
     for proposal in proposals(world):
         for candidate in proposal.candidates:
-            if proposal.rule == buoyancy.NAME:
+            if proposal.rule == overloaded_nodes.NAME:
                 resource = world.contention.contested_on(candidate.node) or ""
                 row = NODES.index(candidate.node)
                 newest = raw.values[resource][row, -3:]
@@ -206,7 +203,7 @@ def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -
 
 @given(raws())
 def test_there_is_one_proposal_a_node_and_no_candidate_stands_elsewhere(raw: Raw) -> None:
-    found = buoyancy.propose(world_of(raw))
+    found = overloaded_nodes.propose(world_of(raw))
     nodes = [proposal.node for proposal in found]
 
     assert len(nodes) == len(set(nodes))

@@ -2,8 +2,8 @@
 
 import pytest
 
-from policies.eviction.rules import analysis
 from policies.model.signals import ResourceSignal, Signals
+from policies.rules import analysis
 from policies.values.signals import Grid
 from tests.builders import make_node, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, steady

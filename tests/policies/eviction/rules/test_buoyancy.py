@@ -4,8 +4,9 @@ from typing import Any
 
 import pytest
 
-from policies.eviction.rules import analysis, buoyancy
 from policies.model.signals import Signals
+from policies.rules import analysis
+from policies.rules.load import overloaded_nodes
 from policies.values.evictions import RecordState, Scope
 from policies.values.pods import Owner
 from tests.builders import NOW, make_node, make_pod
@@ -64,7 +65,7 @@ def test_victim_on_n6() -> None:
         slack={"p99": {f"default/{row.pod}": steady(row.slack) for row in VICTIMS}},
     )
 
-    (proposal,) = buoyancy.propose(given.world())
+    (proposal,) = overloaded_nodes.propose(given.world())
     movable = [one.pod.name for one in proposal.candidates if one.pod.owner and one.pod.owner.kind != "DaemonSet"]
 
     assert tuple(names(proposal)) == VICTIM_ORDER
@@ -79,7 +80,7 @@ def test_equals_without_a_known_slack_go_last_and_then_by_name() -> None:
         slack={"p99": {"default/d": steady(0.9)}},
     )
 
-    assert victims(buoyancy.propose(given.world()))[0] == ["d", "b", "c"]
+    assert victims(overloaded_nodes.propose(given.world()))[0] == ["d", "b", "c"]
 
 
 def test_the_papers_rule_takes_the_first_that_could_ever_go() -> None:
@@ -218,7 +219,7 @@ def test_a_sample_of_unknown_age_may_be_older_than_the_eviction() -> None:
     world = given.world()
     world.contention.saturation.newest_sample[:] = float("nan")
 
-    (proposal,) = buoyancy.propose(world)
+    (proposal,) = overloaded_nodes.propose(world)
 
     assert proposal.refusal is not None
     assert "of unknown age; waiting for a newer one" in proposal.refusal.message
@@ -243,7 +244,7 @@ def test_unverified_pod_use_chooses_nobody() -> None:
     given = hot()
     world = given.world(pod_grids={"cpu": make_grid({"default/big": [1.2]}, verified=False)})
 
-    assert rails(buoyancy.propose(world)) == ["no-candidate"]
+    assert rails(overloaded_nodes.propose(world)) == ["no-candidate"]
 
 
 def test_pods_elsewhere_are_no_candidates() -> None:

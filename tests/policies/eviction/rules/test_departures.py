@@ -7,9 +7,10 @@ from typing import Any
 
 import pytest
 
-from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
-from policies.eviction.rules.departures import departed_loads, possible_departures, read_ledger, split_by_grace
+from policies.buoyancy.departed_load import departed_loads, possible_departures, read_ledger, split_by_grace
+from policies.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, RecordState, as_evidence
 from policies.values.pods import PREFER_NO_EVICTION, Phase, Pod
@@ -104,11 +105,11 @@ def judged(traces: Traces | None, *, others: Any = (), **given: Any) -> SignalAn
 
 
 def test_nobody_goes_for_a_pod_that_ended_before_the_debounce_was_over() -> None:
-    assert victims(buoyancy.propose(judged(Traces()))) == [["web"]]
+    assert victims(overloaded_nodes.propose(judged(Traces()))) == [["web"]]
 
     world = judged(make_traces({GONE: FADING}, batch="n1"))
 
-    assert buoyancy.propose(world) == ()
+    assert overloaded_nodes.propose(world) == ()
     assert world.contention.headroom_of("n1") == pytest.approx(0.2)
 
 
@@ -117,14 +118,14 @@ def test_pods_that_come_and_go_with_little_keep_nobody_on_a_hot_node() -> None:
 
     world = judged(make_traces(few, **{f"job-{number}": "n1" for number in range(3)}))
 
-    assert victims(buoyancy.propose(world)) == [["web"]]
+    assert victims(overloaded_nodes.propose(world)) == [["web"]]
 
 
 @pytest.mark.parametrize("way_out", [{"terminating": True}, {"phase": "Succeeded"}, {"phase": "Failed"}])
 def test_a_pod_on_its_way_out_is_where_the_cluster_says(way_out: dict[str, Any]) -> None:
     leaving = make_pod("batch", node="n1", bound_at=NOW - 9000, **way_out)
 
-    assert buoyancy.propose(judged(make_traces({GONE: FADING}), others=[leaving])) == ()
+    assert overloaded_nodes.propose(judged(make_traces({GONE: FADING}), others=[leaving])) == ()
 
 
 def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
@@ -132,7 +133,7 @@ def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
 
     world = judged(make_traces({GONE: [1.6, 1.6, 1.6, 1.6]}, batch="n1 n2"), others=[again])
 
-    assert buoyancy.propose(world) == ()
+    assert overloaded_nodes.propose(world) == ()
     assert world.contention.headroom_of("n2") == pytest.approx(0.9)
 
 
@@ -140,7 +141,9 @@ def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
 def test_a_name_that_is_on_its_node_is_taken_off_nowhere(ago: float) -> None:
     there = make_pod("batch", node="n1", bound_at=NOW - ago)
 
-    assert victims(buoyancy.propose(judged(make_traces({GONE: FADING}, batch="n1"), others=[there]))) == [["web"]]
+    assert victims(overloaded_nodes.propose(judged(make_traces({GONE: FADING}, batch="n1"), others=[there]))) == [
+        ["web"]
+    ]
 
 
 @pytest.mark.parametrize("recorded", [0.1, 0.9])
@@ -160,13 +163,13 @@ def test_an_evicted_pod_is_taken_off_once_by_the_larger_of_record_and_samples(re
 def test_a_series_that_outlives_an_evicted_pod_hides_no_overload(use: Series, proposed: list[list[str]]) -> None:
     records = [make_record("batch", ago=120.0, evidence={"pod.cpu": 0.4, "grace": 0.0})]
 
-    assert victims(buoyancy.propose(judged(make_traces({GONE: use}, batch="n1"), records=records))) == proposed
+    assert victims(overloaded_nodes.propose(judged(make_traces({GONE: use}, batch="n1"), records=records))) == proposed
 
 
 def test_what_cannot_be_traced_is_not_known() -> None:
     world = judged(None)
 
-    assert buoyancy.propose(world) == ()
+    assert overloaded_nodes.propose(world) == ()
     assert world.contention.headroom_of("n1") is None
 
 

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.ended_load import without_ended_load
+from policies.rules.ended_load import without_ended_load
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from sources.signals.queries import newest_queries
 from tests.builders import make_pod
 from tests.policies.eviction.rules.breaches import breached
@@ -34,7 +35,7 @@ def confirmed(proposals, analysis, node, scores):
 def test_only_a_new_dip_calls_a_move_off(scores, ended):
     world = Given(scores={"cpu": {"n1": steady(1.1)}}, use={"cpu": {"web": 2.0}}, pods=[make_pod("web")]).world()
 
-    (proposal,) = confirmed(buoyancy.propose(world), world, "n1", scores)
+    (proposal,) = confirmed(overloaded_nodes.propose(world), world, "n1", scores)
 
     assert (rails([proposal]), bool(proposal.candidates)) == (["load-ended"] * ended, not ended)
 
@@ -60,7 +61,7 @@ def test_only_rates_of_counters_have_newest_samples(query, newest):
 def test_the_candidates_on_other_nodes_stay_when_one_nodes_load_ends():
     scores, pods = {"n1": steady(1.1), "n2": steady(1.1)}, [make_pod("a"), make_pod("b", node="n2")]
     world = Given(scores={"cpu": scores}, use={"cpu": {"a": 2.0, "b": 2.0}}, pods=pods).world()
-    first, second = buoyancy.propose(world)
+    first, second = overloaded_nodes.propose(world)
 
     found = confirmed([replace(first, candidates=first.candidates + second.candidates)], world, "n1", [1.2, 0.5])
 

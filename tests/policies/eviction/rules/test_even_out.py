@@ -6,12 +6,12 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.evening.heaps import count_heaps
-from policies.eviction.evening.piles import Pile
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import check_needed
+from policies.rules.balance.replica_counts import count_heaps
+from policies.rules.balance.skew import ReplicaSkew
 from policies.scope import steered_nodes
 from policies.values.cluster import Cluster, Pdb, Taint
 from policies.values.evictions import as_evidence
@@ -274,7 +274,7 @@ def test_a_moving_pod_counts_on_its_destination_while_that_exists(destination, c
     context = make_situation(Evening().cluster, records=(make_record("web-0", destination=destination, **EVENED),))
     (web,) = context.cluster.workloads.values()
 
-    found = Pile(web, context.cluster.pods["uid-web-1"], context=context, occupancy=context.new_occupancy())
+    found = ReplicaSkew(web, context.cluster.pods["uid-web-1"], context=context, occupancy=context.new_occupancy())
 
     assert found.counts.tolist() == counts
 

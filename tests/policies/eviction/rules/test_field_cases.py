@@ -8,9 +8,11 @@ from collections.abc import Sequence
 
 import pytest
 
-from policies.eviction.rules import analysis, buoyancy, soft_slo
-from policies.eviction.rules.analysis import analyse_signals
 from policies.model.signals import ResourceSignal, Signals
+from policies.rules import analysis
+from policies.rules.analysis import analyse_signals
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from policies.values.evictions import Proposal
 from policies.values.signals import ResourceReadings
 from tests.builders import make_cluster, make_node, make_pod
@@ -129,7 +131,7 @@ def test_fc_051_pressure_from_a_pods_own_limit_moves_nobody() -> None:
 
     assert world.contention.headroom_of("n1") == pytest.approx(0.8)
     assert analysis.resources_to_query(world) == frozenset()
-    assert buoyancy.propose(world) + soft_slo.propose(world) == ()
+    assert overloaded_nodes.propose(world) + soft_slo.propose(world) == ()
 
 
 def test_pressure_is_told_apart_from_use() -> None:
@@ -140,7 +142,9 @@ def test_pressure_is_told_apart_from_use() -> None:
     cluster = make_cluster([make_node("n1")], [make_pod("web-0")])
     readings = ResourceReadings(node=make_grid({"n1": steady(0.9)}), pressure=make_grid({"n1": steady(0.6)}))
 
-    (proposal,) = buoyancy.propose(analyse_signals(cluster, make_history({"cpu": readings}), records=(), policy=policy))
+    (proposal,) = overloaded_nodes.propose(
+        analyse_signals(cluster, make_history({"cpu": readings}), records=(), policy=policy)
+    )
 
     assert proposal.trouble == "n1 is at 150% of cpu (60% of it due to pressure; limit 100%)"
 

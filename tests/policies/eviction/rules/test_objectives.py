@@ -4,8 +4,8 @@ import math
 
 import pytest
 
-from policies.eviction.rules.objectives import node_slacks, slack_by_pod, soft_limit
-from policies.scoring.node_scores import NodeSlacks
+from policies.buoyancy.node_scores import NodeSlacks
+from policies.slo.evaluation import node_slacks, slack_by_pod, soft_limit
 from tests.builders import make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, steady
 

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 import policies.presets
-from policies.eviction.rules import soft_slo
 from policies.model.loading import load
 from policies.model.policy import Policy
 from policies.model.signals import samples_wanted
+from policies.rules.slo import soft_slo
 from tests.builders import make_pod
 from tests.policies.eviction.rules.worlds import COLUMNS, Given, make_slo, rails, steady, victims
 

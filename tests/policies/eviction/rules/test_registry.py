@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.rules.registry import RuleInput
+from policies.rules.registry import RuleInput
 from tests.builders import make_cluster
 from tests.policies.situations import make_policy
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rules import soft_slo
+from policies.rules.slo import soft_slo
 from policies.values.evictions import Scope
 from policies.values.pods import Owner
 from tests.builders import NOW, make_pod

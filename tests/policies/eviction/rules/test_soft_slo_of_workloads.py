@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from policies.eviction.rules import soft_slo
-from policies.eviction.rules.objectives import node_slacks, slack_by_pod
-from policies.scoring.node_scores import NodeSlacks
+from policies.buoyancy.node_scores import NodeSlacks
+from policies.rules.slo import soft_slo
+from policies.slo.evaluation import node_slacks, slack_by_pod
 from policies.values.cluster import WorkloadRef
 from tests.builders import make_pod
 from tests.policies.eviction.rules.breaches import WEB, breached

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rules.registry import RuleInput, rules_for
-from policies.eviction.rules.stuck import why_stuck
 from policies.model.loading import load
+from policies.rules.registry import RuleInput, rules_for
+from policies.rules.repair.stuck import why_stuck
 from policies.values.evictions import Action
 from simulator.kube.encoding import encode_pod
 from simulator.kube.objects import timestamp
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod

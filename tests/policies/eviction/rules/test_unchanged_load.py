@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rules import buoyancy
-from policies.eviction.rules.registry import rules_for
-from policies.eviction.rules.unchanged_load import LoadSinceDecision, can_confirm
+from policies.rules.load import overloaded_nodes
+from policies.rules.registry import rules_for
+from policies.rules.unchanged_load import LoadSinceDecision, can_confirm
 from policies.values.evictions import Victim
 from policies.values.tolerances import NO_TOLERANCES
 from tests.builders import make_pod
@@ -23,7 +23,7 @@ def refusal(*, source=1.2, destination=0.2, headroom=0.5, rule="expectedOverload
     cores = {"web": 1.2, "neighbour": 0.6, "small": 0.2}
     decided = Given(scores={"cpu": before}, use={"cpu": cores}, pods=PODS).world()
     victim = Victim(
-        candidate=buoyancy.propose(decided)[0].candidates[0], destination="n2", destination_headroom=headroom
+        candidate=overloaded_nodes.propose(decided)[0].candidates[0], destination="n2", destination_headroom=headroom
     )
     now = Given(scores={"cpu": {"n1": [source], "n2": [destination]}}, pods=pods).world()
     change = LoadSinceDecision(then=replace(decided, **then or {}), present=now.saturation, cluster=now.cluster)

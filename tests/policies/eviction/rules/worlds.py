@@ -4,14 +4,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from policies.eviction.rules import analysis, buoyancy, soft_slo
-from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals
 from policies.model.buoyancy import Buoyancy
 from policies.model.eviction import Eviction
 from policies.model.policy import Policy
 from policies.model.scope import Selector
 from policies.model.signals import ResourceSignal, Signals
 from policies.model.slos import Slo
+from policies.rules import analysis
+from policies.rules.analysis import SignalAnalysis, analyse_signals
+from policies.rules.load import overloaded_nodes
+from policies.rules.slo import soft_slo
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import EvictionRecord, Proposal
 from policies.values.pods import Pod
@@ -112,7 +114,7 @@ class Given:
     def proposals(self) -> tuple[Proposal, ...]:
         """Return what both rules propose, soft limit first."""
         world = self.world()
-        return soft_slo.propose(world) + buoyancy.propose(world)
+        return soft_slo.propose(world) + overloaded_nodes.propose(world)
 
 
 def names(proposal: Proposal) -> list[str]:
@@ -138,7 +140,7 @@ def make_record(pod: str = "gone", *, node: str = "n1", ago: float = 60.0, **cha
         "pod": pod,
         "namespace": "default",
         "node": node,
-        "rule": buoyancy.NAME,
+        "rule": overloaded_nodes.NAME,
         "reason": "",
         "at": NOW - ago,
         "state": "Accepted",

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from policies.eviction.rules.registry import RuleInput, rules_for
-from policies.eviction.services.learning import learn
 from policies.model.scope import Selector
+from policies.rules.registry import RuleInput, rules_for
+from policies.rules.slo.learning import learn
 from policies.values.pods import Owner
 from policies.values.tolerances import NO_TOLERANCES
 from tests.builders import NOW, make_pod

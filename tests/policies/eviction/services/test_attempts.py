@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from descheduler.cycle.state import without_destination
-from descheduler.ledger.keeper import retention
+from descheduler.ledger.store import retention
 from policies.eviction.context import preview_context
-from policies.eviction.services.attempts import check_attempts, service_keys
 from policies.model.loading import load
+from policies.rules.slo.backoff import check_attempts, service_keys
 from policies.scope import workload_of
 from policies.values.evictions import Candidate, Landing, Outcome, Proposal, Refusal, as_evidence
 from policies.values.tolerances import Service, Tolerances

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.services.learning import learn
-from policies.eviction.services.replicas import replicas_by_service
 from policies.model.scope import Selector
+from policies.rules.slo.learning import learn
+from policies.rules.slo.replicas import replicas_by_service
 from policies.values.pods import LATENCY
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
 from tests.builders import NOW, make_pod

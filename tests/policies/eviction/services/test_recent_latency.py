@@ -4,8 +4,8 @@ import math
 
 import pytest
 
-from policies.eviction.rules import soft_slo
 from policies.model.scope import Selector
+from policies.rules.slo import soft_slo
 from tests.builders import NOW
 from tests.policies.eviction.rules.worlds import COLUMNS, make_policy, make_record, make_slo, rails, steady, victims
 from tests.policies.eviction.services.looks import learned, look, proposed

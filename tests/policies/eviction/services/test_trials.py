@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.services.attempts import service_keys
+from policies.rules.slo.backoff import service_keys
 from policies.values.evictions import Landing, Verification, as_evidence
 from policies.values.service_states import describe_service
 from tests.policies.eviction.rules.worlds import make_record, steady, victims

@@ -5,7 +5,7 @@ import math
 import numpy as np
 import pytest
 
-from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, load_moved_to, move_effects
+from policies.buoyancy.headroom import BatchMoveScores, lacks_headroom, load_moved_to, move_effects
 from tests.builders import make_node
 from tests.policies.drains.cases import table
 from tests.policies.situations import make_policy, make_record

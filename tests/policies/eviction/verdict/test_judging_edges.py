@@ -3,19 +3,19 @@
 import numpy as np
 import pytest
 
+from policies.buoyancy.expected_overload import risk_model
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.known_load import Samples
 from policies.eviction.landing import predict_scheduling
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.services.attempts import service_keys
-from policies.eviction.services.cure_gain import CureGain
 from policies.eviction.steering import why_move_would_miss
 from policies.eviction.verdict.intents import MAKE_ROOM, ForecastGain
 from policies.eviction.verdict.judging import check_move, judge, recheck
 from policies.model.buoyancy import Buoyancy
+from policies.rules.slo.backoff import service_keys
+from policies.rules.slo.gain import CureGain
 from policies.scope import ENROLL
-from policies.scoring.overload import risk_model
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
 from policies.values.evictions import PlacementGain, Refusal, Victim, as_evidence

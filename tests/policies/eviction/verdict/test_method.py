@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.verdict.intents import NO_DESTINATION, UNSAFE_LANDING
-from policies.eviction.verdict.method import surge_or_evict
+from policies.eviction.verdict.surge_or_evict import surge_or_evict
 from policies.values.evictions import Action, Refusal, Victim
 from policies.values.surges import SURGE
 from tests.policies.eviction.test_surge import situation

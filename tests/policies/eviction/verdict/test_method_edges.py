@@ -4,8 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rails.order import RAIL_NAMED, Hold
-from policies.eviction.verdict.method import explain_no_surge, find_protections, release_for_plan, surge_or_evict
+from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration
+from policies.eviction.verdict.surge_or_evict import (
+    explain_no_surge,
+    find_protections,
+    release_for_plan,
+    surge_or_evict,
+)
 from policies.values.evictions import Refusal, Victim
 from tests.builders import HOUR, NOW, make_pod
 from tests.policies.drains.cases import SIBLING, WEB, make_pdb
@@ -73,9 +78,9 @@ def test_plan_surges_only_if_it_must(given, options, expected):
 @cases(
     {
         "surge lifts the floor": ({}, [None]),
-        "but no unknown PDB": ({"pdbs": [make_pdb(None)]}, [None, Hold.BRIEF]),
-        "busy": ({"workload": {"rollout": "scaling"}}, [Hold.BRIEF]),
-        "unsuited": (QUOTA, [Hold.LASTING]),
+        "but no unknown PDB": ({"pdbs": [make_pdb(None)]}, [None, RefusalDuration.BRIEF]),
+        "busy": ({"workload": {"rollout": "scaling"}}, [RefusalDuration.BRIEF]),
+        "unsuited": (QUOTA, [RefusalDuration.LASTING]),
     }
 )
 def test_protection_lasts_as_long_as_the_obstacle_to_a_surge(given, expected):

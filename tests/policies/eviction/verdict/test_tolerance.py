@@ -5,7 +5,7 @@ import pytest
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import LOAD, REPAIR, ForecastGain
-from policies.eviction.verdict.tolerance import check_tolerated, intolerable_nodes
+from policies.eviction.verdict.slo_limits import check_tolerated, intolerable_nodes
 from policies.scope import workload_of
 from policies.values.cluster import NodeCondition
 from policies.values.evictions import as_evidence

@@ -14,8 +14,8 @@ import numpy as np
 from bench.placements import datasets
 from bench.placements.lab import Lab, Scale, solver
 from bench.results import BenchResult
-from descheduler.plans.posing import SolveInput
-from descheduler.plans.solving import PlanSolver
+from descheduler.plans.problem.by_purpose import SolveInput
+from descheduler.plans.solve.request_solver import PlanSolver
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import RoomIndex
 from policies.model.loading import load

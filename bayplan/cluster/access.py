@@ -1,0 +1,205 @@
+"""Access to a live cluster for interactive commands, and `bayplan snapshot save`."""
+
+import secrets
+from collections.abc import Iterator, Mapping
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+import click
+
+from bayplan.cluster.signals import (
+    NO_CREDENTIALS,
+    NoExtenderError,
+    connect_prometheus,
+    open_prometheus,
+    read_measurements,
+)
+from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, require_listed
+from bayplan.options import (
+    default_kubeconfig_path,
+    in_pod,
+    kube_context,
+    kubeconfig_option,
+    namespace_option,
+    policy_option,
+)
+from bayplan.policy.choice import ChosenPolicy, given_policy, installed_or
+from bayplan.terminal import echo, progress
+from descheduler.cycle.live_snapshot import take_live_snapshot
+from policies.feasibility.node_filters import ignored_resources
+from policies.model.loading import LoadedPolicy
+from policies.model.policy import Policy
+from sources.kube.api import ApiError, NotFound, StatusError, Unauthorized
+from sources.kube.client import KubeClient, connect
+from sources.kube.decode.fields import MalformedObject
+from sources.runtime import SystemClock
+from sources.signals.factory import open_load
+from sources.signals.prometheus.large_clusters import SparingSource
+from sources.signals.prometheus.narrowing import NarrowingReader
+from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.unmeasured import EmptyReader
+from sources.snapshots.masking import mask
+from sources.snapshots.snapshot import Snapshot, write_snapshot
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ClusterAccess:
+    """A kubeconfig and Bayplan's namespace. Without a kubeconfig, the pod's ServiceAccount is used."""
+
+    kubeconfig: Path | None
+    namespace: str
+
+
+def policy_or_default(path: Path | None) -> LoadedPolicy:
+    """Load the policy at `path`, or the default policy if it is None."""
+    return given_policy(path).loaded
+
+
+def live_policy(whence: ClusterAccess, path: Path | None) -> ChosenPolicy:
+    """Load the policy at `path`, or else the installed one, which is announced, or else the default policy."""
+    chosen = given_policy(path)
+    if path is None:
+        with cluster_connection(whence.kubeconfig) as api:
+            chosen = installed_or(chosen, api, whence.namespace)
+    chosen.announce()
+    return chosen
+
+
+@contextmanager
+def cluster_connection(kubeconfig: Path | None) -> Iterator[KubeClient]:
+    """Connect to the cluster, turning API errors and malformed responses into `ClusterUnreachable`."""
+    if kubeconfig is None and not in_pod():
+        hint = f"set --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG, or create {default_kubeconfig_path()}"
+        raise ClusterUnreachable(f"no kubeconfig found, and not in a pod with a ServiceAccount: {hint}")
+    try:
+        api = connect(kubeconfig, context=kube_context())
+        with closing(api), progress("reading the cluster"):
+            yield api
+    except NotFound as problem:
+        # Callers handle missing objects themselves, so this 404 means a missing CRD.
+        text = f"{_credentials_source(kubeconfig)}: resource type not found; is Bayplan installed? {problem}"
+        raise ClusterUnreachable(text) from problem
+    except Unauthorized as problem:
+        raise ClusterUnreachable(f"{_credentials_source(kubeconfig)}: {problem}; {EXPIRED_HINT}") from problem
+    except StatusError as problem:
+        raise ClusterUnreachable(f"{_credentials_source(kubeconfig)}: {problem}") from problem
+    except (ApiError, MalformedObject) as problem:
+        raise ClusterUnreachable(str(problem)) from problem
+
+
+def _credentials_source(kubeconfig: Path | None) -> str:
+    return "the pod's ServiceAccount" if kubeconfig is None else f"kubeconfig {kubeconfig}"
+
+
+@dataclass(frozen=True, slots=True)
+class MeasuredCluster:
+    """A live snapshot, a message for each step that lacked data, and why the policy's signals gave no load."""
+
+    snapshot: Snapshot
+    troubles: Mapping[str, str]
+    why_unmeasured: str = ""
+
+
+def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = False) -> Snapshot:
+    """Take a snapshot of the cluster, reporting unreadable parts on standard error."""
+    with cluster_connection(whence.kubeconfig) as api:
+        taken = measure_cluster(api, policy, namespace=whence.namespace, installed=installed)
+    if taken.why_unmeasured:
+        echo(f"warning: load is not measured: {taken.why_unmeasured}", err=True)
+    require_listed(taken.snapshot.cluster.unreadable)
+    for step, text in taken.troubles.items():
+        if not step.startswith("signal"):  # signal errors are already logged
+            echo(f"warning: incomplete data ({step}): {text}", err=True)
+    return taken.snapshot
+
+
+def measure_cluster(
+    api: KubeClient, policy: Policy, *, namespace: str, installed: bool = False, query: bool = True
+) -> MeasuredCluster:
+    """Take a snapshot with the policy's signals.
+
+    Without `query`, or if they cannot be read from here, the load is what the running services measured.
+    """
+    open_reader = partial(_open_reader, api, namespace=namespace, installed=installed) if query else _open_nothing
+    snapshot, troubles = take_live_snapshot(
+        api, policy, namespace=namespace, open_signals=open_reader, clock=SystemClock()
+    )
+    if policy.signals.source == "none" or not policy.signals.resources or snapshot.is_measured:
+        return MeasuredCluster(snapshot, troubles)
+    unread = f"this machine read none from the source {policy.signals.source}"
+    try:
+        snapshot = _as_the_services_measure(snapshot, api, policy, namespace=namespace)
+    except NoExtenderError as error:
+        return MeasuredCluster(snapshot, troubles, f"{unread}, and {error}")
+    if query:
+        echo(f"using the load that Bayplan's services measured, as {unread}", err=True)
+    return MeasuredCluster(snapshot, troubles)
+
+
+def _open_nothing(policy: Policy, _inventory: InventoryProvider) -> OpenReader:
+    return EmptyReader(policy.signals.step)
+
+
+def _open_reader(
+    api: KubeClient, policy: Policy, inventory: InventoryProvider, *, namespace: str, installed: bool
+) -> OpenReader:
+    signals = policy.signals
+    if signals.source != "prometheus" or not (signals.resources or policy.slos):
+        if installed:
+            bare = signals.model_copy(update={"prometheus": signals.prometheus.model_copy(update=NO_CREDENTIALS)})
+            policy = policy.model_copy(update={"signals": bare})
+        return open_load(policy, inventory, api=api)
+    if installed:
+        source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)
+    else:
+        source, _ = open_prometheus(signals.prometheus, api, at=SystemClock().now(), namespace=namespace, direct=False)
+    return NarrowingReader(policy, SparingSource(source, signals, inventory), inventory)
+
+
+def _as_the_services_measure(snapshot: Snapshot, api: KubeClient, policy: Policy, *, namespace: str) -> Snapshot:
+    measured = read_measurements(api, namespace, snapshot.cluster, policy)
+    use = {
+        name: {**used, **measured.expected_use(snapshot.cluster, policy, name)} for name, used in snapshot.use.items()
+    }
+    return replace(snapshot, standings=measured.standings, use=use)
+
+
+def check_destination(file: Path) -> None:
+    """Reject a file that cannot be saved, before the cluster is read, which can take minutes."""
+    if str(file) == "-":
+        raise click.UsageError("expected a file name, got `-`: this command cannot write to standard output")
+    if not file.resolve().parent.is_dir():
+        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+
+
+@click.group()
+def snapshot() -> None:
+    """Save snapshots of a cluster."""
+
+
+@snapshot.command()
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
+@policy_option
+@kubeconfig_option
+@namespace_option
+def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | None, namespace: str) -> None:
+    """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
+
+    The snapshot contains the cluster's objects, eviction records and current measurements. Nothing in the cluster is
+    changed. --mask cannot be reversed, and generates different names each time.
+    """
+    check_destination(file)
+    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
+    chosen = live_policy(whence, policy)
+    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed)
+    if masked:
+        taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
+    try:
+        write_snapshot(taken, file)
+    except OSError as problem:
+        raise click.UsageError(f"{file} cannot be written: {problem.strerror or problem}") from problem
+    cluster = taken.cluster
+    echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")

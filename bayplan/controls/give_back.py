@@ -1,0 +1,155 @@
+"""`bayplan give-back`: undo all surge moves and open all closed nodes. It needs neither the policy nor a Lease."""
+
+import re
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.installations import read_activity
+from bayplan.options import kubeconfig_option, namespace_option
+from bayplan.terminal import echo
+from descheduler.consolidation import patches
+from descheduler.ledger.store import LedgerStore
+from descheduler.moves.surge.patches import list_detached
+from descheduler.moves.surge.undo import Undoer
+from policies.drains.holds import is_detached_for_drain
+from policies.values.cluster import Node, is_closed
+from policies.values.handover import closed_by
+from policies.values.pods import Pod
+from policies.values.status import State
+from sources.kube.api import ApiError, Forbidden, KubeApi
+from sources.kube.decode.fields import MalformedObject
+from sources.kube.gates import lift_gate, list_gated
+from sources.runtime import SystemClock
+
+_MARK: Final = re.compile(r"([a-z0-9][-a-z0-9]*)/")
+
+
+@click.command("give-back")
+@click.option("--dry-run", is_flag=True, help="Only list the detached pods and closed nodes.")
+@click.option("--only", type=click.Choice(["pods", "nodes", "gates"]), help="Leave the rest alone; pods include gates.")
+@kubeconfig_option
+@namespace_option
+def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: str | None = None) -> None:
+    """Return detached pods to their ReplicaSets, and open closed nodes.
+
+    In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
+    This command undoes all such moves, and each ReplicaSet then deletes the replacement. A pod stays detached if its
+    ReplicaSet cannot be kept from deleting another pod instead. The command also removes the taint and
+    annotations that consolidation puts on nodes, which ends their rests, and the scheduling gate of
+    `steering.gates`. It covers every installation in the cluster.
+
+    Run `bayplan pause` first to keep the descheduler from starting new moves. You need permission to list, get and
+    patch pods, and to list and patch nodes. Beside an unready replica, the replacement must be evicted, which takes
+    that permission too. Exits with status 1 if a pod is still detached or gated, or a node still closed.
+    """
+    done, owners = True, set[str]()
+    with cluster_connection(kubeconfig) as api:
+        if only != "nodes":
+            done &= _lift_gates(api, dry_run=dry_run)
+        if only in {None, "pods"}:
+            pods = list_detached(api)
+            owners = _namespaces(pod.detached.move for pod in pods if pod.detached)
+            done &= _give_pods_back(api, pods, ledgers=sorted(owners) or [namespace], dry_run=dry_run)
+            _warn_of_drains(pods, owners)
+        if only in {None, "nodes"} and (nodes := _list_nodes(api, required=only == "nodes")) is not None:
+            owners |= _namespaces(closed_by(node) for node in nodes)
+            done &= _open_nodes(api, nodes, dry_run=dry_run, required=only == "nodes")
+        for owner in () if dry_run else sorted(owners):
+            _warn_if_acting(api, owner)
+    if not done:
+        sys.exit(1)
+
+
+def _namespaces(marks: Iterable[str]) -> set[str]:
+    """Return the installations that marks of the form `namespace/name` name. Anyone may have written a mark."""
+    return {found[1] for mark in marks if (found := _MARK.match(mark))}
+
+
+def _warn_of_drains(pods: Iterable[Pod], owners: set[str]) -> None:
+    if nodes := {pod.node or "" for pod in pods if any(is_detached_for_drain(pod, owner) for owner in owners)}:
+        echo(
+            f"warning: this does not stop the drain of {', '.join(sorted(nodes))}. While it goes on, its pods are "
+            "detached again or, under a pause, evicted without a replacement",
+            err=True,
+        )
+
+
+def _warn_if_acting(api: KubeApi, namespace: str) -> None:
+    seen = read_activity(api, namespace)
+    if seen.leader and seen.state in {State.ACTING, State.RESTING}:
+        echo(f"warning: the descheduler is acting and may start again; run `bayplan pause -n {namespace}`", err=True)
+
+
+def _lift_gates(api: KubeApi, *, dry_run: bool) -> bool:
+    """Lift the steering webhook's gates, and print the result. Return False if a pod is still gated."""
+    done = True
+    for unbound in list_gated(api):
+        try:
+            if not dry_run:
+                lift_gate(api, unbound)
+        except (ApiError, MalformedObject) as error:
+            echo(f"{unbound.pod} is still gated: {error}")
+            done = False
+        else:
+            echo(f"the scheduling gate of {unbound.pod} {'would be' if dry_run else 'was'} lifted")
+    return done
+
+
+def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_run: bool) -> bool:
+    """Give the pods back, close their records in the namespaces `ledgers`, and print the result.
+
+    Return False if a pod is still detached.
+    """
+    if dry_run:
+        echo(*[f"{pod} would be given back" for pod in pods] or ["No pod is detached"])
+        return True
+    given_back, left, reasons = list[Pod](), pods, dict[str, str]()
+    for namespace in ledgers:
+        keeper = LedgerStore(api, namespace=namespace, writer="", clock=SystemClock())
+        undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
+        more, left = undoer.give_back_all("`bayplan give-back` was run")
+        given_back += more
+        reasons |= {uid: f": {why}" for uid, why in undoer.stalled.items()}
+    lines = [f"{pod} was given back" for pod in given_back]
+    lines += [f"{pod} is still detached{reasons.get(pod.uid, '')}" for pod in left]
+    if any(pod.uid in reasons for pod in left):
+        lines.append("Run `bayplan give-back` again as an administrator, or delete such a pod to finish its move")
+    echo(*lines or ["No pod is detached"])
+    return not left
+
+
+def _list_nodes(api: KubeApi, *, required: bool) -> list[Node] | None:
+    """Return the marked nodes. Unless they are `required`, an account that may only give pods back gets None."""
+    try:
+        return patches.list_marked(api)
+    except Forbidden:
+        if required:
+            raise
+        echo("Nodes were skipped: you may not list them")
+        return None
+
+
+def _open_nodes(api: KubeApi, marked: list[Node], *, dry_run: bool, required: bool) -> bool:
+    """Open the nodes and print the result. Return False if one is still closed.
+
+    Unless this is `required`, nothing to do is not mentioned.
+    """
+    if required and not any(map(is_closed, marked)):
+        echo("No node is closed")
+    done = True
+    for node in marked:
+        try:
+            if not dry_run:
+                patches.unmark_node(api, node.name, only_if=lambda _: True)
+        except ApiError as error:
+            echo(f"node {node.name} {'is still closed' if is_closed(node) else 'keeps its annotations'}: {error}")
+            done = done and not is_closed(node)
+        else:
+            if is_closed(node):
+                echo(f"node {node.name} {'would be' if dry_run else 'was'} opened")
+    return done

@@ -1,0 +1,64 @@
+"""`bayplan plan abort`: stop a placement plan before its next eviction."""
+
+from pathlib import Path
+
+import click
+
+from bayplan.cluster.access import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option
+from bayplan.terminal import echo
+from descheduler.plans.store import PlanSlotStore, PlanStore
+from policies.plans.purposes.registry import purpose_of
+from policies.values.plans import Plan
+from sources.kube.api import KubeApi, NotFound
+from sources.runtime import SystemClock
+
+
+@click.command()
+@click.argument("name", required=False)
+@click.option(
+    "--reason",
+    default="asked for on the command line",
+    help="Reason to record in the plan's status.",
+)
+@kubeconfig_option
+@namespace_option
+def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: str) -> None:
+    """Abort the plan NAME (default: the active plan) before its next eviction.
+
+    Pods that were already evicted are scheduled as usual. You need permission to patch placementplans in Bayplan's
+    namespace.
+    """
+    with cluster_connection(kubeconfig) as api:
+        plan = request_plan_abort(api, namespace, name=name, reason=reason)
+    switch_off = purpose_of(plan.trigger).switch_off
+    echo(
+        f"abort requested: plan {plan.name} ({plan.phase}) will evict no more pods. A new plan may start in 5 min; "
+        'to prevent that, set plan.trigger: "off" and plan.relief: false in the policy'
+        + (f", and {switch_off}" if switch_off else "")
+    )
+
+
+def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason: str) -> Plan:
+    """Request an abort of the named plan, or of the active one, and return the plan.
+
+    Raises:
+        UsageError: there is no such plan, or it has already ended.
+    """
+    clock = SystemClock()
+    store = PlanStore(api, namespace=namespace, clock=clock)
+    if name is None:
+        name = PlanSlotStore(api, namespace=namespace, holder="", clock=clock).read().plan
+        if name is None:
+            raise click.UsageError(f"no active plan in {namespace}; nothing to abort")
+    plan = store.read(name)
+    if plan is None:
+        raise click.UsageError(f"there is no plan {name!r} in {namespace}; `bayplan plan show` lists them")
+    if not plan.phase.ended:
+        try:
+            plan = store.ask_to_abort(plan, reason)
+        except NotFound as gone:
+            raise click.UsageError(f"plan {name} has already ended: it found no improvement and was deleted") from gone
+    if plan.phase.ended:  # it may have ended since it was read
+        raise click.UsageError(f"plan {name} has already ended: {plan.phase}")
+    return plan

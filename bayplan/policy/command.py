@@ -1,0 +1,334 @@
+"""`bayplan policy`: check a policy, print a shipped preset or the schema. Only `check --live` needs a cluster."""
+
+import json
+import sys
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final, NoReturn
+
+import click
+from pydantic import ValidationError
+from rich.table import Column, Table
+from rich.text import Text
+
+from bayplan.exits import BadPolicy, Exit
+from bayplan.options import (
+    DEFAULT_NAMESPACE,
+    POLICY_NAME,
+    duration,
+    live_kubeconfig_option,
+    namespace_option,
+    output_option,
+    policy_file,
+)
+from bayplan.policy.powers import describe_lists, describe_powers, lists_of, powers_of
+from bayplan.tables import console
+from bayplan.terminal import echo, echo_document
+from policies.model.differences import changed_settings
+from policies.model.document import PolicyErrors, PolicyProblem
+from policies.model.eviction import Limit
+from policies.model.fields import duration_text
+from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
+from policies.model.policy import Policy, with_prometheus
+from policies.model.presets import preset_names, preset_purpose, preset_text
+from policies.model.reference import default_text, json_schema
+from policies.model.signals import Prometheus
+from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
+from policies.rules.registry import rules_for
+from policies.values.formatting import format_share, name_some
+from sources.policy_file import read_policy
+
+if TYPE_CHECKING:
+    from sources.signals.probing import Report
+
+_LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
+
+
+@click.group()
+def policy() -> None:
+    """Validate or import a policy, or print a preset or the schema."""
+
+
+@policy.command()
+@click.argument("file", type=POLICY_NAME, required=False)
+@click.option("--preset", "preset_name", help="Check a built-in preset instead of a file.")
+@click.option("--effective", is_flag=True, help="Print the whole policy, with preset and defaults, as YAML.")
+@click.option(
+    "--live",
+    is_flag=True,
+    is_eager=True,
+    help="Also run every query and check that it covers the cluster's nodes and pods.",
+)
+@click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
+@click.option(
+    "--as-services",
+    is_flag=True,
+    envvar="BAYPLAN_AS_SERVICES",
+    show_envvar=True,
+    help="Fail only if the services would not start: a query with a syntax error is then a warning.",
+)
+@live_kubeconfig_option
+@namespace_option
+@output_option
+def check(  # noqa: PLR0913  # one for each option
+    file: Path | None,
+    preset_name: str | None,
+    output: str,
+    *,
+    effective: bool = False,
+    live: bool = False,
+    as_services: bool = False,
+    prometheus_url: str | None = None,
+    kubeconfig: Path | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
+) -> None:
+    """Validate a policy, and show its main settings, what it lets act, and how it differs from its preset.
+
+    FILE may be a preset's name. With --live and no FILE, the installed policy is checked.
+
+    Prints each error and warning with its line and field path. Exits with status 0 if the policy is valid, even with
+    warnings, and 3 if it is not. With --live, exits with 7 if no signal can be read, and 8 if some are unusable.
+    """
+    installed = live and file is None and preset_name is None
+    if (file is None) == (preset_name is None) and not installed:
+        raise click.UsageError("expected either FILE or --preset NAME, or --live for the installed policy")
+    if prometheus_url is not None and not live:
+        raise click.UsageError("--prometheus-url needs --live")
+    if effective and live:
+        raise click.UsageError("expected either --effective or --live")
+    try:
+        loaded, name = _installed(kubeconfig, namespace) if installed else _given(file, preset_name)
+    except PolicyErrors as errors:
+        _refuse(errors, output)
+    if loaded.broken and not as_services:
+        _refuse(PolicyErrors(loaded.broken), output)
+    loaded = replace(loaded, warnings=(*loaded.broken, *loaded.warnings))
+    probed = (
+        loaded.policy
+        if prometheus_url is None
+        else with_prometheus(loaded.policy, url=checked_prometheus_url(prometheus_url))
+    )
+    fields = {"valid": True, "errors": [], "name": name} | _as_json(loaded)
+    if output != "json" and effective:
+        echo_document(dump(loaded.policy))
+    elif output != "json":
+        _print_tables(loaded, name)
+    if live:
+        from bayplan.policy.live_check import probe_cluster  # noqa: PLC0415  # the clients are slow to import
+
+        direct = prometheus_url is not None
+        report = probe_cluster(probed, kubeconfig, direct=direct, namespace=namespace, installed=installed)
+        _finish_live(report, fields=fields if output == "json" else None)
+    elif output == "json":
+        _print_json(fields)
+
+
+def _given(file: Path | None, preset_name: str | None) -> tuple[LoadedPolicy, str]:
+    return read_policy(policy_file(file)) if file is not None else _preset(str(preset_name)), str(file or preset_name)
+
+
+def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, str]:
+    from bayplan.cluster.access import cluster_connection  # noqa: PLC0415  # the Kubernetes client is slow to import
+    from bayplan.policy.choice import NoInstalledPolicy, read_installed_text  # noqa: PLC0415
+
+    try:
+        with cluster_connection(kubeconfig) as api:
+            text, where = read_installed_text(api, namespace)
+    except NoInstalledPolicy as error:
+        message = f"expected FILE, --preset NAME or a policy that is installed in {namespace}: {error.cause}"
+        raise click.UsageError(message) from error
+    return load(text, file=where), where
+
+
+def _finish_live(report: "Report", *, fields: dict[str, Any] | None) -> NoReturn:
+    """Print the report on the signals, and exit with its status.
+
+    If `fields` is given, the report is merged into it and printed as JSON.
+    """
+    from bayplan.policy import live_check  # noqa: PLC0415  # the clients of Kubernetes and Prometheus are slow to import
+
+    if fields is None:
+        live_check.print_report(report)
+    else:
+        _print_json(fields | {"live": live_check.as_json(report)})
+    raise click.exceptions.Exit(live_check.exit_code(report))
+
+
+def checked_prometheus_url(url: str) -> str:
+    """Validate `--prometheus-url` and return it in the form that a policy stores."""
+    try:
+        return Prometheus(url=url).url
+    except ValidationError as error:
+        message = error.errors()[0]["msg"].removeprefix("Value error, ")
+        raise click.BadParameter(message, param_hint="--prometheus-url") from error
+
+
+@policy.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, allow_dash=True, path_type=Path))
+@click.option(
+    "--interval",
+    metavar="DURATION",
+    callback=duration,
+    help="How often the descheduler ran, which converts its limits. Default: what FILE says, or 5m.",
+)
+@click.option("--pick", type=click.IntRange(1), metavar="NUMBER", help="Which policy to import, if FILE has several.")
+def import_(file: Path, interval: float | None, pick: int | None) -> None:
+    """Translate a policy of kubernetes-sigs/descheduler.
+
+    FILE (or -) is a DeschedulerPolicy, a ConfigMap with one, or the chart's values, also in a HelmRelease. Prints a
+    policy that only observes, and on standard error what becomes of each setting. Exits with status 3 if FILE cannot
+    be understood.
+    """
+    from bayplan.importing.command import import_policy  # noqa: PLC0415  # the other commands do not need it
+
+    import_policy(file, interval=interval, pick=pick)
+
+
+@policy.command()
+def schema() -> None:
+    """Print the JSON schema of the policy."""
+    _print_json(json_schema())
+
+
+@policy.command()
+@click.argument("name", required=False)
+@click.option("--describe", is_flag=True, help="Say what each preset, or the preset NAME, is for.")
+def preset(name: str | None, *, describe: bool = False) -> None:
+    """Print the preset NAME, or list all presets.
+
+    On a terminal the list says what each is for; in a pipe it has only the names.
+
+    To use one, write `preset: NAME` in your policy, followed by what differs.
+    """
+    if name is not None:
+        _require_preset(name)
+    if describe or (name is None and sys.stdout.isatty()):
+        formatter = click.HelpFormatter()
+        formatter.write_dl([(one, preset_purpose(one)) for one in preset_names() if name in {None, one}])
+        echo(*formatter.getvalue().splitlines())
+    elif name is None:
+        echo(*preset_names())
+    else:
+        echo_document(preset_text(name))
+
+
+def _require_preset(name: str) -> None:
+    if name not in preset_names():
+        raise click.UsageError(f"unknown preset {name!r}; expected one of {', '.join(preset_names())}")
+
+
+def _preset(name: str) -> LoadedPolicy:
+    _require_preset(name)
+    return load_preset(name)
+
+
+def _refuse(errors: PolicyErrors, output: str) -> NoReturn:
+    if output == "json":
+        _print_json({"valid": False, "errors": [_problem(problem) for problem in errors.problems], "warnings": []})
+        raise click.exceptions.Exit(Exit.BAD_POLICY)
+    raise BadPolicy(errors.problems)
+
+
+def _problem(problem: PolicyProblem) -> dict[str, Any]:
+    return {"file": problem.file, "line": problem.line, "path": problem.path, "message": problem.message}
+
+
+def _as_json(loaded: LoadedPolicy) -> dict[str, Any]:
+    warnings = [_problem(warning) for warning in loaded.warnings]
+    fields: dict[str, Any] = {"hash": loaded.hash, "warnings": warnings, "policy": policy_to_dict(loaded.policy)}
+    fields["mayAct"] = powers_of(loaded.policy)
+    if loaded.preset is None:
+        return fields
+    differences = [{"path": path, "preset": old, "value": new} for path, (old, new) in _differences(loaded).items()]
+    return fields | {"preset": loaded.preset, "differences": differences}
+
+
+def _differences(loaded: LoadedPolicy) -> dict[str, tuple[object, object]]:
+    return changed_settings(load_preset(str(loaded.preset)).policy, loaded.policy)
+
+
+def _print_json(value: dict[str, Any]) -> None:
+    echo_document(json.dumps(value, indent=2, ensure_ascii=False))
+
+
+def _print_tables(loaded: LoadedPolicy, name: str) -> None:
+    wide = console()
+    wide.print(f"{name} is valid, hash {loaded.hash}", markup=False)
+    wide.print(_overview(loaded.policy))
+    echo(*describe_powers(powers_of(loaded.policy)))
+    if loaded.preset is not None:
+        wide.print(_differences_table(loaded))
+    if warnings := tuple(one for one in loaded.warnings if one.only_with != "single-run"):
+        wide.print(_warnings(warnings))
+    # A file does not show how the descheduler runs, so this is a fact about the policy and no advice.
+    if paths := [one.path for one in loaded.warnings if one.only_with == "single-run"]:
+        echo(f"Because of {name_some(paths)}, this policy is for a descheduler that runs as a Deployment.")
+
+
+def _differences_table(loaded: LoadedPolicy) -> Table | str:
+    differences = _differences(loaded)
+    if not differences:
+        return f"It does not differ from the preset {loaded.preset}."
+    columns = (Column(name, overflow="fold") for name in ("setting", str(loaded.preset), "this policy"))
+    table = Table(*columns, title="Differences from the preset")
+    for path, values in differences.items():
+        table.add_row(Text(path), *(Text(_value_text(value)) for value in values))
+    return table
+
+
+def _value_text(value: object) -> str:
+    text = "not set" if value is None else default_text(value)
+    return text if len(text) <= _LONGEST_VALUE else f"{text[:_LONGEST_VALUE]}…"
+
+
+def _plans(policy_: Policy) -> str:
+    by_mode: dict[str, list[str]] = {}
+    for purpose in enabled_purposes(policy_):
+        mode = "carried out" if purpose.is_enforced(policy_) else "shown only"
+        by_mode.setdefault(mode, []).append(policy_.plan.trigger if purpose is PENDING_PODS else purpose.name)
+    return ". ".join(f"{', '.join(names)}; {mode}" for mode, names in by_mode.items()) or "none"
+
+
+def _objectives(policy_: Policy) -> str:
+    names, allowed = [*(slo.name for slo in policy_.slos), *policy_.objectives.latency], policy_.objectives.namespaces
+    if allowed:
+        names.append(f"by annotation in {'every namespace in scope' if '*' in allowed else ', '.join(allowed)}")
+    return ", ".join(names) or "none"
+
+
+def _overview(policy_: Policy) -> Table:
+    signals, eviction, lists = policy_.signals, policy_.eviction, lists_of(policy_)
+    table = Table("setting", "value", title="Summary")
+    rows = {
+        "acts" if lists else "mode": (describe_lists(lists) if lists else eviction.mode)
+        + (", paused" if eviction.paused else ""),
+        "source": f"{signals.source}, every {duration_text(signals.step)}",
+        "resources": ", ".join(signals.resources) or "none",
+        "objectives": _objectives(policy_),
+        "nodes refused": (
+            f"below {policy_.buoyancy.filter_below:.0%} headroom, "
+            f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"
+        ),
+        "rules": ", ".join(rule.name for rule in rules_for(policy_)) or "none",
+        "limits": "\n".join(_limit(limit) for limit in eviction.limits) or "none",
+        "plans": _plans(policy_),
+    }
+    if policy_.steers_by_webhook:
+        rows["nodes refused"] = "none: the webhook steers only replacements"
+    unused = ("resources", "objectives", "nodes refused") if signals.source == "none" else ()
+    for setting, value in rows.items():
+        if setting not in unused:
+            table.add_row(setting, value)
+    return table
+
+
+def _limit(limit: Limit) -> str:
+    share = "" if limit.or_share is None else f" or {format_share(limit.or_share)}"
+    return f"{limit.max}{share} per {limit.scope} in {duration_text(limit.window)}"
+
+
+def _warnings(warnings: tuple[PolicyProblem, ...]) -> Table:
+    table = Table("line", Column("path", overflow="fold"), Column("warning", overflow="fold"), title="Warnings")
+    for warning in warnings:
+        table.add_row(str(warning.line), Text(warning.path), Text(warning.message))  # no markup: `[fe80::1]` is a host
+    return table

@@ -1,0 +1,254 @@
+"""Says what a policy lets act, where, and with which rights. It reads nothing but the policy."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final
+
+from policies.model.fields import EVERYWHERE
+from policies.model.policy import Policy, swapping_rules
+from policies.model.rules.objectives import ObjectivesRule
+from policies.rules.registry import Rule, rules_for
+from policies.rules.slo import soft_slo
+from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.evictions import Action
+
+_NOWHERE: Final = "nowhere"
+_OFF: Final = "off"
+_ANY_POD: Final = "every pod in scope, whatever its scheduler"
+_FENCED: Final = {
+    True: "these rights can only undo Bayplan's own changes",
+    False: "not to undoing, although the policy only observes: see docs/security.md#observing-and-protected-namespaces",
+    None: "not checked; as the chart installs them, these rights can only undo Bayplan's own changes while it observes",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Right:
+    """A permission to change pods or nodes: in words, and as RBAC names it.
+
+    It is the descheduler's, or with `for_gates` the steering webhook's. `own_namespace` confines it to Bayplan's.
+    """
+
+    words: str
+    verb: str
+    resource: str
+    for_gates: bool = False
+    own_namespace: bool = False
+
+    @property
+    def namespaced(self) -> bool:
+        """Whether it can be granted in single namespaces of the scope."""
+        return self.resource != "nodes" and not (self.for_gates or self.own_namespace)
+
+    def as_json(self, namespaces: Sequence[str]) -> dict[str, Any]:
+        """Return the permission in some namespaces, or cluster-wide if there are none."""
+        where = [*namespaces] if self.namespaced else []
+        purpose = {"forGates": True} if self.for_gates else {}
+        purpose |= {"ownNamespace": True} if self.own_namespace else {}
+        return {"right": self.words, "verb": self.verb, "resource": self.resource, "namespaces": where, **purpose}
+
+
+_EVICT: Final = Right("evict pods", "create", "pods/eviction")
+_DETACH: Final = Right("patch pods", "patch", "pods")
+_UNSTRAND: Final = Right("delete pods", "delete", "pods")
+_NOMINATE: Final = Right("patch pods/status", "patch", "pods/status")
+_CLOSE: Final = Right("patch nodes", "patch", "nodes")
+_KEEP: Final = Right("create keeper Jobs", "create", "jobs.batch", own_namespace=True)
+_FOR_GATES: Final = (replace(_DETACH, for_gates=True), replace(_NOMINATE, for_gates=True))
+RIGHTS: Final = (_EVICT, _DETACH, _UNSTRAND, _NOMINATE, _CLOSE, _KEEP, *_FOR_GATES)
+
+
+def powers_of(policy: Policy) -> dict[str, Any]:
+    """Return the policy's namespaces, each way of acting with its mode, and the rights that these need, as JSON."""
+    namespaces = policy.scope.namespaces
+    return {
+        "namespaces": {
+            "include": [*namespaces.include],
+            "exclude": [*namespaces.exclude],
+            "protected": [*policy.eviction.protected_namespaces],
+        },
+        "lists": lists_of(policy),
+        "paused": policy.eviction.paused,
+        "powers": [*_powers(policy)],
+        "rightsNeeded": [right.as_json(_needed_in(right, policy)) for right in _needed(policy)],
+    }
+
+
+def lists_of(policy: Policy) -> dict[str, Any] | None:
+    """Return the lists that say where a policy acts, and whether a mode overrides them. None if it has none."""
+    if policy.enforce is None:
+        return None
+    drains = [*(policy.drains.enforce or ())] if policy.drains.enabled else []
+    overridden = bool(policy.enforce or drains) and policy.eviction.mode == "observe"
+    return {"enforce": [*policy.enforce], "drains": drains, "overridden": overridden}
+
+
+def describe_lists(lists: Mapping[str, Any]) -> str:
+    """Say where Bayplan acts by `lists_of`, and what it observes."""
+    moves, drains = (
+        ", ".join(lists[key]).replace(EVERYWHERE, "every namespace in scope that is not protected")
+        for key in ("enforce", "drains")
+    )
+    if lists["overridden"] or not (moves or drains):
+        why = "eviction.mode: observe overrides the list" if lists["overridden"] else "enforce is empty"
+        return f"{_NOWHERE} ({why}); all namespaces in scope are observed"
+    where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))
+    return where + "; all else in scope is observed" * (EVERYWHERE not in lists["enforce"])
+
+
+def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
+    """Return where a right is needed, or nothing for everywhere. Those that also undo are needed in the whole scope."""
+    included, listed = policy.scope.namespaces.include, policy.enforce or ()
+    if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
+        return listed
+    drained = (one for one in policy.drains.enforce or () if one != EVERYWHERE)
+    return [*dict.fromkeys((*included, *drained))] if included and right is _DETACH else included
+
+
+def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
+    mode, plan, by_label = _mode(enforced=policy.moves_pods), policy.plan, policy.enforce is None
+    placed = f"pods of {', '.join(policy.scope.scheduler_names)}" + " and of enrolled namespaces" * policy.enrols
+    placed += " in labelled namespaces" * (policy.steers_by_webhook and by_label)
+    any_pod = _ANY_POD if by_label else "pods of any scheduler"
+    rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
+    for_load = {rule.name for rule in rules if rule.needs_signals}
+    clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
+    swaps = sorted(swapping_rules(policy) & for_load)
+    asked = {
+        "trigger": plan.trigger != _OFF,
+        "relief": plan.relief,
+        "violations": plan.violations,
+        "keepRoom": plan.keep_room,
+    }
+    switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
+
+    yield _power("moves for load", mode, for_load, placed)
+    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, any_pod)
+    yield _power("clean-ups", mode, clean_ups, any_pod)
+    yield _power(
+        "surges",
+        mode,
+        ["eviction.surge"] * policy.eviction.surge.enabled,
+        "two copies of a Deployment's pod run while it moves",
+    )
+    yield _power("swaps", mode, swaps, "by eviction.mode, not plan.mode; " * by_label + f"stop them with {switches}")
+    yield _power(
+        "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
+    )
+    yield _power(
+        "consolidation",
+        _mode(enforced=policy.consolidates),
+        ["plan.consolidation"] * plan.consolidation.enabled,
+        f"closes nodes, and moves {placed}",
+    )
+    yield _at_admission(policy)
+    yield _power(
+        "drains",
+        policy.eviction.mode,
+        ["drains.enabled"] * policy.drains.enabled,
+        "other callers' evictions wait while a second copy of the pod starts",
+    )
+
+
+def _at_admission(policy: Policy) -> dict[str, Any]:
+    """Describe what is done to the new pods of labelled or listed namespaces."""
+    if not policy.steers_by_webhook:
+        detail = f"new pods of {'labelled' if policy.enforce is None else 'listed'} namespaces get {SECOND_SCHEDULER}"
+        return _power("enrolment", "always", ["scope.enrolment"] * policy.enrols, detail)
+    gates = policy.steering.gates
+    detail = "a replacement gets a preferred node" + ", and a gate that the webhook lifts by patching it" * gates
+    return _power("steering", _mode(enforced=policy.moves_pods), ["steering.by", *["steering.gates"] * gates], detail)
+
+
+def _has_signals(rule: Rule, policy: Policy) -> bool:
+    """Return whether the policy measures what a rule goes by. The built-in rules are enabled even if it does not."""
+    if rule.name == soft_slo.NAME:
+        return policy.has_objectives
+    if isinstance(rule.settings, ObjectivesRule) and not policy.has_objectives:
+        return False
+    return not rule.needs_signals or bool(policy.signals.resources)
+
+
+def _mode(*, enforced: bool) -> str:
+    return "enforce" if enforced else "observe"
+
+
+def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, Any]:
+    """Describe a way of acting. `by` has the rules or settings that ask for it; without any, it is off."""
+    asking = sorted(by)
+    return {"name": name, "mode": mode if asking else _OFF, "by": asking, "detail": detail if asking else ""}
+
+
+def _needed(policy: Policy) -> list[Right]:
+    needs = {
+        _EVICT: policy.moves_pods,
+        _DETACH: policy.eviction.surge.enabled or policy.drains.enabled,  # also while observing, to give pods back
+        _UNSTRAND: policy.enrols,
+        _NOMINATE: policy.plan.nominate and policy.enforce != (),
+        _CLOSE: policy.consolidates,
+        _KEEP: policy.plan.keeper,
+        **dict.fromkeys(_FOR_GATES, policy.steering.gates),
+    }
+    return [right for right, needed in needs.items() if needed]
+
+
+def describe_powers(powers: Mapping[str, Any]) -> list[str]:
+    """Return the lines for `powers_of`, to which a cluster may add `rightsGranted`, `onlyUndoing` and `enrolled`."""
+    where = describe_lists(powers["lists"]) if powers.get("lists") else _describe_namespaces(powers["namespaces"])
+    head = f"Bayplan acts {where}" if where.startswith(_NOWHERE) else f"What may act, {where}"
+    lines = [head + " (evictions are paused)" * powers["paused"]]
+    if absent := powers.get("absent"):
+        lines.append(f"  {'not found':<14}  listed, but there is no such namespace: {', '.join(absent)}")
+    for one in powers["powers"]:
+        if one["mode"] != _OFF:
+            now = powers.get("enrolled") if one["name"] in {"enrolment", "steering"} else None
+            enrolled = "" if now is None else f"; enrolled now: {', '.join(now) or 'none'}"
+            lines.append(f"  {one['name']:<14}  {one['mode']:<7}  {', '.join(one['by'])}: {one['detail']}{enrolled}")
+    if off := [one["name"] for one in powers["powers"] if one["mode"] == _OFF]:
+        lines.append(f"  {_OFF:<14}  {', '.join(off)}")
+    if (granted := powers.get("rightsGranted")) is None:
+        return [*lines, f"  {'rights needed':<14}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
+    lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
+    lines += _fence(powers)
+    lacking = [one for one in powers["rightsNeeded"] if not any(_covers(each, one) for each in granted)]
+    return lines + [f"  {'rights lacking':<14}  {_describe_rights(lacking)}"] * bool(lacking)
+
+
+def _fence(powers: Mapping[str, Any]) -> list[str]:
+    """Say whether the rights of a Bayplan that observes are narrowed to undoing, or to which lists they are."""
+    if lists := powers.get("fence"):
+        uses = (("moves", lists["enforce"]), ("drains", lists["drains"]))
+        admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
+        summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
+        return [f"  {'fenced':<14}  {summary}", *(f"  {'fence differs':<14}  {one}" for one in lists["disagreements"])]
+    granted, needed, fenced = powers.get("rightsGranted"), powers["rightsNeeded"], powers.get("onlyUndoing")
+    observes = all(one["right"] != _EVICT.words for one in needed)
+    observes &= all(one["mode"] != "enforce" for one in powers["powers"])  # drains need no right to evict
+    if not (needed if granted is None else granted) or not (fenced or observes):
+        return []
+    return [f"  {'fenced':<14}  {_FENCED[fenced]}"]
+
+
+def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:
+    if include := namespaces["include"]:
+        protected = ", ".join(one for one in include if one in namespaces["protected"])
+        return f"only in {', '.join(include)}" + f" (protected: {protected})" * bool(protected)
+    spared = ", ".join(dict.fromkeys([*namespaces["exclude"], *namespaces["protected"]]))
+    return "in every namespace" + f" but {spared}" * bool(spared)
+
+
+def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:
+    same = all(granted.get(key) == needed.get(key) for key in ("right", "forGates"))
+    return same and (not granted["namespaces"] or set() < {*needed["namespaces"]} <= {*granted["namespaces"]})
+
+
+def _describe_rights(rights: Iterable[Mapping[str, Any]]) -> str:
+    by_place: dict[str, list[str]] = {}
+    for one in rights:
+        place = f"in {', '.join(one['namespaces'])}" if one["namespaces"] else "cluster-wide"
+        place = "in Bayplan's namespace" if one.get("ownNamespace") else place
+        place += " for gates" * one.get("forGates", False)
+        by_place.setdefault(place, []).append(one["right"])
+    return (
+        "; ".join(f"{', '.join(words)} {place}" for place, words in by_place.items()) or "none to change pods or nodes"
+    )

@@ -1,0 +1,145 @@
+"""`bayplan extender run`: serve kube-scheduler's extender calls."""
+
+import socket
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
+from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, host_option, port_option
+from bayplan.services.logs import set_up_logging
+from extender.http.server import ExtenderServer, ListenerConfig
+from extender.scores.polling import signal_source_opener
+from extender.service import ExtenderDependencies, ExtenderService
+from sources.kube.api import Misconfigured
+from sources.kube.client import connect
+from sources.policy_file import PolicyFile
+from sources.signals.prober import probe_in_child
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AdminAddress:
+    """The address and access settings of the listener for probes, metrics and explanations."""
+
+    host: str
+    port: int
+    page: bool = False
+    private_diagnostics: bool = False
+
+
+@click.group()
+def extender() -> None:
+    """Serve kube-scheduler's filter, prioritize and preempt calls."""
+
+
+@extender.command()
+@common_options
+@host_option("--host", meaning="Address to listen on for kube-scheduler's calls. A non-loopback address requires TLS.")
+@port_option("--port", default=8888, meaning="Port for kube-scheduler's calls.")
+@host_option("--admin-host", meaning="Address for probes, metrics and explanations.")
+@port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
+@diagnostics_access_option("/explain, /nodes and the details of /readyz")
+@click.option(
+    "--page",
+    is_flag=True,
+    envvar="BAYPLAN_PAGE",
+    show_envvar=True,
+    help="Serve the read-only page for `bayplan page` on the admin port (loopback clients only).",
+)
+@click.option(
+    "--scheduler-lease",
+    metavar="NAME",
+    envvar="BAYPLAN_SCHEDULER_LEASE",
+    show_envvar=True,
+    help="Leader Lease of a kube-scheduler in the same pod. While another pod holds it, Prometheus is rarely asked.",
+)
+@click.option(
+    "--tls-certificate",
+    type=_FILE,
+    envvar="BAYPLAN_TLS_CERTIFICATE",
+    show_envvar=True,
+    help="Server certificate (PEM).",
+)
+@click.option("--tls-key", type=_FILE, envvar="BAYPLAN_TLS_KEY", show_envvar=True, help="Server private key (PEM).")
+@click.option(
+    "--tls-client-ca",
+    type=_FILE,
+    envvar="BAYPLAN_TLS_CLIENT_CA",
+    show_envvar=True,
+    help="CA certificate (PEM). If set, clients must present a certificate signed by this CA.",
+)
+def run(  # noqa: PLR0913  # one parameter an option, all by keyword
+    *,
+    process: ProcessSettings,
+    host: str,
+    port: int,
+    admin_host: str,
+    admin_port: int,
+    tls_certificate: Path | None,
+    tls_key: Path | None,
+    tls_client_ca: Path | None,
+    page: bool = False,
+    diagnostics_access: str = "any",
+    scheduler_lease: str | None = None,
+) -> None:
+    """Run the scheduler extender.
+
+    On SIGTERM, it reports not ready, finishes in-flight requests and exits within 20 s. The TLS files are reloaded for
+    each connection, so certificates can be rotated without a restart.
+    """
+    set_up_logging(process.log_level, process.log_format)
+    try:
+        listening = ListenerConfig(
+            host=host, port=port, certificate=tls_certificate, key=tls_key, client_ca=tls_client_ca
+        )
+    except ValueError as problem:
+        raise click.UsageError(str(problem)) from problem
+    if port == admin_port != 0:
+        raise click.UsageError(f"--port and --admin-port must differ, got {port} for both")
+    with exit_on_bad_policy():
+        policy_file = PolicyFile(process.policy)
+    _check_api(process)
+    admin = AdminAddress(
+        host=admin_host, port=admin_port, page=page, private_diagnostics=diagnostics_access == "loopback"
+    )
+    ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin, scheduler_lease)).run()
+
+
+def _check_api(process: ProcessSettings) -> None:
+    """Reject unusable credentials before the worker is forked, while the command can still set its exit code."""
+    try:
+        connect(process.kubeconfig, context=process.context).close()
+    except Misconfigured as problem:
+        raise ClusterUnreachable(str(problem)) from problem
+
+
+def _service(
+    process: ProcessSettings,
+    policy_file: PolicyFile,
+    listening: ListenerConfig,
+    admin: AdminAddress,
+    scheduler_lease: str | None = None,
+) -> ExtenderService:
+    policy_file.poll()  # a restarted worker must start with the current policy
+    api = connect(process.kubeconfig, context=process.context, trim=True)
+    return ExtenderService(
+        ExtenderDependencies(
+            api=api,
+            policy_file=policy_file,
+            open_sources=signal_source_opener(api),
+            namespace=process.namespace,
+            identity=process.pod_name or socket.gethostname(),
+            close=api.close,
+            tls_trouble=listening.tls_trouble,
+            admin_host=admin.host,
+            admin_port=admin.port,
+            page=admin.page,
+            private_diagnostics=admin.private_diagnostics,
+            run_probes=probe_in_child,
+            scheduler_lease=scheduler_lease,
+        )
+    )

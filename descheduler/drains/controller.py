@@ -1,0 +1,307 @@
+"""The leader's loop over the held evictions. It has a thread of its own, so that no cycle delays a drain."""
+
+import logging
+import threading
+from collections import Counter, defaultdict
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from typing import Final
+
+from descheduler.drains.events import HoldEvents
+from descheduler.drains.starting import SurgeStarter
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
+from descheduler.moves.rereading import ControlsReader
+from descheduler.moves.surge import patches
+from descheduler.moves.surge.obstacles import ObstacleFinder
+from descheduler.moves.surge.undo import reattach
+from descheduler.reporting.events import EventWriter, about_pod
+from descheduler.reporting.metrics import Metrics
+from policies.drains import holds
+from policies.drains.autoscalers import shorter_veto
+from policies.drains.deadlines import end_of_surge
+from policies.drains.eligibility import is_observed
+from policies.drains.holds import HoldState
+from policies.drains.stakes import stake_of
+from policies.eviction.context import live_context
+from policies.eviction.known_load import KnownLoad
+from policies.eviction.rails.stateful import is_single
+from policies.model.policy import Policy
+from policies.values.cluster import PODS, REPLICA_SETS, Cluster, WorkloadRef
+from policies.values.controls import Controls
+from policies.values.drains import EvictionHold, HoldPhase, PassCause, mark_of
+from policies.values.evictions import EvictionRecord
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
+from sources.kube import listing
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi
+from sources.kube.decode.fields import MalformedObject
+from sources.kube.holds import HoldStore, holds_of
+from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming
+from sources.kube.related import named
+from sources.kube.rollouts import RolloutReader
+from sources.kube.workload_index import WorkloadIndex
+from sources.runtime import Clock
+
+_LOG: Final = logging.getLogger("descheduler.drains")
+_LOOK_EVERY: Final = 1.0
+_TIDY_EVERY: Final = 30.0
+_LEDGER_GOOD_FOR: Final = 30.0
+_DELETE_AT_ONCE: Final = 100
+# Seconds between the phase GivingBack and the patch, in which the webhook learns to refuse and its last yes is used.
+_UNDO_AFTER: Final = 2.0
+_RETRY_UNDO: Final = 10.0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HoldDependencies:
+    """What a `DrainController` works with."""
+
+    api: KubeApi
+    watch: ClusterWatch
+    controls: ControlsReader
+    events: EventWriter
+    metrics: Metrics
+    clock: Clock
+    leads: Callable[[], bool]
+    policy: Callable[[], Policy]
+
+
+class DrainController:
+    """Advances the holds. Until the policy enables drains, it makes no request and indexes nothing."""
+
+    def __init__(self, deps: HoldDependencies) -> None:
+        api, clock, namespace = deps.api, deps.clock, deps.controls.namespace
+        self.reflector = Reflector(api, holds_of(namespace), self._heard_hold, pace=ReflectorTiming(clock=clock))
+        self._deps = deps
+        self._namespace = namespace
+        self._store = HoldStore(api, namespace)
+        self._events = HoldEvents(deps.events, clock)
+        self._obstacles = ObstacleFinder(api, clock=clock, namespace=namespace)
+        self._rollouts = RolloutReader(api, clock)
+        self._ledger = LedgerStore(api, namespace=namespace, writer="", clock=clock)
+        self._records: tuple[EvictionRecord, ...] | None = None
+        self._index: WorkloadIndex | None = None
+        self._nudged = threading.Event()
+        self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
+        self._undoes_at: dict[str, float] = {}
+        self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
+
+    def watch(self, stop: threading.Event) -> None:
+        """Watch the holds until `stop` is set. With drains off, that ends when their CRD or the right to it goes."""
+
+        def is_enabled() -> bool:
+            return self._deps.policy().drains.enabled
+
+        while not stop.is_set():
+            if is_enabled():
+                self.reflector.run(stop, needed=is_enabled)
+            stop.wait(_LOOK_EVERY)
+
+    def run(self, stop: threading.Event) -> None:
+        """Advance the holds until `stop` is set."""
+        while not stop.is_set():
+            self._nudged.wait(_LOOK_EVERY)
+            self.look()
+
+    def heard(self, change: ObjectChange) -> None:
+        """Take a change of the cluster's watch."""
+        if self._index is not None:
+            self._index.heard(change)
+
+    def _heard_hold(self, _before: EvictionHold | None, after: EvictionHold | None) -> None:
+        if after is not None and not after.changed_at:
+            self._nudged.set()
+
+    def look(self) -> None:
+        """Advance every open hold by a step, if a look is due or a new hold has asked for one."""
+        deps, at = self._deps, self._deps.clock.monotonic()
+        if not self._nudged.is_set() and at < self._looks_at:
+            return
+        self._nudged.clear()
+        self._looks_at = at + _LOOK_EVERY
+        if not self.reflector.synced:
+            return
+        known = self._read_holds() if deps.leads() and deps.watch.synced else {}
+        if not all(hold.ended for hold in known.values()):
+            self._step_all(known)
+        deps.metrics.show_holds(Counter(hold.phase for hold in known.values()))
+        if not self._nudged.is_set():  # a new hold goes first
+            self._events.write_some()
+        if at >= self._tidies_at:
+            self._tidy(known)
+
+    def shut_down(self) -> None:
+        """Give back the pods, unless a successor is expected: the drain may be what evicts this process."""
+        try:
+            surging = [hold for hold in self._read_holds().values() if not hold.ended]
+            if not surging or not self._deps.leads() or self._expects_successor():
+                return
+        except ApiError as error:
+            _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
+            return
+        now, why = self._deps.watch.server_time.now(), "the descheduler is shutting down"
+        for hold in sorted(surging, key=lambda one: -one.started_at):  # a replacement before the pod that it replaces
+            step = holds.in_phase(hold, HoldPhase.PASSING, now, why, PassCause.HALTED)
+            for act in (self._reattach, self._store.update):
+                try:
+                    act(step)
+                except (ApiError, MalformedObject) as error:
+                    _LOG.warning("failed to end the hold of %s: %s", hold, error)
+
+    def _expects_successor(self) -> bool:
+        query = named(listing.DEPLOYMENTS, listing.LEADER, self._namespace)
+        listed = listing.list_kind(self._deps.api, query.kind, path=query.path, select={"fieldSelector": query.fields})
+        return any(one.workload.wanted and not one.terminating for one in listed.values.values())
+
+    def _read_holds(self) -> dict[str, EvictionHold]:
+        """Return the watched holds, with this process's own writes that the watch has yet to show."""
+        known = self.reflector.values()
+        written = self._written.items()
+        self._written = {uid: one for uid, one in written if uid in known and known[uid].resource_version in one[0]}
+        return known | {uid: hold for uid, (_, hold) in self._written.items()}
+
+    def _step_all(self, known: dict[str, EvictionHold]) -> None:
+        deps = self._deps
+        starter = SurgeStarter(deps.api, clock=deps.clock, namespace=self._namespace, leads=deps.leads)
+        of_workload: defaultdict[WorkloadRef | None, list[str]] = defaultdict(list)
+        for uid, hold in known.items():
+            of_workload[hold.workload].append(uid)
+        opened = sorted((one for one in known.values() if not one.ended), key=self._turn_of)
+        surges, controls, read_at = sum(map(self._surges, opened)), Controls(), None
+        requested = Counter(hold.caller for hold in opened)
+        for hold in opened:
+            if not deps.leads():
+                return
+            if read_at is None or deps.clock.monotonic() - read_at >= _LOOK_EVERY:
+                controls, read_at = deps.controls.read(deps.policy()), deps.clock.monotonic()
+            others = [known[uid] for uid in of_workload[hold.workload] if uid != hold.pod_uid]
+            surges -= self._surges(hold)
+            try:
+                state = self._read_state(hold, controls)
+                self._step(
+                    hold, replace(state, others=others, surges=surges, requested=requested[hold.caller]), starter
+                )
+            except Conflict:
+                _LOG.debug("the hold of %s has changed; the next look takes it up", hold)
+            except (ApiError, MalformedObject) as error:
+                _LOG.warning("failed to advance the hold of %s: %s", hold, error)
+            if hold.pod_uid in self._written:
+                known[hold.pod_uid] = self._written[hold.pod_uid][1]
+            surges += self._surges(known[hold.pod_uid])
+
+    def _turn_of(self, hold: EvictionHold) -> tuple[float, int, int, str]:
+        """Order by the second of the request, then largest first, or small pods take the only room for a large one."""
+        requests = (self._deps.watch.get(PODS, hold.pod_uid) or _pod_of(hold)).requests
+        return hold.requested_at // 1, -requests[CPU], -requests[MEMORY], hold.pod
+
+    def _surges(self, hold: EvictionHold) -> bool:
+        pod = self._deps.watch.get(PODS, hold.pod_uid)
+        return hold.phase is HoldPhase.SURGING or (pod is not None and pod.detached is not None and not pod.terminating)
+
+    def _read_state(self, hold: EvictionHold, controls: Controls) -> HoldState:
+        watch, policy = self._deps.watch, self._deps.policy()
+        if self._index is None:
+            self._index = WorkloadIndex(watch)
+            self._index.fill()
+        pod = watch.get(PODS, hold.pod_uid)
+        cluster = self._index.cut(hold.namespace, hold.workload.name if hold.workload else "", pod)
+        if policy.eviction.surge.argo_rollouts:
+            cluster = self._rollouts.add_to(cluster, policy, only=None, fresh=not hold.deadline)
+        context = live_context(
+            cluster,
+            policy,
+            observing=is_observed(policy, hold.namespace),
+            own_namespace=self._namespace,
+            controls=controls,
+            load=KnownLoad(measured=cluster.nodes),
+            records=self._read_records(hold, cluster),
+            lookups=self._obstacles,
+        )
+        replica_set = watch.get(REPLICA_SETS, f"{pod.namespace}/{pod.owner.name}") if pod and pod.owner else None
+        failure = None if replica_set is None else replica_set.failure
+        return HoldState(context=context, failure=failure, is_growing=self._index.is_growing)
+
+    def _read_records(self, hold: EvictionHold, cluster: Cluster) -> tuple[EvictionRecord, ...] | None:
+        """Return the ledger if a single replica is yet to surge: it may be known to be Ready only as the leader."""
+        workload = cluster.workloads.get(hold.workload) if hold.workload else None
+        if workload is None or not is_single(workload) or hold.started_at:
+            return None
+        if (at := self._deps.clock.monotonic()) >= self._reads_ledger_at:
+            self._reads_ledger_at = at + _LEDGER_GOOD_FOR
+            try:
+                self._records = self._ledger.read().records
+            except LedgerUnreadable as error:  # a surge in vain costs only time, which waiting for the ledger would too
+                _LOG.warning("%s; drains go by what was last read", error)
+        return self._records
+
+    def _step(self, hold: EvictionHold, state: HoldState, starter: SurgeStarter) -> None:
+        """Store a hold's next phase, and only then act on it."""
+        context = state.context
+        pod = context.cluster.pods.get(hold.pod_uid)
+        if pod is None and not hold.changed_at and patches.read_pod(self._deps.api, _pod_of(hold)):
+            return  # the webhook's watch is ahead of ours
+        step = hold
+        if not hold.changed_at:
+            drainer = starter.read_drainer(hold, context.policy.drains)
+            step = replace(hold, drainer=drainer, stake=stake_of(hold, state.others, context))
+        hold = self._write(hold, holds.next_step(step, state), context.cluster)
+        if hold.phase is HoldPhase.SURGING and pod is not None and pod.detached is None:
+            until = end_of_surge(hold, pod, context.policy)
+            if (why := starter.detach(hold, pod, has_pdb=bool(context.view.pdbs_of(pod)), until=until)) is not None:
+                step = holds.in_phase(hold, HoldPhase.PASSING, context.now, why, PassCause.CANNOT_SURGE)
+                self._write(hold, replace(step, started_at=0.0), context.cluster)
+        elif hold.phase is HoldPhase.GIVING_BACK and context.now - hold.changed_at >= _UNDO_AFTER:
+            self._give_back(hold)
+        elif pod is not None and not pod.terminating and (veto := shorter_veto(pod, until=hold.veto_until)):
+            patches.shorten_veto(self._deps.api, pod, veto)
+
+    def _give_back(self, hold: EvictionHold) -> None:
+        """Give back a hold's pod, unless that has just been tried."""
+        at = self._deps.clock.monotonic()
+        self._undoes_at = {key: due for key, due in self._undoes_at.items() if due > at}
+        if hold.pod_uid in self._undoes_at:
+            return
+        self._undoes_at[hold.pod_uid] = at + _RETRY_UNDO
+        if self._store.find(hold.pod_uid) != hold:  # the caller is back, or another leader has taken over
+            del self._undoes_at[hold.pod_uid]
+        elif obstacle := self._reattach(hold):
+            message = f"the pod stays detached: {obstacle}"
+            if self._deps.events.tell([about_pod(_pod_of(hold), reason="UndoWaiting", message=message)]):
+                _LOG.warning("%s: %s", hold, message)
+
+    def _reattach(self, hold: EvictionHold) -> str:
+        deps, move = self._deps, mark_of(hold.pod_uid, namespace=self._namespace)
+        record, now = holds.as_record(hold) if hold.started_at else None, deps.watch.server_time.now
+        try:
+            return reattach(deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads).obstacle
+        except Forbidden as error:  # as when its namespace has left the scope
+            return f"{error}; run `bayplan give-back`"
+
+    def _write(self, hold: EvictionHold, step: EvictionHold, cluster: Cluster) -> EvictionHold:
+        if step == hold:
+            return hold
+        stored = self._store.update(step)
+        replaced = self._written[hold.pod_uid][0] if hold.pod_uid in self._written else set()
+        self._written[hold.pod_uid] = replaced | {hold.resource_version}, stored
+        self._events.note(hold, stored, cluster)
+        if stored.phase is not hold.phase:
+            _LOG.info("eviction of %s by %s is %s: %s", hold, hold.caller, stored.phase, stored.message)
+        if stored.ended:
+            self._deps.metrics.hold_ended(stored)
+        return stored
+
+    def _tidy(self, known: Mapping[str, EvictionHold]) -> None:
+        expired = holds.expired_holds(known.values(), now=self._deps.watch.server_time.now())
+        self._tidies_at = self._deps.clock.monotonic() + _TIDY_EVERY
+        for hold in expired[:_DELETE_AT_ONCE]:
+            try:
+                self._store.delete(hold)
+            except ApiError as error:
+                _LOG.debug("failed to delete the hold of %s: %s", hold, error)
+                return
+        if len(expired) > _DELETE_AT_ONCE:
+            self._tidies_at = 0.0
+
+
+def _pod_of(hold: EvictionHold) -> Pod:
+    return Pod(namespace=hold.namespace, name=hold.pod, uid=hold.pod_uid)

@@ -1,0 +1,131 @@
+"""Finds obstacles to a surge that a snapshot does not show.
+
+It checks permissions, admission, Services, NetworkPolicies, quotas and autoscalers.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+from descheduler.moves.surge import patches
+from policies.eviction.rails.surge import why_adopted
+from policies.eviction.rails.two_copies import why_selection_changes
+from policies.values.cluster import WorkloadRef
+from policies.values.messages import PatchCause, cause_of, with_cause
+from policies.values.pods import Owner, Pod
+from policies.values.surges import Autoscaler
+from policies.values.workload_kinds import kind_by_hash
+from sources.kube.api import ApiError, KubeApi, may_patch_pods
+from sources.kube.decode.fields import MalformedObject
+from sources.kube.surge.fence import REACH, has_extended_fence, runs_cilium
+from sources.kube.surge.hpa import read_autoscalers
+from sources.kube.surge.related_objects import find_full_quota, find_scaled_budget, read_surroundings
+from sources.runtime import Clock
+
+_CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
+PATCH_FAILED: Final = "a dry run of the patch failed"
+_NEW_IDENTITY: Final = "the mark would change its Cilium identity under NetworkPolicies; install the extended fence"
+
+
+class ObstacleFinder:
+    """Checks whether a pod can surge, and caches the result per ReplicaSet.
+
+    Each check takes about ten API requests.
+    """
+
+    def __init__(self, api: KubeApi, *, clock: Clock, namespace: str) -> None:
+        self._api = api
+        self._clock = clock
+        self._namespace = namespace
+        self._found: dict[tuple[Owner | None, bool], tuple[float, str | None]] = {}
+        self._autoscalers: dict[str, tuple[float, Mapping[tuple[str, str], Autoscaler]]] = {}
+
+    def find(self, pod: Pod, *, patching: bool, fresh: bool = False) -> str | None:
+        """Return why a pod cannot surge, or None if it can.
+
+        The patch is tried as a dry run if the caller may patch pods. With `patching`, it must have that right.
+        """
+        now, key = self._clock.monotonic(), (pod.owner, patching)
+        found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
+        if fresh or key not in found:
+            try:
+                tries = patching or may_patch_pods(self._api, pod.namespace) is True
+                why = self.look(pod, patching=tries)
+                # An observer predicts what enforcing would do, and enforcing opens this fence.
+                found[key] = now, None if not patching and cause_of(why) is PatchCause.OUT_OF_REACH else why
+            except (ApiError, MalformedObject) as error:
+                found[key] = now, f"the objects needed to check the surge could not be read: {error}"
+        self._found = found
+        return found[key][1]
+
+    def obstacle(self, pod: Pod) -> str | None:
+        """Return why this process cannot surge a pod, or None if it can."""
+        return self.find(pod, patching=True)
+
+    def look(self, pod: Pod, *, patching: bool) -> str | None:
+        """Return why a pod cannot surge, or None if it can, bypassing the cache.
+
+        Raises:
+            ApiError, MalformedObject: something could not be read.
+        """
+        if patching and may_patch_pods(self._api, pod.namespace) is False:
+            return f"the descheduler lacks permission to patch pods in {pod.namespace}; install the surge component"
+        raw = patches.read_pod(self._api, pod)
+        if raw is None or not patches.is_attached(raw):
+            return f"{pod} has changed or is gone"
+        return self.look_around(pod, raw, patching=patching) or (self._try_patch(pod, raw) if patching else None)
+
+    def look_around(self, pod: Pod, raw: patches.RawPod, *, patching: bool) -> str | None:
+        """Return which other object keeps a freshly read pod from surging, or None.
+
+        Raises:
+            ApiError, MalformedObject: something could not be read.
+        """
+        around = read_surroundings(self._api, raw)
+        why = why_selection_changes(pod, around.selectors) or why_adopted(pod, around.controllers) or around.full_quota
+        if why is None and not kind_by_hash(pod.labels).native:
+            why = self._check_foreign_kind(pod, patching=patching)
+        if why is not None or not patching:
+            return why
+        if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
+            return _NEW_IDENTITY
+        return None
+
+    def check_quotas(self, pod: Pod, *, copies: int) -> str | None:
+        """Return why a pod's namespace may lack the quota for so many more like it, or None."""
+        try:
+            raw = patches.read_pod(self._api, pod)
+            return f"{pod} is gone" if raw is None else find_full_quota(self._api, raw, copies=copies)
+        except (ApiError, MalformedObject) as error:
+            return f"the quotas could not be read: {error}"
+
+    def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
+        """Return a workload's autoscaler, or None if it has none or that cannot be read."""
+        now, namespace = self._clock.monotonic(), ref.namespace
+        found = {other: one for other, one in self._autoscalers.items() if now - one[0] < _CACHED_FOR}
+        if namespace not in found:
+            found[namespace] = now, read_autoscalers(self._api, namespace)
+        self._autoscalers = found
+        return found[namespace][1].get((ref.kind, ref.name))
+
+    def _check_foreign_kind(self, pod: Pod, *, patching: bool) -> str | None:
+        kind = kind_by_hash(pod.labels)
+        if runs_cilium(self._api):
+            return f"removing {kind.hash_label} would change its Cilium identity"
+        if budget := find_scaled_budget(self._api, pod):
+            return f"PDB {budget} would count the {kind.name}'s replicas twice, unless it sets minAvailable to a number"
+        return f"a {kind.name} needs the extended fence" if patching and not has_extended_fence(self._api) else None
+
+    def _try_patch(self, pod: Pod, raw: patches.RawPod) -> str | None:
+        move, stand_in = f"{self._namespace}/{pod.uid}", patches.read_stand_in(self._api, pod)
+        try:
+            patches.detach(self._api, raw, move=move, deadline=self._clock.now(), stand_in=stand_in, dry_run=True)
+        except ApiError as error:
+            return with_cause(f"{PATCH_FAILED}: {error}", _classify(error))
+        return None
+
+
+def _classify(error: ApiError) -> PatchCause:
+    # Only the API server's words tell which of its admission plugins refused.
+    if REACH in str(error):
+        return PatchCause.OUT_OF_REACH
+    return PatchCause.OWNERS_REFUSED if "ownerRef" in str(error) else PatchCause.PATCH_FAILED

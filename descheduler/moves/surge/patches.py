@@ -1,0 +1,174 @@
+"""Patches that detach a pod from its ReplicaSet and reattach it, for surges.
+
+This module makes no decisions.
+
+Both are conditional on the pod's UID and resourceVersion, so one that arrives late changes nothing.
+"""
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
+from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
+from policies.values.pods import DO_NOT_DISRUPT, Pod
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
+from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
+from sources.kube import listing
+from sources.kube.api import KubeApi, NotFound
+from sources.kube.decode.fields import rfc3339
+from sources.kube.surge.fence import has_extended_fence
+
+RawPod = Mapping[str, Any]
+Reference = Mapping[str, Any]
+ATTEMPTS: Final = 3  # after conflicts: a kubelet writes a pod's status now and then
+_MERGE: Final = "application/merge-patch+json"
+
+
+def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
+    """Read a pod from the API. Return None if it is gone or another pod now has its name.
+
+    Raises:
+        ApiError: it could not be read.
+    """
+    try:
+        raw = api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
+    except NotFound:
+        return None
+    return raw if raw.get("metadata", {}).get("uid") == pod.uid else None
+
+
+def is_attached(raw: RawPod) -> bool:
+    """Return whether a pod has the template hash and the controller reference that detaching removes."""
+    labels, owners = raw["metadata"].get("labels") or {}, raw["metadata"].get("ownerReferences") or ()
+    return kind_by_hash(labels).surges and find_mark(labels) is None and any(one.get("controller") for one in owners)
+
+
+def list_detached(api: KubeApi) -> list[Pod]:
+    """Return the cluster's detached pods.
+
+    Raises:
+        ApiError: they could not be listed.
+    """
+    lists = (listing.list_kind(api, listing.PODS, select={"labelSelector": label}) for label in MARKS)
+    return [pod for listed in lists for pod in listed.values.values() if not pod.terminating]
+
+
+def read_detached(api: KubeApi, pod: Pod, *, move: str) -> RawPod | None:
+    """Read a pod, unless it is gone or was not detached by the surge that `move` names.
+
+    Raises:
+        ApiError: it could not be read.
+    """
+    raw = read_pod(api, pod)
+    if raw is None or raw["metadata"].get("deletionTimestamp"):
+        return None
+    labels, annotations = (raw["metadata"].get(name) or {} for name in ("labels", "annotations"))
+    return raw if find_mark(labels) and annotations.get(MOVE, "") in {move, ""} else None
+
+
+def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
+    """Return a reference to the workload, to control the pod while it is detached, if the fence admits that.
+
+    Raises:
+        ApiError: the fence or the ReplicaSet could not be read.
+    """
+    if pod.owner is None or not has_extended_fence(api):
+        return None
+    path, select = REPLICA_SET.path(pod.namespace), f"metadata.name={pod.owner.name}"
+    sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
+    owners = (one for raw in sets for one in raw["metadata"].get("ownerReferences") or () if one.get("controller"))
+    # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
+    return next(
+        ({key: one[key] for key in ("apiVersion", "kind", "name", "uid", "controller")} for one in owners), None
+    )
+
+
+def detach(  # noqa: PLR0913  # the marks
+    api: KubeApi,
+    raw: RawPod,
+    *,
+    move: str,
+    deadline: float,
+    stand_in: Reference | None = None,
+    dry_run: bool = False,
+    uncounting: Mapping[str, str] | None = None,
+) -> float | None:
+    """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
+
+    The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
+    `uncounting` are annotations for an autoscaler. They are left out if the pod already has one of them.
+    Return the server's time of the patch, in whole seconds, if it says that.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    metadata = raw["metadata"]
+    kind = kind_by_hash(metadata["labels"])
+    mark = DETACHED if kind.native and not stand_in else kind.mark
+    owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
+    added = uncounting if uncounting and uncounting.keys().isdisjoint(metadata.get("annotations") or ()) else {}
+    changes = {
+        "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
+        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **added},
+        "ownerReferences": [*owners, stand_in] if stand_in else owners,
+    }
+    return _patch(api, raw, changes, dry_run=dry_run)
+
+
+def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
+    """Let a detached pod's veto end sooner. The extended fence admits this only for one that `detach` has set.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    _annotate(api, pod, {DO_NOT_DISRUPT: veto})
+
+
+def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
+    """Restore a detached pod's template hash. Its ReplicaSet then adopts it, and deletes a pod of its own choice.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    labels, owners = raw["metadata"]["labels"], raw["metadata"].get("ownerReferences") or ()
+    mark = find_mark(labels) or DETACHED
+    changes: dict[str, Any] = {
+        "labels": {MARKS[mark]: labels[mark], mark: None},
+        "annotations": {MOVE: None, MOVE_DEADLINE: None},
+    }
+    annotations = raw["metadata"].get("annotations") or {}
+    if UNCOUNTED in annotations:
+        changes["annotations"] |= {DAEMON_POD: None, UNCOUNTED: None}
+    if annotations.get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
+        changes["annotations"][DO_NOT_DISRUPT] = None
+    if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
+        changes["ownerReferences"] = [one for one in owners if not one.get("controller")]
+    _patch(api, raw, changes, dry_run=dry_run)
+
+
+def cheapen(api: KubeApi, pod: Pod) -> None:
+    """Give a pod the lowest deletion cost. Only the extended fence admits this.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    _annotate(api, pod, {DELETION_COST: str(LOWEST_COST)})
+
+
+def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
+    body = {"metadata": {"uid": pod.uid, "annotations": annotations}}
+    api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
+
+
+def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bool = False) -> float | None:
+    metadata = raw["metadata"]
+    # A dry run asks about rights and admission only, and must not fail because the pod's status has changed.
+    conditions = {name: metadata[name] for name in (("uid",) if dry_run else ("uid", "resourceVersion"))}
+    return api.request(
+        "PATCH",
+        f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}",
+        query={"dryRun": "All"} if dry_run else None,
+        body={"metadata": {**conditions, **changes}},
+        content_type=_MERGE,
+        timeout=CALL_SECONDS,
+    ).date

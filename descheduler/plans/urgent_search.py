@@ -1,0 +1,53 @@
+"""Looks for a more urgent plan while the running one waits. Only one plan can be in force."""
+
+from dataclasses import dataclass, field, replace
+
+from descheduler.ledger.store import LedgerUnreadable
+from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop
+from descheduler.plans.requests import PlanRequest
+from descheduler.plans.solve.request_solver import PlanningResult, RequestSolver
+from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
+from policies.plans.purposes.registry import UNHELD_PODS
+from policies.values.plans import Plan
+
+
+@dataclass(slots=True)
+class RivalSearch:
+    """Solves each urgent request once, on trial. A request that gives no plan must not cost the running plan's work."""
+
+    running: RequestSolver
+    _tried: dict[str, PlanRequest] = field(default_factory=dict)
+
+    def find(self, guard: PlanGuard, *, evicted: bool) -> str | None:
+        """Return the trigger of a request that has a plan. The request stays queued, and is served next.
+
+        A plan for pending pods makes way for a swap or relief only until it has `evicted` a pod for them.
+        """
+        policy, queue = self.running.loaded.policy, self.running.queue
+        if policy.urgency_of(guard.purpose.name).can_wait:
+            queue.admit_pods()
+        elif evicted:
+            return None
+        for request in queue.in_order():
+            purpose = request.purpose
+            urgent = purpose.rank < guard.purpose.rank and not policy.urgency_of(purpose.name).can_wait
+            if urgent and purpose.is_enforced(policy) and self._tried.get(request.trigger) is not request:
+                self._tried[request.trigger] = request
+                if self._has_plan(queue.with_measurements(request.serving(first_turn(purpose, policy))), guard):
+                    return request.trigger
+        return None
+
+    def _has_plan(self, request: PlanRequest, guard: PlanGuard) -> bool:
+        try:
+            trial = replace(self.running, request=request, ledger=guard.deps.keeper.read())
+        except LedgerUnreadable:
+            return False
+        found = trial.first_plan(Plan(name="trial", trigger=request.trigger), stop=RepairStop(AbortWatcher(guard)))
+        if isinstance(found, PlanningResult):
+            return False
+        trial.memory.learn(found, again=found.plan is not None)
+        if found.plan is None or not found.plan.disruptions:
+            return leaves_unheld_pods(request.purpose, found) and self._has_plan(request.serving(UNHELD_PODS), guard)
+        # The running plan's own replacements are pending for a while, too.
+        own = {entry.workload for entry in guard.plan.entries} - {None}
+        return bool(request.relief) or any(not one.disrupts and one.workload not in own for one in found.plan.entries)

@@ -1,0 +1,474 @@
+"""The handler behind the filter, prioritize and preempt calls and `/explain`.
+
+Each call builds a `PlacementView` from in-memory state and passes it to `policies.placement`. The handler then records
+any resulting holds and claims, except for `/explain`.
+"""
+
+import logging
+import threading
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, field, replace
+from itertools import starmap
+from operator import itemgetter
+from typing import Any, Final, NamedTuple, Protocol
+
+from extender.caches import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
+from extender.http.codec import Victims
+from extender.http.packed_calls import filter_packed, score_fullest, score_packed
+from extender.http.packed_names import IndexedNames, NodeTable, Scores
+from extender.plans.tracker import PlanTracker
+from extender.scores.cache import NodeScoreCache
+from extender.trackers.consolidation import PinTracker
+from extender.trackers.replicas import ReplicaTracker
+from extender.trackers.reservations import ReservationTracker
+from extender.trackers.siblings import SiblingTracker
+from extender.waiting.detours import DetourTracker
+from extender.waiting.pods import BuoyancyHolds
+from extender.waiting.vetoes import Veto, VetoedPods
+from policies.buoyancy.ranking import Ratings
+from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
+from policies.placement.explanation import ask_filter, describe_placement
+from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
+from policies.placement.immovable_pods import CHOSEN_SCORE, Gathering
+from policies.placement.packing import Packing
+from policies.placement.placeholders import expected_preemption
+from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
+from policies.placement.prioritize import decide_prioritize
+from policies.placement.siblings import Siblings
+from policies.plans.pod_view import PodPlanView, plan_may_come
+from policies.scope import STEERING_STATES, confining_nodes, owners, steered_nodes
+from policies.values.cluster import Node
+from policies.values.evictions import SETTLES_AFTER, EvictionRecord
+from policies.values.pods import Pod
+from policies.values.signals import NodeStanding
+from sources.kube.decode.pods import decode_lean_pod, decode_lean_pod_with_constraints
+from sources.runtime import Clock
+
+_LOG = logging.getLogger("extender.judging")
+
+# Condition times are truncated to whole seconds, and a hold must not end early: a preemption cannot be undone.
+_TIMESTAMP_RESOLUTION: Final = 1.0
+# Seconds; if a preemption finds no victim or another extender refuses a pod's only node, kube-scheduler does not retry
+# the pod until something changes.
+_RETRY_AFTER: Final = 5.0
+_NEXT_SAMPLE_AFTER: Final = 1.0
+_ON_DETOUR: Final = "vetoed: the pod fits, and has only skipped a sample of the nodes"
+
+
+class NodeScoreSource(Protocol):
+    """The part of `NodeScoreCache` that the handler uses."""
+
+    @property
+    def ratings(self) -> Ratings:
+        """Return the ratings of all nodes."""
+        ...
+
+    @property
+    def lines(self) -> Mapping[str, str]:
+        """Return pre-encoded prioritize reply entries for the nodes that have all their signals."""
+        ...
+
+    @property
+    def table(self) -> NodeTable:
+        """Return the table in which the scores of packed node names are looked up."""
+        ...
+
+    def standing(self, node: str) -> NodeStanding | None:
+        """Return a node's scores, or None if it is unknown."""
+        ...
+
+    def option(self, node: str, victims: Victims) -> PreemptionOption:
+        """Return a node as a candidate for preemption."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HandlerState:
+    """The state from which webhook calls are answered.
+
+    Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
+    unschedulable; it is used if the pod's PodScheduled condition has no timestamp. `kept_room` returns the nodes where
+    a pod would use room reserved by `plan.keepRoom`. `congests` returns whether a pod's load would congest a node.
+    """
+
+    compiled_policies: CompiledPolicyCache
+    nodes: NodeScoreSource
+    ledger: LedgerCache
+    holding: BuoyancyHolds
+    clock: Clock
+    plans: PlanTracker = field(default_factory=PlanTracker)
+    nudged: threading.Event = field(default_factory=threading.Event)
+    refused_at: Callable[[str], float | None] = lambda _uid: None
+    kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
+    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
+    replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
+    siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
+    vetoes: VetoedPods = field(default_factory=VetoedPods)
+    reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
+    detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
+    pins: PinTracker | None = None
+    node_objects: Mapping[str, Node] = field(default_factory=dict)
+
+
+class PreferredScores(NamedTuple):
+    """The scores for a pod that consolidation has a wish for, and the node that they favour, if any."""
+
+    scores: list[int] | Scores  # an array only for packed names
+    node: str | None
+
+
+class ExtenderHandler:
+    """Answers filter, prioritize and preempt calls. Thread-safe."""
+
+    def __init__(self, state: HandlerState) -> None:
+        self._state = state
+
+    def filter(self, pod: Pod, names: Collection[str]) -> FilterDecision:
+        """Decide which of the nodes pass the filter for a pod, and record whether the pod has to wait."""
+        with self.lock:
+            view = self.view(pod)
+            decision, part = self._decide_filter(pod, names, view)
+            skips = Reason.SAMPLE in decision.refused
+            self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
+            if view.reserved.own is not None and (decision.passed or skips):
+                self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
+            if decision.exempt is None and (decision.passed or skips) and self._replaces_last(pod):
+                self._state.replicas.found_place(pod, preempts=False, now=self._state.clock.now())
+        if decision.passed and decision.exempt is None and view.ratings.ranking is not None:
+            self._state.siblings.passed_filter(pod, now=self._state.clock.monotonic())
+        if decision.emptied:
+            self._hold(pod, view, asleep=True)
+            self._recheck(decision)
+        elif (
+            skips
+            or Reason.DESTINATION in decision.refused
+            or (not decision.passed and Reason.PLACEHOLDERS in decision.refused)
+        ):
+            now = self._state.clock.monotonic()
+            again = now + (_NEXT_SAMPLE_AFTER if skips else _RETRY_AFTER)
+            self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
+        elif not decision.passed and _waits_for_headroom(pod, decision, view):
+            self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
+        elif decision.exempt is None:
+            self._state.holding.awaken(_key(pod))
+        if _LOG.isEnabledFor(logging.DEBUG):
+            refused = {reason.value: list(names) for reason, names in decision.refused.items()}
+            _LOG.debug(
+                "filter %s: %d of %d pass (%s)", pod, len(decision.passed), len(names), decision.exempt or refused
+            )
+        return decision
+
+    def _decide_filter(
+        self, pod: Pod, names: Collection[str], view: PlacementView
+    ) -> tuple[FilterDecision, FilterDecision | None]:
+        """Return the decision and, for packed names, its part about the nodes that were checked one by one."""
+        state = self._state
+        samples = state.compiled_policies.current.policy.steering.sample_nodes
+        if samples and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
+            return decision, None
+        packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, state.nodes.table)
+        return packed or (decide_filter(pod, names, view), None)
+
+    @property
+    def decode_pod(self) -> PodDecoder:
+        """The decoder that reads as much of a pod as the policy needs for scoring."""
+        return self._state.compiled_policies.current.decode_scored_pod
+
+    @property
+    def decode_filtered_pod(self) -> PodDecoder:
+        """The decoder that reads as much of a pod as the policy needs for filtering."""
+        samples = self._state.compiled_policies.current.policy.steering.sample_nodes
+        return decode_lean_pod_with_constraints if samples else decode_lean_pod
+
+    def gather(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
+        """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""
+        pins = self._state.pins
+        if pins is None or pins.index is None or self._state.compiled_policies.current.scope.exemption(pod):
+            return None
+        gathering = pins.gathering(pod)
+        return None if gathering is None else self._favour(pod, names, pins, gathering=gathering)
+
+    def pack(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
+        """Score the nodes so that a pod is packed. Return None for an exempt pod, or if no pod is packed."""
+        pins, packing = self._state.pins, self.packing(pod)
+        if pins is None or packing is None or self._state.compiled_policies.current.scope.exemption(pod):
+            return None
+        return self._favour(pod, names, pins, packing=packing)
+
+    def _favour(
+        self,
+        pod: Pod,
+        names: Collection[str],
+        pins: PinTracker,
+        *,
+        gathering: Gathering | None = None,
+        packing: Packing | None = None,
+    ) -> PreferredScores:
+        with self.lock:
+            view = replace(self.view(pod), gathering=gathering, packing=packing)
+            if isinstance(names, IndexedNames) and (packed := score_fullest(pod, names, view, self._state.nodes.table)):
+                found = PreferredScores(*packed)
+            else:
+                scores = decide_prioritize(pod, names, view)
+                found = PreferredScores(
+                    scores, [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None
+                )
+        if found.node is not None:
+            pins.chose(pod, found.node, now=self._state.clock.monotonic())
+        return found
+
+    def gathering(self, pod: Pod) -> Gathering | None:
+        """Return what is known about pinned nodes if the pod can never move, without recording anything."""
+        return None if self._state.pins is None else self._state.pins.gathering(pod)
+
+    def packing(self, pod: Pod) -> Packing | None:
+        """Return how full the nodes are if new pods are packed, without recording anything."""
+        return None if self._state.pins is None else self._state.pins.packing(pod)
+
+    def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
+        """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
+        nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
+        if exempt:
+            return None
+        return score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_after_wait)
+
+    def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
+        """Return a pod's score for each node of a prioritize call."""
+        return decide_prioritize(pod, names, replace(self._view(pod), siblings_of=self._siblings_after_wait))
+
+    def lines(self, pod: Pod, names: Collection[str]) -> list[str] | None:
+        """Return the prioritize scores as cached JSON entries, or None if any score has to be computed."""
+        if self._state.compiled_policies.current.scope.exemption(pod) is not None:
+            return None
+        lines = self._state.nodes.lines
+        try:
+            # `itemgetter` is a third quicker than a loop, but gives no tuple for a single key.
+            return [*itemgetter(*names)(lines)] if len(names) > 1 else [lines[name] for name in names]
+        except KeyError:
+            return None
+
+    def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
+        """Decide on which of the candidate nodes a pod may preempt."""
+        if self._state.detours.vetoes(pod, candidates):
+            return PreemptDecision(veto=_ON_DETOUR)
+        options = [*starmap(self._state.nodes.option, candidates.items())]
+        with self.lock:
+            view = self._preemption_view(pod, candidates)
+            decision = decide_preempt(pod, options, view)
+            if view.replaces_last and decision.kept:
+                self._state.replicas.found_place(pod, preempts=True, now=self._state.clock.now())
+            self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
+        if decision.kept:
+            self._state.detours.forget(pod.uid)
+        if decision.held:
+            self._hold(pod, view, asleep=view.emptied)
+        # A pod that the filter has just refused is woken together with the others that it refused.
+        if decision.kept or not candidates or view.passing or view.emptied:
+            self._state.vetoes.forget(pod.uid)
+        else:
+            self._state.vetoes.add(Veto(pod, candidates, at=self._state.clock.monotonic()))
+        return decision
+
+    def node_to_preempt_on(self, pod: Pod, candidates: Mapping[str, Victims]) -> str | None:
+        """Return the node that a preempt call would get now, or None for a veto. No claim or hold is recorded."""
+        options = [*starmap(self._state.nodes.option, candidates.items())]
+        with self.lock:
+            decision = decide_preempt(pod, options, self._preemption_view(pod, candidates))
+        return next(iter(decision.kept), None)
+
+    def _preemption_view(self, pod: Pod, candidates: Mapping[str, Victims]) -> PlacementView:
+        state = self._state
+        view = self.view(pod)
+        # No plan makes room on a node that is left out.
+        plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
+        return replace(
+            view,
+            plan_first=plan_first and view.preemption is None,
+            passing=state.plans.passes(view.plan, pod, candidates, now=state.clock.monotonic()),
+            replaces_last=self._replaces_last(pod),
+            may_wait_for_load=state.vetoes.can_wake or not state.compiled_policies.current.policy.ranks_by_risk,
+        )
+
+    def view(self, pod: Pod) -> PlacementView:
+        """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
+        state, section = self._state, self._state.compiled_policies.current.policy.plan
+        plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
+        kept_room = state.kept_room(pod) if section.keep_room else ()
+        reserved = state.reservations.view(pod, now=state.clock.now())
+        return self._view(pod, plan=plan_view, kept_room=kept_room, reserved=reserved)
+
+    @property
+    def lock(self) -> AbstractContextManager[Any]:
+        """The lock that keeps the plan and its claims unchanged while a view is in use."""
+        return self._state.plans.lock
+
+    turn = lock  # the released name
+
+    def _view(
+        self,
+        pod: Pod,
+        *,
+        plan: PodPlanView | None = None,
+        kept_room: Sequence[str] = (),
+        reserved: ReservedNodes = NOTHING_RESERVED,
+    ) -> PlacementView:
+        """Build the state needed to decide on a pod. The keyword arguments may be omitted for scoring."""
+        state, compiled = self._state, self._state.compiled_policies.current
+        hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
+        return PlacementView(
+            scope=compiled.scope,
+            buoyancy=compiled.policy.buoyancy,
+            ratings=state.nodes.ratings,
+            steered=self._steered(records, compiled),
+            hold_over=self._hold_left(pod, compiled) <= 0,
+            emptied=hold is not None and hold.asleep and hold.congested,
+            plan=plan,
+            kept_room=kept_room,
+            preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
+            confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
+            reserved=reserved,
+            congests=state.congests,
+            nodes=state.node_objects,
+            siblings_of=self._siblings_of,
+        )
+
+    def _siblings_of(self, pod: Pod) -> Siblings:
+        return self._state.siblings.siblings_of(pod, now=self._state.clock.monotonic())
+
+    def _siblings_after_wait(self, pod: Pod) -> Siblings:
+        return self._state.siblings.siblings_after_wait(pod, now=self._state.clock.monotonic())
+
+    def _replaces_last(self, pod: Pod) -> bool:
+        records, now = self._state.ledger.of(owners(pod)), self._state.clock.now()
+        evicted = {one.pod_uid for one in records if one.state in STEERING_STATES and now < one.gone_by + SETTLES_AFTER}
+        return self._state.replicas.replaces_last(pod, evicted=evicted, now=now)
+
+    def _plan_first(self, pod: Pod) -> bool:
+        """Return whether the pod must delay preemption, because the descheduler may still make a plan that places it.
+
+        The delay lasts at most `plan.beforePreemption`.
+        """
+        policy, plans, now = (
+            self._state.compiled_policies.current.policy,
+            self._state.plans,
+            self._state.clock.monotonic(),
+        )
+        if not policy.plan.before_preemption or not plan_may_come(
+            policy, leader_silent_for=plans.leader_silent_for(now)
+        ):
+            return False
+        if not policy.plan.serves(pod.priority):
+            return False
+        asked_for = plans.preempting_for(pod, now=now)
+        return self._left(policy.plan.before_preemption, asked_for, pod) > 0
+
+    def _steered(self, records: Sequence[EvictionRecord], compiled: CompiledPolicy) -> Mapping[str, float]:
+        if not records:
+            return {}
+        avoid = compiled.policy.steering.avoid_source
+        return steered_nodes(records, now=self._state.clock.now(), avoid_source=avoid)
+
+    def _hold_left(self, pod: Pod, compiled: CompiledPolicy) -> float:
+        hold = self._state.holding.of(_key(pod))
+        held_for = None if hold is None else self._state.clock.monotonic() - hold.since
+        return self._left(compiled.policy.buoyancy.max_hold, held_for, pod)
+
+    def _left(self, longest: float, held_for: float | None, pod: Pod) -> float:
+        since = self._state.refused_at(pod.uid) if pod.refused_at is None else pod.refused_at
+        waits_for = None if since is None else self._state.clock.now() - since - _TIMESTAMP_RESOLUTION
+        return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=waits_for)
+
+    def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool, congested: bool = True) -> None:
+        """Start or renew the hold of a pod that was refused every node.
+
+        The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
+        """
+        compiled, now = self._state.compiled_policies.current, self._state.clock.monotonic()
+        until = now + self._hold_left(pod, compiled)
+        ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
+        wakes = min([until, *(now + left for left in ends)])
+        self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested)
+
+    def _recheck(self, decision: FilterDecision) -> None:
+        """Trigger a retry of the pod if a node recovered just after the filter refused that node for low buoyancy.
+
+        The pod's hold was not yet recorded at that moment, so the recovery itself did not trigger a retry.
+        """
+        low = self._state.nodes.ratings.below
+        if any(name not in low for name in decision.refused[Reason.BUOYANCY]):
+            self._state.nudged.set()
+
+
+def _waits_for_headroom(pod: Pod, decision: FilterDecision, view: PlacementView) -> bool:
+    """Return whether the pod is a plan's replacement that is still kept off a node that it would congest."""
+    if view.plan is None or not view.plan.is_replacement or view.hold_over:
+        return False
+    return any(view.congests(pod, name) for name in decision.refused.get(Reason.PLANNED, ()))
+
+
+def _key(pod: Pod) -> str:
+    return pod.uid or str(pod)
+
+
+def explain(
+    pod: Pod,
+    names: Sequence[str],
+    *,
+    handler: ExtenderHandler,
+    nodes: NodeScoreCache,
+    objects: Mapping[str, Node] | None = None,
+) -> dict[str, Any]:
+    """Return the filter and prioritize results for the named nodes, with reasons, without recording anything."""
+    standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
+    with handler.lock:
+        view = replace(handler.view(pod), gathering=handler.gathering(pod), packing=handler.packing(pod))
+        answer = ask_filter(pod, names, view, standings.get)
+        plan, promises = _plan(view.plan), _promises(view.plan)
+    described = describe_placement(answer, objects or {name: Node(name=name) for name in names}, standings.get)
+    for row in described["nodes"]:
+        row["promised"] = promises.get(row["node"])
+        for resource, measured in nodes.measured(row["node"]).items():
+            if resource in row["resources"]:
+                row["resources"][resource] |= {"measured": measured.value, "age": measured.age}
+    return described | {"plan": plan}
+
+
+def _plan(plan_view: PodPlanView | None) -> Mapping[str, Any] | None:
+    """Describe the active plan's effect on the pod: where it is expected, its claim, and whether it is held."""
+    if plan_view is None:
+        return None
+    claim = plan_view.claims.of(plan_view.pod.uid)
+    return {
+        "name": plan_view.plan.name,
+        "version": plan_view.plan.version,
+        "phase": plan_view.plan.phase,
+        "hold": plan_view.plan.hold,
+        "planned": plan_view.planned,
+        "held": plan_view.held,
+        "awaited": {**plan_view.awaited},
+        "open": {**plan_view.open},
+        "claim": None if claim is None else {"place": claim.place and claim.place.node, "nodes": [*claim.nodes]},
+    }
+
+
+def _promises(plan_view: PodPlanView | None) -> Mapping[str, Mapping[str, Any]]:
+    """Describe each reserved node: the pods expected, the capacity left for this pod, and the claims."""
+    if plan_view is None:
+        return {}
+    return {
+        name: {
+            "to": [
+                {
+                    "whom": one.reservation_key
+                    if isinstance(one.reservation_key, str)
+                    else str(one.reservation_key.controller),
+                    "count": one.count,
+                }
+                for one in reserve.promises
+            ],
+            "left": {**reserve.room(plan_view.pod.priority).left},
+            "claimed": {**plan_view.claims.on(name)},
+        }
+        for name, reserve in plan_view.force.promised.items()
+    }

@@ -1,0 +1,432 @@
+"""Rates nodes for a new pod: by buoyancy, and by the risk of overload and missed objectives.
+
+Everything that does not depend on the pod is computed at each poll, and for one node when a pod comes or goes. A
+request then weighs only the nodes that the pod would bring near a limit.
+"""
+
+import math
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import repeat
+from typing import Final, NotRequired, TypedDict
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.buoyancy.assumed_load import LoadEstimator, with_load
+from policies.buoyancy.contention import headroom
+from policies.buoyancy.expected_overload import (
+    NodeLoads,
+    exposure,
+    marginal_overload,
+    present_load,
+    risk_model,
+    time_over_limit,
+)
+from policies.buoyancy.expected_use import HISTORY_POINTS, expected_use
+from policies.buoyancy.node_layout import NodeLayout
+from policies.buoyancy.node_scores import Standings, node_score, node_scores, score_buoyancy
+from policies.buoyancy.risk_scores import (
+    NEAR_LIMIT,
+    UNSAFE_TIME,
+    Danger,
+    NodeRisks,
+    Scores,
+    Spread,
+    scores_by_risk,
+    sure_overload,
+    time_above,
+)
+from policies.buoyancy.saturation import Flags, below
+from policies.buoyancy.slo_cost import ServiceCosts
+from policies.model.buoyancy import Buoyancy
+from policies.scope import service_of, workload_of
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
+from policies.values.signals import Confidence, Floats, NodeStanding
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
+
+UNRANKED: Final = -1
+_SCENARIOS: Final = 1 + HISTORY_POINTS
+_UNCONTENDED_SCORE: Final = 2  # a buoyancy above 0.25
+_LEAST_SHARE: Final = 0.001  # of a typical node; even an idle pod costs something on a node that is near a limit
+_UNKNOWN_SHARE: Final = 0.05  # of a typical node; a pod without history may well use this much
+_SURE_SHARE: Final = 0.5  # of its request; only so much of a pod without history counts towards an unsafe node
+_CONTENDED_COST: Final = 1.0  # pods on an overloaded node; for contention that is not a sum of pods' usage
+_MOST_PACKED: Final = 1000  # pods whose use is remembered
+_ROUNDING: Final = 1e-5  # of a node
+
+
+class ExpectedLoad(TypedDict):
+    """A node's expected load of one resource: its peak, and the share of time above `limit`. All are shares.
+
+    `tolerated` is the lowest limit among the new pod and the node's services. A new pod avoids a `suspect` node.
+    """
+
+    peak: float
+    limit: float
+    timeOverLimit: float
+    tolerated: NotRequired[float]
+    suspect: NotRequired[bool]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class _Resource:
+    """One ranked resource. `index` is its place in `Standings`, and `columns` are its scenarios in the weights."""
+
+    name: str
+    index: int
+    columns: slice
+    capacity: Floats
+    share_per_unit: Floats  # the inverse of the capacity
+    least_use: float
+    load: Floats
+    peak: Floats
+
+
+class RiskRanking:
+    """The risk that a new pod runs on each node. One thread may call `update` while others read."""
+
+    def __init__(
+        self,
+        standings: Standings,
+        estimator: LoadEstimator,
+        workloads: Sequence[Sequence[str]],
+        buoyancy: Buoyancy,
+        *,
+        tolerances: Tolerances = NO_TOLERANCES,
+    ) -> None:
+        """Rank the nodes of `standings`. `workloads` lists, for each of them, the workload of each of its pods."""
+        count = len(standings.nodes)
+        self.row = standings.row
+        self.layout = NodeLayout(standings.nodes, estimator.nodes)
+        self._standings, self._estimator, self._buoyancy = standings, estimator, buoyancy
+        self._model, self._tolerances = risk_model(buoyancy), tolerances
+        self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
+        self._resources = self._ranked_resources()
+        ranked = {one.index for one in self._resources}
+        self._others = [index for index in range(len(standings.resources)) if index not in ranked]
+        # The extra last row stands for all unknown nodes. The extra last column is each node's `exposure`.
+        self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
+        self._ceilings = np.full(count + 1, UNRANKED, np.int8)
+        self._contention_costs = np.zeros(count + 1)
+        self._congested: Flags = np.zeros(count + 1, np.bool_)
+        self._chances = self._model.weights(_SCENARIOS)
+        self._sure_overload = sure_overload(self._model, _SCENARIOS)
+        self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
+        self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
+        self._cpu = next((one for one in self._resources if one.name == CPU), None)
+        self._services: ServiceCosts | None = None
+        if tolerances.services:
+            self._services = ServiceCosts(tolerances, standings.nodes, model=self._model, scenarios=_SCENARIOS)
+        self._fill(slice(count), standings.loads, workloads)
+
+    @property
+    def tolerances(self) -> Tolerances:
+        """What is known about the services that the ranking protects."""
+        return self._tolerances
+
+    @property
+    def usable(self) -> bool:
+        """Whether any resource can be ranked, which takes an additive resource with a capacity."""
+        return bool(self._resources)
+
+    def update(self, node: str, assumed: Sequence[float], workloads: Sequence[str]) -> None:
+        """Recompute one node from its assumed load by resource and the workloads of its pods."""
+        row = self.row[node]
+        self._fill(slice(row, row + 1), np.array(assumed)[:, None], [workloads])
+
+    def rows_of(self, nodes: Collection[str]) -> NDArray[np.intp]:
+        """Return the rows to pass to `scores` for some node names."""
+        return np.fromiter(map(self.row.get, nodes, repeat(-1)), np.intp, len(nodes))
+
+    def scores(
+        self,
+        pod: Pod,
+        rows: NDArray[np.intp],
+        *,
+        find_spread: Callable[[], Spread] | None = None,
+        filtered_out: bool = False,
+    ) -> Scores:
+        """Return the pod's score on each of the nodes, by `scores_by_risk`. By default the pod has no siblings."""
+        find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
+        return scores_by_risk(self.risks(pod, rows), find_spread, filtered_out=filtered_out)
+
+    def risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
+        """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
+        contention = NodeRisks(
+            cost=self._contention_costs.take(rows),
+            danger=Danger.PRESENT_OVERLOAD.where(self._congested.take(rows)),
+        )
+        measured = self._ceilings.take(rows) != UNRANKED
+        if not measured.any():
+            return contention
+        if measured.all():
+            return contention.plus(self._forecast_risks(pod, rows))
+
+        known = self.risks(pod, rows[measured])
+        cost = np.full(len(rows), np.median(known.cost)) + contention.cost
+        cost[measured] = known.cost
+        danger = np.maximum(contention.danger, np.sort(known.danger)[len(known.danger) // 2])
+        danger[measured] = known.danger
+        return NodeRisks(cost=cost, danger=danger)
+
+    def _forecast_risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
+        """Return the risks of overload and of missed objectives on fully measured nodes."""
+        use = self._use(pod)
+        workload = workload_of(pod)
+        risks = self._overload_risks(workload, use, rows)
+        if self._services is None or self._cpu is None:
+            return risks
+        cores = use[self._cpu.columns]
+        if not self._estimator.has_history(workload, CPU):
+            cores = np.maximum(cores, self._cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
+        return risks.plus(self._services.risks(service_of(pod, self._tolerances), rows, cores))
+
+    def _overload_risks(self, workload: str, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
+        limit = self._model.limit
+        cost = np.zeros(len(rows))
+        danger = np.zeros(len(rows), np.int8)
+        near_limit = np.zeros(len(rows), np.bool_)
+        for resource in self._resources:
+            pod_use = use[resource.columns]
+            highest_loads = resource.peak + pod_use.max() * resource.share_per_unit
+            if not (highest_loads > limit - NEAR_LIMIT).any():
+                continue
+            highest_load = highest_loads.take(rows)
+            near_limit |= highest_load > limit - NEAR_LIMIT
+            # Only these nodes can pass the limit. Whether they do depends on when the pod and the node peak.
+            doubtful = (highest_load > limit).nonzero()[0]
+            if len(doubtful):
+                risks = self._risks_of_passing_limit(workload, resource, pod_use, rows.take(doubtful))
+                cost[doubtful] += risks.cost
+                danger[doubtful] = np.maximum(danger.take(doubtful), risks.danger)
+        if near_limit.any():
+            overload = self._added_overload(use, rows)
+            overload *= near_limit
+            cost += overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
+        return NodeRisks(cost=cost, danger=danger)
+
+    def _risks_of_passing_limit(
+        self, workload: str, resource: _Resource, pod_use: NDArray[np.float32], rows: NDArray[np.intp]
+    ) -> NodeRisks:
+        """Weigh every scenario of one resource on some nodes."""
+        pod_load = resource.share_per_unit.take(rows)[:, None] @ pod_use[None]
+        load = resource.load.take(rows, axis=0)
+        load += pod_load
+        # The pod itself suffers for that long. The slope in `_added_overload` would miss it if the pod is large.
+        overloaded_time = time_above(load, self._model.limit, self._chances)
+
+        # Most pods use far less than they request, so a request alone must not cost a workload its spread.
+        if not self._estimator.has_history(workload, resource.name):
+            load -= (1 - _SURE_SHARE) * pod_load
+        # Running out of memory kills pods, so memory gets no benefit of the doubt.
+        is_memory = resource.name == MEMORY
+        unsafe_time = time_above(load, self._model.limit if is_memory else self._sure_overload, self._chances)
+        kind = Danger.OUT_OF_MEMORY if is_memory else Danger.EXPECTED_OVERLOAD
+        return NodeRisks(cost=overloaded_time, danger=kind.where(unsafe_time >= UNSAFE_TIME))
+
+    def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
+        weights = self._weights
+        # Copying a row costs more than multiplying it.
+        return weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
+
+    def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
+        """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""
+        if self._services is None:
+            return True
+        rows = self.rows_of([node])
+        present = self._services.load(rows, np.zeros(1, np.float32))[0, 0]
+        return bool(present + share <= self._services.limits(service_of(pod, self._tolerances), rows)[0])
+
+    def describe(self, node: str, pod: Pod | None = None) -> Mapping[str, ExpectedLoad]:
+        """Return a node's expected load by resource, with a new pod on it if one is given."""
+        row, found = self.row.get(node, -1), dict[str, ExpectedLoad]()
+        for one in self._resources if self._ceilings[row] != UNRANKED else ():
+            load = one.load[row] + (0.0 if pod is None else self._use(pod)[one.columns] / one.capacity[row])
+            over = float(time_over_limit(load, self._model))
+            found[one.name] = ExpectedLoad(peak=float(load.max()), limit=self._model.limit, timeOverLimit=over)
+        if self._services is not None and CPU in found:
+            workload = "" if pod is None else service_of(pod, self._tolerances)
+            rows = self.rows_of([node])
+            if math.isfinite(limit := self._services.limits(workload, rows).item()):
+                found[CPU]["tolerated"] = limit
+            if self._services.shuns(workload, rows).item():
+                found[CPU]["suspect"] = True
+        return found
+
+    def may_fit_at_peak(self, pod: Pod) -> Flags:
+        """Return by row whether a node has room for the least that a pod uses, which `fits_at_peak` requires."""
+        use = self._use_when_packed(pod)
+        fits: Flags = (self._ceilings >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
+        for one, room in zip(self._resources, self._peak_room, strict=True):
+            fits &= room >= use[one.columns].min()
+        return fits
+
+    def fits_at_peak(self, pod: Pod, nodes: Sequence[str], coming: Mapping[str, Sequence[Pod]]) -> Flags:
+        """Return which nodes stay within the limit in every scenario, with a pod and those that are `coming` to each.
+
+        Services lower the limit. Twice the forecast's error is left free, since packing fills nodes up to that line.
+        None fits if the pod's peak is unknown, and no node that is contended in another way or not fully measured.
+        """
+        rows = self.rows_of(nodes)
+        fits: Flags = (self._ceilings.take(rows) >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
+        if not fits.any():
+            return fits
+        use = self._use_when_packed(pod)[None].repeat(len(rows), axis=0)
+        arrivals = [(at, coming[node]) for at, node in enumerate(nodes) if node in coming]
+        for at, pods in arrivals:
+            use[at] += sum(map(self._use_when_packed, pods))
+        for one in self._resources:
+            load = one.load.take(rows, axis=0) + use[:, one.columns] / one.capacity.take(rows)[:, None]
+            fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
+            if self._services is not None and one is self._cpu:
+                name_of = partial(service_of, known=self._tolerances)
+                limits = self._services.limits(name_of(pod), rows)
+                for at, pods in arrivals:
+                    limits[at] = min(limits[at], self._tolerances.node_limit(map(name_of, pods)))
+                fits &= load.max(axis=1) <= limits - 2 * self._model.error
+                fits &= ~self._services.shuns(name_of(pod), rows)
+        return fits
+
+    def _use_when_packed(self, pod: Pod) -> NDArray[np.float32]:
+        """Remember a pod's use, since every call until it is seen bound counts it again."""
+        known = self._packed_use.get(pod.uid)
+        if known is None or known[0] is not pod:
+            if len(self._packed_use) >= _MOST_PACKED:
+                self._packed_use = {}
+            known = self._packed_use[pod.uid] = pod, self._use(pod)
+        return known[1]
+
+    def _knows_peak(self, pod: Pod) -> bool:
+        """Return whether a pod's workload has a history, and a request for each resource that has none."""
+        workload = workload_of(pod)
+        lacking = [one.name for one in self._resources if not self._estimator.has_history(workload, one.name)]
+        return len(lacking) < len(self._resources) and all(pod.requests[name] for name in lacking)
+
+    def _use(self, pod: Pod) -> NDArray[np.float32]:
+        """Return the factor for each column of the weights: the pod's `expected_use` of each resource, and then 1."""
+        estimator, workload, use = self._estimator, workload_of(pod), [1.0] * self._weights.shape[1]
+        for one in self._resources:  # for so few numbers, lists are faster than arrays
+            now, least = estimator.present(pod, workload, one.name), one.least_use
+            changes = (0.0, *estimator.deviation(workload, one.name).tolist())
+            use[one.columns] = [then if (then := now + change) > least else least for change in changes]
+        return np.array(use, np.float32)
+
+    def _ranked_resources(self) -> list[_Resource]:
+        estimator, nodes, found = self._estimator, self._standings.nodes, list[_Resource]()
+        for index, name in enumerate(self._standings.resources):
+            capacity = estimator.capacities(name) if estimator.signals.resources[name].additive else np.empty(0)
+            if len(known := capacity[capacity > 0]):
+                columns = slice(len(found) * _SCENARIOS, (len(found) + 1) * _SCENARIOS)
+                least, load = _LEAST_SHARE * float(known.mean()), np.full((len(nodes), _SCENARIOS), math.nan)
+                peak = np.full(len(nodes), math.nan)
+                found.append(
+                    _Resource(
+                        name=name,
+                        index=index,
+                        columns=columns,
+                        capacity=capacity,
+                        share_per_unit=1 / capacity,
+                        least_use=least,
+                        load=load,
+                        peak=peak,
+                    )
+                )
+        return found
+
+    def _fill(self, rows: slice, assumed: Floats, workloads: Sequence[Sequence[str]]) -> None:
+        standings, newest = self._standings, self._standings.newest
+        scores, known = with_load(newest.scores[:, rows], assumed), standings.full[rows]
+        weights = np.zeros((len(workloads), self._weights.shape[1]))
+        for place, one in enumerate(self._resources):
+            capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
+            present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
+            changes = self._estimator.node_deviations(one.name, workloads)
+            if self._services is not None and one is self._cpu:  # limits are learned without pressure
+                use = expected_use((scores[one.index] - pressure) * capacity, changes)
+                self._services.fill(rows, workloads, use=use, capacity=capacity)
+            nodes = NodeLoads(use=expected_use(present, changes), capacity=capacity, model=self._model)
+            one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
+            weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
+            peak = nodes.load.max(axis=1)
+            one.peak[rows] = peak
+            self._peak_room[place, rows] = (self._model.limit - 2 * self._model.error + _ROUNDING - peak) * capacity
+            known = known & (capacity > 0)
+        rest = score_buoyancy(headroom(scores[self._others]), newest.slack[rows], newest.include)
+        ceilings = node_scores(np.fmin(rest, 1.0)) * (headroom(scores) > 0)
+        self._weights[rows] = np.where(known[:, None], weights, 0.0)
+        self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
+        self._fill_contention(rows, scores, ranked=known)
+
+    def _fill_contention(self, rows: slice, scores: Floats, *, ranked: Flags) -> None:
+        """Judge what no forecast covers: pressure, missed SLOs, and whatever is known of a partly measured node."""
+        newest = self._standings.newest
+        threshold = self._buoyancy.filter_below
+        present_headroom = headroom(scores)
+        unforecast_headroom = np.where(ranked, headroom(scores[self._others]), present_headroom)
+        contended = below(unforecast_headroom, threshold + NEAR_LIMIT)
+        if newest.include != "off":
+            contended |= newest.slack[rows] <= 0
+        self._contention_costs[rows] = np.where(contended, _CONTENDED_COST, 0.0)
+        self._congested[rows] = below(present_headroom, threshold)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Ratings:
+    """Lookup tables by node name, precomputed so that a request can look up 5,000 nodes within a millisecond.
+
+    `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
+    and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
+    place, because a decision reads each only once. If `ranking` is set, it scores new pods instead of these tables.
+    """
+
+    below: dict[str, float] = field(default_factory=dict)
+    scores: dict[str, int] = field(default_factory=dict)
+    capped: dict[str, int] = field(default_factory=dict)
+    left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
+    ranking: RiskRanking | None = field(default=None, repr=False, compare=False)
+    sick: frozenset[str] = frozenset()  # nodes with a condition for which a rule evicts
+
+
+@dataclass(frozen=True, slots=True)
+class Rating:
+    """One node's entries in `Ratings`, None where it has none."""
+
+    below: float | None = None
+    score: int | None = None
+    capped: int | None = None
+
+
+def rate_node(standing: NodeStanding, *, filter_below: float) -> Rating:
+    """Compute a node's score and whether the filter may refuse it.
+
+    A value of unknown age can affect the score, but never causes a refusal.
+    """
+    buoyancy = standing.filter_buoyancy
+    low = buoyancy is not None and standing.refusable and below(buoyancy, filter_below)
+    score = None if standing.score_buoyancy is None else node_score(standing.score_buoyancy)
+    return Rating(
+        below=buoyancy if low else None,
+        score=score if standing.confidence is Confidence.FULL else None,
+        capped=score if standing.confidence is Confidence.PARTIAL else None,
+    )
+
+
+def rate_all(standings: Standings, *, filter_below: float) -> Ratings:
+    """Rate every node, as `rate_node` does for one."""
+    low = below(standings.filter_buoyancy, filter_below)
+    return Ratings(
+        below=dict(zip(_names(standings, low), standings.filter_buoyancy[low].tolist(), strict=True)),
+        scores=_scores(standings, standings.known & standings.full),
+        capped=_scores(standings, standings.known & ~standings.full),
+    )
+
+
+def _scores(standings: Standings, mask: Flags) -> dict[str, int]:
+    return dict(zip(_names(standings, mask), standings.scores[mask].tolist(), strict=True))
+
+
+def _names(standings: Standings, mask: Flags) -> list[str]:
+    return [standings.nodes[at] for at in np.flatnonzero(mask)]

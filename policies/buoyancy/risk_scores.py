@@ -1,0 +1,204 @@
+"""Turns the risk that a new pod runs on each node into the extender's scores. See docs/design/overload.md.
+
+A node is in one of three states for a pod:
+
+* *calm*: it stays well below its limits. Calm nodes all get the same score, so kube-scheduler decides among them.
+* *near a limit*: it loses points, but only to a node that spreads the pod's workload as well.
+* *unsafe*: the pod would overload it, or miss its own objective there. Only that outweighs spread and preferences.
+"""
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import IntEnum
+from typing import Final, NamedTuple, TypeAlias
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.buoyancy.expected_overload import RiskModel
+from policies.buoyancy.node_scores import HIGHEST_SCORE
+from policies.buoyancy.saturation import Flags
+from policies.values.signals import Floats
+
+Scores: TypeAlias = NDArray[np.int8]
+Counts: TypeAlias = NDArray[np.intp]
+
+NO_ZONE: Final = 0
+NEAR_LIMIT: Final = 0.1  # of a node; a peak this close to the overload threshold is a risk
+UNSAFE_TIME: Final = 0.099  # share of time above a limit: the present alone, or any two moments of the last day
+_LOWEST_SAFE_SCORE: Final = 1  # 120 points behind the best, which outweighs any difference in requests
+_COST_STEPS: Final = (0.01, 0.1, 0.4)  # a node loses a point for each that it costs more than the best
+
+
+class Danger(IntEnum):
+    """Why a node is unsafe for a pod, the mildest reason first."""
+
+    NONE = 0
+    MISSED_OBJECTIVE = 1  # the pod's own
+    EXPECTED_OVERLOAD = 2
+    PRESENT_OVERLOAD = 3
+    OUT_OF_MEMORY = 4
+
+    def where(self, nodes: Flags) -> NDArray[np.int8]:
+        """Return this danger for the marked nodes, and `NONE` for the others."""
+        return np.asarray(nodes.view(np.int8) * np.int8(self))
+
+
+class NodeRisks(NamedTuple):
+    """What a new pod risks on each candidate node.
+
+    `cost` is the harm that it is expected to add, counted in pods on an overloaded node. It is 0 on a calm node.
+    `danger` holds each node's `Danger`.
+    """
+
+    cost: Floats
+    danger: NDArray[np.int8]
+
+    def plus(self, other: "NodeRisks") -> "NodeRisks":
+        """Return both kinds of risk together."""
+        return NodeRisks(cost=self.cost + other.cost, danger=np.maximum(self.danger, other.danger))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Spread:
+    """Where a new pod's siblings are. Each array has an element for each candidate node.
+
+    Attributes:
+        on_node: the siblings on the node.
+        in_zone: the siblings in the node's zone.
+        zone: a number for the node's zone, or `NO_ZONE`.
+        bound: all siblings that have a node, also those on other nodes than the candidates.
+        unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
+        in_flight: the same count for the pods of all workloads.
+        avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
+        node_preference: the sum of the weights of the preferred node affinity terms that the node meets.
+        has_pod_preferences: whether the pod prefers to be near or away from other pods than its own replicas.
+        seeks_other_pods: whether it has a preferred pod affinity.
+    """
+
+    on_node: Counts
+    in_zone: Counts
+    zone: Counts
+    bound: int
+    unseen: int = 0
+    in_flight: int = 0
+    avoided: Flags
+    node_preference: Counts
+    has_pod_preferences: bool = False
+    seeks_other_pods: bool = False
+
+    @staticmethod
+    def over_nodes(on_node: Counts) -> "Spread":
+        """Return the spread of a pod without preferences, over nodes without zones or taints."""
+        count = len(on_node)
+        return Spread(
+            on_node=on_node,
+            in_zone=np.zeros(count, np.intp),
+            zone=np.full(count, NO_ZONE, np.intp),
+            bound=int(on_node.sum()),
+            avoided=np.zeros(count, np.bool_),
+            node_preference=np.zeros(count, np.intp),
+        )
+
+
+def time_above(load: NDArray[np.floating], limit: float | Floats, weights: NDArray[np.floating]) -> Floats:
+    """Return for each row of scenarios the share of time in which the load is above a limit."""
+    return np.asarray((load > limit).astype(weights.dtype) @ weights)
+
+
+def sure_overload(model: RiskModel, scenarios: int) -> Floats:
+    """Return for each scenario the load above which a node is overloaded beyond doubt.
+
+    A forecast just above the limit is often wrong, for example after a scale-up, when each replica has less to do.
+    That must not cost a workload its spread. The present is measured, so it gets the smaller margin.
+    """
+    limits = np.full(scenarios, model.limit + 2 * model.error)
+    limits[0] = model.limit + model.error
+    return limits
+
+
+def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filtered_out: bool = False) -> Scores:
+    """Return a score from 0 to 4 for each candidate node.
+
+    `filtered_out` says that there are overloaded nodes which the filter keeps from being candidates.
+    """
+    scores = np.full(len(risks.cost), HIGHEST_SCORE, np.int8)
+    rules_out_nodes = filtered_out or bool(risks.danger.any())
+    if not len(scores) or not (rules_out_nodes or risks.cost.any()):
+        return scores
+
+    # If every node is unsafe, the pod still has to go somewhere.
+    usable = risks.danger == risks.danger.min()
+    spread = find_spread()
+    wanted = _most_preferred(spread, among=usable)
+
+    # A difference in cost could outweigh a preference with a low weight.
+    prefers_some_nodes = spread.has_pod_preferences or _differ(spread.node_preference, among=usable)
+    # In a burst, only kube-scheduler knows which nodes keep the spread.
+    if not prefers_some_nodes and not spread.unseen:
+        by_cost = _scores_by_cost(risks.cost, spread, among=wanted)
+        # The costs lack the pods in flight. If few nodes lead, a whole burst would follow the same advice to them.
+        if np.count_nonzero(by_cost == HIGHEST_SCORE) > spread.in_flight:
+            scores = by_cost
+    if rules_out_nodes and not spread.seeks_other_pods:
+        piled = _single_points_of_failure(spread, among=wanted)
+        if piled.any():
+            keeps_score = wanted & ~piled
+            scores = np.maximum(scores * keeps_score, _LOWEST_SAFE_SCORE)
+    return np.asarray(scores * usable)  # an unsafe node gets 0
+
+
+def _differ(weights: Counts, *, among: Flags) -> bool:
+    return bool(np.count_nonzero(weights)) and bool(np.ptp(weights.compress(among)))
+
+
+def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes that suit the pod best, by their soft taints and then by its preferred node affinity."""
+    untainted = among & ~spread.avoided
+    nodes = untainted if untainted.any() else among
+    if not np.count_nonzero(spread.node_preference):
+        return nodes
+    return np.asarray(nodes & (spread.node_preference == spread.node_preference.compress(nodes).max()))
+
+
+def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
+    """Let the cost choose among the nodes that spread the workload best.
+
+    All other nodes score like the worst of those. So kube-scheduler's choice changes only to one of the best.
+    """
+    # With thousands of nodes, indexes are several times quicker than a mask.
+    choices = _best_spread(spread, among=among).nonzero()[0]
+    choice_costs = cost.take(choices)
+    lowest_cost = choice_costs.min()
+    choice_scores = np.full(len(choices), HIGHEST_SCORE, np.int8)
+    for step in _COST_STEPS:
+        choice_scores -= (choice_costs > lowest_cost + step).view(np.int8)
+    scores = np.full(len(cost), choice_scores.min(), np.int8)
+    scores[choices] = choice_scores
+    return scores
+
+
+def _best_spread(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes with the fewest siblings nearby, as kube-scheduler's default topology spread weighs them."""
+    if not spread.bound:
+        return among
+    node_weight = math.log(len(among) + 2)
+    zone_weight = math.log(np.count_nonzero(np.bincount(spread.zone)) + 2)
+    crowding = node_weight * spread.on_node + zone_weight * spread.in_zone
+    return np.asarray(among & (crowding == crowding.compress(among).min()))
+
+
+def _single_points_of_failure(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes that would leave the whole workload on one node or in one zone, if there is another choice.
+
+    kube-scheduler's second choice may be a node that Bayplan has ruled out. Its third can then be the sibling's.
+    """
+    if spread.bound and not spread.unseen:
+        same_zone = spread.in_zone == spread.bound
+        if same_zone.any() and (among & ~same_zone & (spread.zone != NO_ZONE)).any():
+            return np.asarray(same_zone)
+        same_node = spread.on_node == spread.bound
+        if (among & ~same_node).any():
+            return np.asarray(same_node)
+    return np.zeros(len(among), np.bool_)

@@ -1,0 +1,72 @@
+"""Recognises the pods that no plan will ever move, from the pod and the policy alone."""
+
+from dataclasses import replace
+from typing import Final
+
+from policies.consolidation.last_pods import IGNORED_BY_DRAINS, is_only_observed
+from policies.eviction.context import preview_context
+from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails.order import PLAN_RAILS, Reads
+from policies.eviction.rails.rolling_update import unreleased_volumes
+from policies.model.policy import Policy
+from policies.scope import PodScope, owners
+from policies.values.cluster import Cluster
+from policies.values.evictions import Candidate
+from policies.values.plans import RULE
+from policies.values.pods import Pod
+from policies.values.state_signs import may_hold_data
+from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_of
+
+_FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
+
+
+def goes_with_node(pod: Pod) -> bool:
+    """Return whether a pod needs no other node when its own is removed: it is a DaemonSet's, static, or has ended."""
+    return pod.static or pod.ended or traits_of(pod.owner).per_node
+
+
+class ImmovablePods:
+    """Tells whether a pod would pin any node that it runs on. It is cheap, and works for pending pods too.
+
+    Rails that need other objects, such as PDBs or volumes, are not asked. A pod that passes may still pin its node.
+    """
+
+    def __init__(self, policy: Policy, own_namespace: str) -> None:
+        self._context = preview_context(Cluster(now=_FAR_FUTURE), policy, observing=False, own_namespace=own_namespace)
+        self._ignored = IGNORED_BY_DRAINS if policy.plan.consolidation.last_pods == "leave" else frozenset()
+        self._checks = [one.check for one in PLAN_RAILS if one.reads is Reads.POD and one.name not in self._ignored]
+        self._scope = PodScope.under(policy, own_namespace)
+        self._reads_owner_kind = any(one.owner_kinds for one in policy.eviction.discard_empty_dirs.matching)
+
+    def _may_be_stateless(self, pod: Pod) -> bool:
+        """Ask only the volumes: the other signs of state need the Deployment, or fields that the extender skips."""
+        kept = unreleased_volumes(pod, DEPLOYMENT.name, self._context)
+        return traits_of(pod.owner) is REPLICA_SET and not any(one.host_path or may_hold_data(one) for one in kept)
+
+    def rail_of(self, pod: Pod) -> str | None:
+        """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
+        if goes_with_node(pod):
+            return None
+        found = owners(pod)
+        if not found:
+            return pod_rails.BARE
+        if pod.annotations and pod.started_at is None:
+            pod = replace(pod, started_at=0.0)
+        if self._reads_owner_kind and traits_of(found[-1]) is REPLICA_SET:
+            pod = replace(pod, local_storage=())  # whether it is kept depends on the kind that owns the ReplicaSet
+        if pod.node_volumes and self._context.policy.eviction.like_rolling_update and self._may_be_stateless(pod):
+            pod = replace(pod, local_storage=())
+        if pod.node_volumes and self._context.policy.eviction.discard_empty_dirs.injected:
+            # Without the template, any emptyDir may be an injected one.
+            on_host = tuple(one for one in pod.node_volumes if one.host_path)
+            unsure = {one.name for one in pod.node_volumes if not one.host_path}
+            pod = replace(pod, node_volumes=on_host, local_storage=tuple({*pod.local_storage} - unsure))
+        candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
+        for check in self._checks:
+            if (refusal := check(candidate, self._context)) is not None:
+                return refusal.rail
+        by_drain = self._ignored and not is_only_observed(pod, self._context)
+        # With enrolment, the replacement of another scheduler's pod may be in scope.
+        if not by_drain and self._scope.exemption(pod, any_scheduler=self._scope.scope.enrolment) is not None:
+            return pod_rails.SCOPE
+        return pod_rails.POD_GROUP if any(group.singly is False for group in pod.groups) else None

@@ -1,0 +1,114 @@
+"""Says what an operator would have to change so that a pod no longer pins its node."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from policies.consolidation.daemons import TOLERATE, pin_by_pdb
+from policies.consolidation.immovable import goes_with_node
+from policies.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
+from policies.consolidation.pins import PinFinder, as_candidate, can_wait_for
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails import order, stateful, storage
+from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails import workload as workload_rails
+from policies.eviction.remedies import LIFTED_BY_OPT_IN, condition_to_move, opt_in_command, opted_in, steps_to_surge
+from policies.scope import PodScope, opts_out
+from policies.values.cluster import WorkloadRef
+from policies.values.consolidation import Pin, Remedy
+from policies.values.enrolment import ENROLL
+from policies.values.pods import DO_NOT_DISRUPT, Pod
+
+_GRACE_SHARE: Final = 0.2  # of `removeWithin`; with longer ones, two plans in a row would miss the deadline
+
+
+class Remedies:
+    """Finds the narrowest changes that lift pins. The context comes from `under_consolidation`."""
+
+    def __init__(self, context: EvictionContext) -> None:
+        self._context, self._finder = context, PinFinder(context, resting={})
+
+    def of(self, pod: Pod) -> Remedy | None:
+        """Return what lifts all lasting pins of a pod, or None if one of them has no safe remedy."""
+        if goes_with_node(pod):
+            return self._for_daemon(pod)
+        found = [*self._finder.pins_of_move(pod)]
+        if not all(pin.lasting or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
+            return None
+        pins = {pin.rail: pin for pin in found if pin.lasting}
+        drainable, grace = not IGNORED_BY_DRAINS.isdisjoint(pins), 0.0
+        if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
+            grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
+        if pins.keys() & {stateful.DATA_STORE, workload_rails.GATEWAY} and _would_surge(pod, self._context):
+            # Opting in also lets it surge.
+            pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
+        lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
+        if by_drain := None in lines and drainable:
+            lines, grace = [*self._for_drain(pod)], 0.0
+        if None in lines or not (lines or grace):
+            return None
+        return Remedy(changes=tuple(filter(None, lines)), max_grace=grace, by_drain=by_drain)
+
+    def _for_daemon(self, pod: Pod) -> Remedy | None:
+        candidate, ref = as_candidate(pod), self._context.cluster.workload_of.get(pod.uid)
+        veto, budget = self._finder.veto_of_daemon(candidate), pin_by_pdb(candidate, self._context)
+        if pod.static or ref is None or not all(pin.lasting for pin in (veto, budget) if pin):
+            return None
+        changes = [f"if {ref} can do without it, remove the annotation {DO_NOT_DISRUPT}"] if veto else []
+        if budget or not veto:  # with neither, other nodes use up its budget
+            changes.append(f"let {ref} {TOLERATE}, or remove its PDB")
+        return Remedy(changes=tuple(changes))
+
+    def _for_drain(self, pod: Pod) -> Iterator[str | None]:
+        if self._context.policy.plan.consolidation.last_pods == "pin":
+            others = "unenrolled" if self._context.policy.enforce is None else "excluded"
+            yield f"set plan.consolidation.lastPods to leave, which concerns all protected and {others} namespaces"
+        yield from (one.remedy for one in find_drain_obstacles(pod, self._context))
+        for pin in self._finder.pins_of_drain(pod):
+            if pin.lasting and pin.rail != NOT_DRAINED:
+                yield from [None] if _is_lifted_by_surge(pin) else self._for_pin(pin, pod) or [None]
+
+    def _for_pin(self, pin: Pin, pod: Pod) -> list[str | None]:
+        if (ref := self._context.cluster.workload_of.get(pod.uid)) is None:
+            return []
+        match pin.rail:
+            case pod_rails.SCOPE:
+                return self._for_scope(pod)
+            case rail if rail in LIFTED_BY_OPT_IN and (command := opt_in_command(pod, self._context.cluster)):
+                return [f"{command}  # {condition_to_move(pod)}"]
+            case storage.LOCAL_STORAGE:
+                return [release_volumes(pod, ref)]
+            case pod_rails.VETOES:
+                # Or the annotation returns with the next pod.
+                vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
+                return [f"if {ref} can do without it, remove the {one.message}" for one in vetoes]
+        return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
+
+    def _for_scope(self, pod: Pod) -> list[str | None]:
+        if self._context.policy.enforce is not None:
+            return [f"add {pod.namespace} to the list enforce"] if self._is_only_unlisted(pod) else []
+        return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"] if self._lacks_label(pod) else []
+
+    def _is_only_unlisted(self, pod: Pod) -> bool:
+        context = self._context
+        return not context.policy.lists(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(pod)
+
+    def _lacks_label(self, pod: Pod) -> bool:
+        policy, cluster = self._context.policy, self._context.cluster
+        unlabelled = ENROLL not in cluster.namespace_labels.get(pod.namespace, {}) and not opts_out(pod, cluster)
+        scope = PodScope.under(policy, self._context.own_namespace, cluster)
+        return (policy.enrols or policy.steers_by_webhook) and unlabelled and scope.only_scheduler_differs(pod)
+
+    def _for_surge(self, pod: Pod, ref: WorkloadRef) -> list[str | None]:
+        enable, probe = "set eviction.surge.enabled to true", f"give {ref} a readiness probe"
+        return [*steps_to_surge(self._context, partial(_would_surge, pod), enable=enable, probe=probe)]
+
+
+def _would_surge(pod: Pod, context: EvictionContext) -> bool:
+    pins = PinFinder(context, resting={}).pins_of_move(opted_in(pod))
+    return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in pins)
+
+
+def _is_lifted_by_surge(pin: Pin) -> bool:
+    return order.Trait.LIFTED_BY_SURGE in order.RAIL_NAMED[pin.rail].traits

@@ -1,0 +1,202 @@
+"""Evaluates every rule and rail for one pod, to find everything that prevents its eviction."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+from itertools import chain
+from typing import Final
+
+from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.saturation import Anchors
+from policies.eviction.bystanders import check_relief
+from policies.eviction.choosing import choose
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import PLAN_RAILS, RAILS, Reads, RefusalDuration, rails_for
+from policies.eviction.rails.pod import check_vetoes, is_evictable_kind
+from policies.eviction.rails.surge import ask_for_obstacle, why_evict_instead, why_no_surge
+from policies.eviction.rails.workload import JUST_MISPLACED
+from policies.eviction.verdict.surge_or_evict import find_protections
+from policies.rules.analysis import (
+    SignalAnalysis,
+    analyse_signals,
+    past_memory_failure,
+    pods_to_size,
+    with_memory,
+    with_pod_use,
+)
+from policies.rules.ended_load import without_ended_load
+from policies.rules.registry import RuleInput, rules_for, typical_candidate
+from policies.values.evictions import Candidate, Proposal, Refusal, Victim
+from policies.values.pods import Pod
+from policies.values.resources import MEMORY
+from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
+
+NOT_PROPOSED: Final = "not-proposed"
+_MAY_LAST, _MAY_LAST_IN_PLANS = (
+    tuple(rail for rail in rails if rail.lasts or rail.hold >= RefusalDuration.OPEN_ENDED)
+    for rails in (RAILS, PLAN_RAILS)
+)
+
+
+@dataclass(frozen=True, kw_only=True, eq=False)
+class EvictionCase:
+    """The inputs for evaluating the eviction of one pod.
+
+    `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
+    and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
+    `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
+    are reused instead of running the rule again. `past_memory` and `past_cpu` are None if they could not be read.
+    `newest` holds the newest samples by node.
+    """
+
+    context: EvictionContext
+    history: SignalHistory | None = None
+    pod_use: Mapping[str, Grid] = field(default_factory=dict)
+    measured: tuple[str, ...] = ()
+    standings: Mapping[str, NodeStanding] | None = None
+    use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    siblings_unknown: frozenset[str] = frozenset()
+    past_memory: Traces | None = field(default_factory=Traces)
+    settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
+    past_cpu: Traces | None = field(default_factory=Traces)
+    pod_memory_failure: str | None = None
+    newest: Mapping[str, SignalHistory] = field(default_factory=dict)
+    pod_pressure: Traces = field(default_factory=Traces)
+
+    @cached_property
+    def analysis(self) -> SignalAnalysis | None:
+        """The signal analysis of the measured nodes; None without history."""
+        if self.history is None:
+            return None
+        cluster = self.context.cluster
+        cluster = replace(cluster, nodes={name: cluster.nodes[name] for name in self.measured})
+        # Coverage is a property of all nodes, which a few of them do not show.
+        signals = self.context.policy.signals.model_copy(update={"min_coverage": 0.0})
+        policy = self.context.policy.model_copy(update={"signals": signals})
+        seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
+        seen = replace(seen, tolerances=self.context.tolerances)
+        if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
+            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
+        seen = replace(
+            seen,
+            past_cpu=self.past_cpu,
+            pod_pressure=self.pod_pressure,
+            pod_memory_failure=self.pod_memory_failure,
+            past_memory_failure=past_memory_failure(seen, self.past_memory),
+        )
+        return with_pod_use(seen, self.pod_use)
+
+    @cached_property
+    def proposals(self) -> tuple[Proposal, ...]:
+        """The proposals of all rules."""
+        given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
+        rules = rules_for(given.policy)
+        found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)
+        proposals = chain.from_iterable(found)
+        return tuple(proposals if self.analysis is None else without_ended_load(proposals, self.analysis, self.newest))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EvictionVerdict:
+    """The result of evaluating one pod against every rule and rail.
+
+    `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
+    `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
+    in which a rule found a problem with the pod's node or workload, but refused to evict anything.
+    """
+
+    proposed: bool | None
+    wanted: tuple[tuple[Candidate, int], ...]
+    declined: tuple[Proposal, ...]
+    refusals: tuple[Refusal, ...]
+    destination: str | None
+    no_surge: str | None = None  # why its replacement would not start first
+    surge_drawback: str | None = None  # why a plain eviction is preferred, although it could surge
+
+    @property
+    def obstacles(self) -> frozenset[str]:
+        """The names of all known obstacles to evicting the pod."""
+        return frozenset([one.rail for one in self.refusals] + ([NOT_PROPOSED] if self.proposed is False else []))
+
+
+def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
+    """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
+    ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
+    heating = case.context.heating if case.analysis is None else case.analysis.contention.heating
+    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked), heating=heating)
+    wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
+    candidate = unproposed_candidate(case, uid)
+    if wanted:  # a rule that reads no signals gives no scores
+        candidate = replace(wanted[0][0], pod=candidate.pod, scores=wanted[0][0].scores or candidate.scores)
+    ref, destination = context.ref(candidate), None
+    refusals = tuple(_refusals(case, context, candidate))
+    overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
+    if not refusals and case.standings is not None:
+        alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
+        troubled = context.troubled if case.analysis is None else case.analysis.contention.troubled
+        (outcome,) = choose([alone], context, case.standings, troubled)
+        refusals = tuple(refusal for _, refusal in outcome.refused)
+        destination = None if outcome.victim is None else outcome.victim.destination
+    elif not refusals and overload is not None:
+        check = partial(_by_rails, case, context)
+        answer = check_relief(
+            Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
+        )
+        refusals = (answer,) if isinstance(answer, Refusal) else ()
+    near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
+    measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
+    no_surge = why_no_surge(candidate, context) or ask_for_obstacle(candidate, context)
+    return EvictionVerdict(
+        proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
+        wanted=wanted,
+        declined=() if wanted else tuple(one for one in near if one.refusal is not None),
+        refusals=refusals,
+        destination=destination,
+        no_surge=no_surge,
+        surge_drawback=None if no_surge else why_evict_instead(candidate, context),
+    )
+
+
+def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
+    """Yield the refusals of all rails, skipping rails whose input data was not read."""
+    unknown = candidate.pod.uid in case.siblings_unknown
+    known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
+    moot = None if candidate.pod.uid in context.proposed else JUST_MISPLACED  # no rule finds it misplaced
+    rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
+    return (one.refusal for one in find_protections(candidate, context, rails, surge_first=True) if one.hold)
+
+
+def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
+    """Check another pod on the same node against the rails, without searching for a destination.
+
+    If the pod's workload was not read, only veto annotations are checked.
+    """
+    unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
+    refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
+    return refusal or Victim(candidate=candidate, destination=None)
+
+
+def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
+    """Build a candidate for a pod that no rule proposes, with scores from its recorded usage."""
+    cluster, scores = case.context.cluster, {}
+    pod = cluster.pods[uid]
+    for name, signal in case.context.policy.signals.resources.items():
+        if uid in case.use.get(name, {}) and pod.node is not None and pod.node in cluster.nodes:
+            full = full_capacity(cluster.nodes[pod.node], name, Anchors(signal.zero, signal.full))
+            if full > 0:
+                scores[name] = case.use[name][uid] / full
+    return replace(typical_candidate(pod, case.context), scores=scores)
+
+
+def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
+    """Return the refusals of a bound pod's move that waiting would not lift, in the order of the rails."""
+    rails = _MAY_LAST if context.section == "eviction" else _MAY_LAST_IN_PLANS
+    candidate = typical_candidate(pod, context)
+    # Whether a limit only sets the pace is quicker to tell than whether it is used up.
+    asked = (
+        one
+        for one in rails
+        if one.hold is not RefusalDuration.PACE or one.hold_on(candidate, context) is RefusalDuration.LASTING
+    )
+    found = find_protections(candidate, context, asked, surge_first=True)
+    return (one.refusal for one in found if one.hold is not None and one.hold >= RefusalDuration.OPEN_ENDED)

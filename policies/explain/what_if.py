@@ -1,0 +1,321 @@
+"""Finds the smallest changes that would alter the verdict on a pod's eviction.
+
+The effect of a change is not predicted. Each change is applied to a copy of the inputs, and the rules and rails are
+evaluated again.
+"""
+
+import itertools
+from bisect import bisect_left
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial, reduce
+from typing import Any, Final
+
+from pydantic.alias_generators import to_snake
+
+from policies.eviction.rails.failed_starts import check_failed_replacement
+from policies.eviction.rails.limits import evictions_in_window, kept_places, sized_limit
+from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
+from policies.explain.evaluation import EvictionCase, judge_eviction, unproposed_candidate
+from policies.model.eviction import Limit
+from policies.model.fields import duration_text
+from policies.model.scratch import MountMatch
+from policies.rules.registry import rules_for
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
+from policies.values.signals import Grid
+from policies.values.surges import SURGE
+
+_LONGEST_WAIT: Final = 7 * 86_400
+_USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
+_MOST: Final = 100  # replicas or evictions that a change may add
+
+
+@dataclass(frozen=True, slots=True)
+class _Variation:
+    """A hypothetical change, with the values to try for it, smallest change first.
+
+    `text` describes the change, with `{}` in place of the value.
+    """
+
+    text: str
+    apply: Callable[[EvictionCase, Any], EvictionCase]
+    values: Sequence[Any] = (None,)
+    show: Callable[[Any], str] = str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EvictionChange:
+    """A set of changes applied together, with the obstacles that it removes and those that remain."""
+
+    changes: tuple[str, ...]
+    lifts: tuple[str, ...]
+    leaves: tuple[str, ...]
+
+
+def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
+    """Return the smallest changes that would remove an obstacle to evicting a pod.
+
+    If there is no obstacle, return the smallest changes that would create one. If no single change removes all
+    obstacles, the last entry is a combination that removes as many as possible.
+    """
+    case = _with_settled_proposals(case, uid)
+    before = judge_eviction(case, uid).obstacles
+    found = []
+    for variation in _variations(case, uid):
+        for text, _, after in _nearest(case, uid, variation, before):
+            found.append(_change((text,), before, after))
+    found.sort(key=lambda one: len(one.leaves))
+    if before and found and found[0].leaves:
+        texts, left = list[str](), before
+        for variation in tuple(_variations(case, uid)):
+            if left and (steps := _nearest(case, uid, variation, left)):
+                text, case, left = steps[-1]
+                texts.append(text)
+        found += [_change(tuple(texts), before, left)] if len(texts) > 1 else []
+    return found
+
+
+def _with_settled_proposals(case: EvictionCase, uid: str) -> EvictionCase:
+    """Fix the proposals of the rules without signals, which would otherwise scan the cluster for each change tried."""
+    names = [rule.name for rule in rules_for(case.context.policy) if not rule.needs_signals]
+    own = [one for one in case.proposals if any(each.pod.uid == uid for each in one.candidates)]
+    return replace(case, settled={name: tuple(one for one in own if one.rule == name) for name in names})
+
+
+def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str]) -> EvictionChange:
+    return EvictionChange(changes=texts, lifts=tuple(sorted(before - after)), leaves=tuple(sorted(after)))
+
+
+def _nearest(
+    case: EvictionCase, uid: str, variation: _Variation, before: frozenset[str]
+) -> list[tuple[str, EvictionCase, frozenset[str]]]:
+    """Use bisection to find the smallest value of a variation that removes or creates each obstacle."""
+
+    def ask(value: object) -> frozenset[str]:
+        return judge_eviction(variation.apply(case, value), uid).obstacles
+
+    def differs(name: str, value: object) -> bool:
+        return name in ask(value) ^ before
+
+    values = variation.values
+    farthest = ask(values[-1]) if values else before
+    names = before - farthest if before else farthest
+    firsts = {bisect_left(values, True, hi=len(values) - 1, key=partial(differs, name)) for name in names}
+    found = []
+    for at in sorted(firsts):
+        changed = variation.apply(case, values[at])
+        policy = changed.context.policy
+        if not any((*policy.buoyancy.conflicts(), *policy.eviction.conflicts())):  # else the policy would be rejected
+            found.append((variation.text.format(variation.show(values[at])), changed, ask(values[at])))
+    return found
+
+
+def _variations(case: EvictionCase, uid: str) -> Iterator[_Variation]:
+    """Yield the changes to try, least intrusive first: waiting, then changes to objects, load and the policy."""
+    pod = case.context.cluster.pods[uid]
+    yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), duration_text)
+    if case.context.controls.pause is not None:
+        yield _Variation("`bayplan resume` is run", _resume)
+    yield from _of_objects(case, pod)
+    yield from _of_signals(case, pod)
+    yield from _of_policy(case, pod)
+
+
+def _in_cluster(case: EvictionCase, **changes: Any) -> EvictionCase:  # noqa: ANN401  # fields of Cluster
+    return replace(case, context=replace(case.context, cluster=replace(case.context.cluster, **changes)))
+
+
+def _edit(case: EvictionCase, store: str, key: object, **changes: Any) -> EvictionCase:  # noqa: ANN401  # its fields
+    """Return the case with one pod, node or workload changed, if it is known."""
+    known = getattr(case.context.cluster, store)
+    return _in_cluster(case, **{store: {**known, key: replace(known[key], **changes)}}) if key in known else case
+
+
+def _wait(case: EvictionCase, seconds: int) -> EvictionCase:
+    return _in_cluster(case, now=case.context.now + seconds)
+
+
+def _resume(case: EvictionCase, _value: None) -> EvictionCase:
+    return replace(case, context=replace(case.context, controls=replace(case.context.controls, pause=None)))
+
+
+def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
+    ref, scheduler = case.context.cluster.workload_of.get(pod.uid), case.context.policy.scope.scheduler_names[0]
+    yield _without_vetoes(case, pod)
+    veto, opted_in, surging = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD, SURGE))
+    edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
+        (f'the pod is annotated {NO_EVICT}: "true"', "pods", pod.uid, {"annotations": veto}),
+        (f'the pod is annotated {MOVE_FOR_LOAD}: "true"', "pods", pod.uid, {"annotations": opted_in}),
+        (f'the pod is annotated {SURGE}: "true"', "pods", pod.uid, {"annotations": surging}),
+        (f"the pod has schedulerName {scheduler}", "pods", pod.uid, {"scheduler_name": scheduler}),
+        (f"the rollout of {ref} ends", "workloads", ref, {"rollout": None}),
+        (f"{pod.node} is Ready, uncordoned and untainted", "nodes", pod.node, _USABLE),
+    )
+    for text, *edit in edits:
+        yield _Variation(text, lambda case, edit: _edit(case, edit[0], edit[1], **edit[2]), (edit,))
+    if ref is not None:
+        yield _Variation(f"{ref} has {{}} more Ready replica(s)", partial(_scale_up, pod), range(1, _MOST))
+    if check_failed_replacement(unproposed_candidate(case, pod.uid), case.context):
+        yield _Variation(f"a new pod of {ref} is Ready", partial(_start_new_pod, pod))
+    for pdb in case.context.view.pdbs_of(pod):
+        for allowed in (0, 1):
+            yield _Variation(f"PDB {pdb} allows {{}} disruption(s)", partial(_allow, str(pdb)), (allowed,))
+
+
+def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
+    """Return the variation that removes all annotations that veto the eviction."""
+    ref = case.context.cluster.workload_of.get(pod.uid)
+    places = (("the pod", "pods", pod.uid), (str(ref), "workloads", ref), (f"node {pod.node}", "nodes", pod.node))
+    present = [
+        (name, where, store, key)
+        for where, store, key in places
+        if (holder := getattr(case.context.cluster, store).get(key)) is not None
+        for name in VETO_KEYS
+        if name in holder.annotations
+    ]
+
+    def without(case: EvictionCase, annotations: Sequence[tuple[str, str, str, object]]) -> EvictionCase:
+        for name, _, store, key in annotations:
+            had = getattr(case.context.cluster, store)[key].annotations
+            case = _edit(case, store, key, annotations={one: had[one] for one in had if one != name})
+        return case
+
+    alone = ((one, without(case, [other for other in present if other != one])) for one in present)
+    vetoes = [one for one, left in alone if check_vetoes(unproposed_candidate(left, pod.uid), left.context)]
+    return _Variation(" and ".join(f"{name} is removed from {where}" for name, where, *_ in vetoes), without, (vetoes,))
+
+
+def _scale_up(pod: Pod, case: EvictionCase, count: int) -> EvictionCase:
+    cluster = case.context.cluster
+    uids = [f"{pod.uid}+{number}" for number in range(count)]
+    # The new pods are unbound: their nodes are unknown, and they must not take room from the pod's destination.
+    added = {uid: replace(pod, uid=uid, name=uid, node=None, ready=True) for uid in uids}
+    owned = dict.fromkeys(uids, cluster.workload_of[pod.uid])
+    return _in_cluster(case, pods={**cluster.pods, **added}, workload_of={**cluster.workload_of, **owned})
+
+
+def _start_new_pod(pod: Pod, case: EvictionCase, _value: None) -> EvictionCase:
+    now = case.context.now
+    new = replace(pod, created_at=now, ready_since=now - case.context.policy.eviction.ready_for)
+    return _scale_up(new, case, 1)
+
+
+def _allow(name: str, case: EvictionCase, count: int) -> EvictionCase:
+    pdbs = (replace(one, disruptions_allowed=count) if str(one) == name else one for one in case.context.cluster.pdbs)
+    return _in_cluster(case, pdbs=tuple(pdbs))
+
+
+def _of_signals(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
+    if case.history is None:
+        return
+    ref = case.context.cluster.workload_of.get(pod.uid)
+    for percents in (range(1, 400), range(-1, -100, -1)):
+        for name in case.history.resources:
+            scale = partial(_scale_node, name, pod.node or "")
+            yield _Variation(f"{name} on {pod.node} stays {{}}", scale, percents, _percent)
+        for slo in case.context.policy.slos:
+            row = f"{ref.namespace}/{ref.name}" if ref and slo.per == "workload" else str(pod)
+            yield _Variation(f"{slo.name} of {row} stays {{}}", partial(_scale_slo, slo.name, row), percents, _percent)
+        for name in case.history.slo_ranges:
+            if str(pod) in case.history.slos[name].row:
+                yield _Variation(f"{name} of {pod} stays {{}}", partial(_scale_slo, name, str(pod)), percents, _percent)
+
+
+def _percent(change: int) -> str:
+    return f"{abs(change)}% {'higher' if change > 0 else 'lower'}"
+
+
+def _scaled(grid: Grid, row: str, percent: int) -> Grid:
+    values = grid.values.copy()
+    if row in grid.row:
+        values[grid.row[row]] *= 1 + percent / 100
+    return replace(grid, values=values)
+
+
+def _scale_node(resource: str, node: str, case: EvictionCase, percent: int) -> EvictionCase:
+    assert case.history is not None  # noqa: S101  # narrows the type
+    readings = case.history.resources[resource]
+    resources = {**case.history.resources, resource: replace(readings, node=_scaled(readings.node, node, percent))}
+    return replace(case, history=replace(case.history, resources=resources))
+
+
+def _scale_slo(slo: str, row: str, case: EvictionCase, percent: int) -> EvictionCase:
+    if case.history is None or slo not in case.history.slos:
+        return case
+    slos = {**case.history.slos, slo: _scaled(case.history.slos[slo], row, percent)}
+    return replace(case, history=replace(case.history, slos=slos))
+
+
+def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
+    eviction, buoyancy = case.context.policy.eviction, case.context.policy.buoyancy
+    floor, shares = eviction.min_ready_replicas, [number / 100 for number in range(101)]
+    yield _setting("eviction.minReadyReplicas", range(floor - 1, -1, -1))
+    yield _setting("eviction.minReadyReplicas", range(floor + 1, floor + _MOST))
+    yield _setting("eviction.misplacedFor", range(int(eviction.misplaced_wait), -1, -1), duration_text)
+    yield _setting("eviction.minPodAge", range(int(eviction.min_pod_age), -1, -1), duration_text)
+    yield _setting("eviction.maxRecords", (max(eviction.max_records, len(case.context.records) + 1),))
+    yield _setting("eviction.maxUnusableNodes", shares, "{:.0%}".format)
+    yield _setting("eviction.maxFailedWorkloads", range(eviction.max_failed_workloads, _MOST))
+    yield _setting("eviction.maxBreachedShare", shares, "{:.0%}".format)
+    yield _setting(
+        "eviction.minRelief", [one for one in reversed(shares) if one < eviction.min_relief], "{:.0%}".format
+    )
+    if eviction.only_if_node_below != "off":
+        yield _setting("eviction.onlyIfNodeBelow", shares)
+    yield _setting("buoyancy.descheduleAfter", range(int(buoyancy.deschedule_after), -1, -1), duration_text)
+    for sign in (1, -1):
+        yield _setting("buoyancy.descheduleBelow", [round(buoyancy.deschedule_below + sign * by, 3) for by in shares])
+    yield _more_scratch_space(case, pod)
+    switches = {"paused": not eviction.paused, "evictPodsWithClaims": True}
+    switches |= {f"discardEmptyDirs.{which}": True for which in ("injected", "memory", "all")}
+    switches |= {"surge.enabled": True, "surge.withoutProbe": True}
+    for name, value in (switches | {"fallBack": "next", "netGain": "off"}).items():
+        yield _setting(f"eviction.{name}", (value,), lambda value: str(value).lower())
+    for path in ("eviction.protectedNamespaces", "scope.namespaces.exclude"):
+        listed: Any = reduce(getattr, map(to_snake, path.split(".")), case.context.policy)
+        others = tuple(name for name in listed if name != pod.namespace)
+        yield _Variation(f"{pod.namespace} is removed from {path}", partial(_set, path), (others,))
+    if included := case.context.policy.scope.namespaces.include:
+        path = "scope.namespaces.include"
+        yield _Variation(f"{pod.namespace} is added to {path}", partial(_set, path), ((*included, pod.namespace),))
+    yield _higher_limits(case, pod)
+
+
+def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
+    discarded, ref = case.context.policy.eviction.discard_empty_dirs, case.context.cluster.workload_of.get(pod.uid)
+    unmatched = (discarded.unmatched(one, owner_kind=ref.kind if ref else "") for one in pod.node_volumes)
+    paths = tuple(sorted({path for some in unmatched for path in some if path}))
+    values = ((*discarded.matching, MountMatch.model_construct(paths=paths)),) if paths else ()
+    setting = "eviction.discardEmptyDirs.matching"
+    listed = ", ".join(paths).replace("{", "{{").replace("}", "}}")
+    return _Variation(f"{setting} lists {listed}", partial(_set, setting), values)
+
+
+def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
+    context, limits = case.context, case.context.policy.eviction.limits
+    proposed = (one for proposal in case.proposals for one in proposal.candidates if one.pod.uid == pod.uid)
+    candidate = next(proposed, None) or unproposed_candidate(case, pod.uid)
+
+    def raise_limit(limit: Limit) -> Limit:
+        used, now = len(evictions_in_window(candidate, limit, context)), sized_limit(limit, candidate, context).max
+        enough = next(most for most in itertools.count(now) if most - kept_places(most, candidate, context) > used)
+        return limit if enough == now else _updated(limit, "max", enough)
+
+    raised = tuple(map(raise_limit, limits))
+    texts = (f"{one.max} per {one.scope} in {duration_text(one.window)}" for one in raised if one not in limits)
+    return _Variation(f"eviction.limits allows {' and '.join(texts)}", partial(_set, "eviction.limits"), (raised,))
+
+
+def _setting(path: str, values: Sequence[Any], show: Callable[[Any], str] = str) -> _Variation:
+    return _Variation(f"{path} is {{}}", partial(_set, path), values, show)
+
+
+def _set(path: str, case: EvictionCase, value: object) -> EvictionCase:
+    return replace(case, context=replace(case.context, policy=_updated(case.context.policy, path, value)))
+
+
+def _updated(section: Any, path: str, value: object) -> Any:  # noqa: ANN401  # any section of the policy
+    """Return a copy of a policy section with the field at a dotted YAML path replaced."""
+    key, _, rest = path.partition(".")
+    name = to_snake(key)
+    return section.model_copy(update={name: _updated(getattr(section, name), rest, value) if rest else value})

@@ -1,0 +1,96 @@
+"""The nodes that an evening does not fill, because something wants them empty or may empty them again."""
+
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.packed_nodes import packed_nodes
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Occupancy
+from policies.rules.balance.skew import ReplicaSkew
+from policies.values.cluster import Node
+from policies.values.evictions import EvictionRecord
+from policies.values.handover import DELETION_CANDIDATE, NODE_POOL
+from policies.values.indexer import derive
+from policies.values.node_groups import is_in_node_group
+from policies.values.node_sizes import count_accelerators
+from policies.values.pods import DO_NOT_DISRUPT, Pod
+from policies.values.records import may_count
+from policies.values.surges import Cause
+
+# Cluster Autoscaler removes no node for 10 minutes after it has added one, and need not mark any meanwhile.
+_AFTER_SCALE_UP: Final = 900.0
+_REST: Final = 3600.0  # seconds; arbitrary: longer than an upgrade's pause between two nodes
+_REST_AFTER_LOSS: Final = 6 * _REST  # arbitrary: a node that keeps failing is filled four times a day at most
+
+
+def nodes_kept_empty(pod: Pod, context: EvictionContext, occupancy: Occupancy) -> Iterator[RejectedNodes]:
+    """Yield the nodes that take none of a workload's pods, however few they have."""
+    rows, view = occupancy.rows, context.view
+    yield from view.memo(
+        (_for_all, id(context.policy), context.observing),
+        lambda: [RejectedNodes(why, rows.named(names)) for why, names in _for_all(context).items()],
+    )
+    accelerated = rows.memo(count_accelerators, lambda: rows.where(count_accelerators))
+    if not accelerated[occupancy.row_of(pod)]:
+        yield RejectedNodes("whose accelerators the pod does not need", accelerated)
+    own = [one for one in view.workload_records(context.cluster.workload_of.get(pod.uid)) if one.evens_out]
+    left = (one.node for one in own if one.counts and context.now < one.at + _REST)
+    yield RejectedNodes("that the workload was evened off within the hour", rows.named(left))
+    lost = (one.verification.node or "" for one in own if _was_lost(one, pod, context))
+    yield RejectedNodes("that lost the pods of an earlier evening", rows.named(lost))
+
+
+def nodes_passed_over_again(pile: ReplicaSkew, source: str, context: EvictionContext) -> Iterator[RejectedNodes]:
+    """Yield the nodes that the scheduler left out although an earlier evening had spread the workload.
+
+    A rollout or a scale-down has then piled it up again, as under a scheduler that packs, and would do so once more.
+    """
+    if not pile.is_concentrated:
+        return
+    records = context.view.workload_records(pile.workload.ref)
+    spread = (record.verification.replacement_uid for record in records if record.evens_out and record.counts)
+    if any(uid is not None and uid not in context.cluster.pods for uid in spread):
+        yield RejectedNodes(
+            "that the scheduler has passed over again since an evening", ~pile.away_while_piling(source)
+        )
+
+
+def _for_all(context: EvictionContext) -> Mapping[str, frozenset[str]]:
+    nodes, rules = context.cluster.nodes, context.policy.rules
+    grouped, grown_at = derive(nodes, _in_groups)
+    by_rule = context.view.records_by_rule
+    planned = (record for rule in by_rule if rule not in rules for record in by_rule[rule] if record.counts)
+    lately = context.view.records.after(context.now - _REST, among=may_count)
+    failed = (one for one in lately if one.evens_out and one.surge and one.surge.cause is Cause.NOT_READY)
+    return {
+        "that consolidation packs": packed_nodes(context),
+        "that an autoscaler may want to remove": derive(nodes, _removable),
+        "of node groups that have just grown": grouped if context.now < grown_at + _AFTER_SCALE_UP else frozenset(),
+        "that an earlier move made room on": frozenset(one.node for one in planned),
+        "where a replacement did not start": frozenset(one.verification.node or "" for one in failed),
+    }
+
+
+def _removable(nodes: Mapping[str, Node]) -> frozenset[str]:
+    """Return Cluster Autoscaler's candidates, and Karpenter's nodes: it marks one only as it removes it."""
+    return frozenset(
+        node.name
+        for node in nodes.values()
+        if (NODE_POOL in node.labels and node.annotations.get(DO_NOT_DISRUPT) != "true")
+        or any(taint.key == DELETION_CANDIDATE for taint in node.taints)
+    )
+
+
+def _in_groups(nodes: Mapping[str, Node]) -> tuple[frozenset[str], float]:
+    """Return the nodes that an autoscaler may manage, and when the newest of them was created."""
+    grouped = [*filter(is_in_node_group, nodes.values())]
+    return frozenset(node.name for node in grouped), max((node.created_at for node in grouped), default=0.0)
+
+
+def _was_lost(record: EvictionRecord, pod: Pod, context: EvictionContext) -> bool:
+    """Return whether the replacement of a recent move is gone, other than by a rollout."""
+    uid, controller = record.verification.replacement_uid, record.controller
+    if uid is None or not record.counts or record.surging or context.now >= record.at + _REST_AFTER_LOSS:
+        return False
+    return uid not in context.cluster.pods and bool(controller and pod.owner and controller.name == pod.owner.name)

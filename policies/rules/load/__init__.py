@@ -1,0 +1,1 @@
+"""The package `policies/rules/load`."""

@@ -1,0 +1,164 @@
+"""Trouble that a pod's own limits cause, which it would have on any node.
+
+The kernel counts throttled time as pressure, which stays in the debounce after the pod has calmed down. So the rules
+judge a pod by its recent use as well as by its newest.
+"""
+
+import math
+from collections.abc import Collection
+from typing import Final
+
+import numpy as np
+
+from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.saturation import Anchors, below
+from policies.rules.analysis import SignalAnalysis, buoyancy_trigger, use_without_pressure
+from policies.values.formatting import format_quantity, format_share
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
+from policies.values.signals import Floats, Traces
+
+OWN_LIMIT: Final = "own-limit"
+_REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
+NEAR_LIMIT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
+_LIMIT_PER_THREAD: Final = 100  # millicores; allows for bursts of ten times the limit
+
+
+def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
+    """Say that a pod is at its CPU limit, or was during the debounce; None if it was not measured there."""
+    newest, peak = _cores(analysis, pod)
+    return _describe_use(pod, newest, peak) if _reaches(pod, peak, _REACHED_AT) else None
+
+
+def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
+    """Return the pods of the nodes whose overload may be only throttling."""
+    if not _measures_cores(analysis):
+        return []
+    nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
+    residents = (analysis.bound_pods.on(node) for node in nodes if node not in analysis.passed_over)
+    return [pod for pods in residents if any(_why_suspect(analysis, one) for one in pods) for pod in pods]
+
+
+def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
+    """Say whose CPU limit may be why a node seems overloaded, and what to do; None if limits explain too little."""
+    suspects = [pod for pod in analysis.bound_pods.on(node) if _why_suspect(analysis, pod)]
+    if not suspects or _stays_overloaded(analysis, node, suspects):
+        return None
+    likeliest = max(suspects, key=lambda pod: (_own_pressure(analysis, pod), _stalled_cpus(analysis, pod), str(pod)))
+    return _why_suspect(analysis, likeliest)
+
+
+def _why_suspect(analysis: SignalAnalysis, pod: Pod) -> str | None:
+    if not pod.limits[CPU]:
+        return None
+    newest, peak = _cores(analysis, pod)
+    if _reaches(pod, peak, NEAR_LIMIT):
+        return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
+    return describe_unknown_use(analysis, pod)
+
+
+def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[Pod]) -> bool:
+    """Return whether a node is overloaded without the suspects' waits, now and on average over the debounce.
+
+    The kernel's pressure is a mean over the CPUs, weighted by their busy time. So one CPU adds about 1 / busy cores,
+    and a pod, however many threads it has, no more than its own pressure.
+    """
+    saturation, signal = analysis.contention.saturation, analysis.policy.signals.resources[CPU]
+    anchors, trigger = Anchors(signal.zero, signal.full), buoyancy_trigger(analysis.policy, step=saturation.step)
+    at = saturation.resources.index(CPU), saturation.row[node]
+    scores, pressure = saturation.scores[at][-trigger.needed :], saturation.pressure[at][-trigger.needed :]
+    use = scores - pressure
+    busy = np.fmax(1.0, use * full_capacity(analysis.cluster.nodes.get(node), CPU, anchors))
+
+    own = {pod.uid: _own_pressure(analysis, pod) for pod in suspects}
+    guesses = [_stalled_cpus(analysis, pod) for pod in suspects if not own[pod.uid]]
+    explained = sum(own.values()) + (max(1.0, sum(guesses)) if guesses else 0.0) / busy
+    felt = sum(_contended_cpus(analysis, pod) for pod in analysis.bound_pods.on(node) if pod.uid not in own) / busy
+    left = use + np.minimum(pressure, np.maximum(pressure - explained / anchors.span, felt / anchors.span))
+    return below(1.0 - float(np.fmin(left[-1], np.nanmean(left))), trigger.below)
+
+
+def _own_pressure(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Return a pod's highest pressure during the debounce. 0 means unknown, which is also how a kubelet may say it."""
+    recent = _recent(analysis, analysis.pod_pressure, pod)
+    return float(np.nanmax(recent)) if len(recent) and np.isfinite(recent[-1]) else 0.0
+
+
+def _stalled_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Estimate by its use on how many CPUs a suspect waits.
+
+    At its limit, it may have a thread waiting on every CPU. Below that, it is throttled only in some periods.
+    """
+    peak = _cores(analysis, pod)[1]
+    if _reaches(pod, peak, _REACHED_AT) or describe_unknown_use(analysis, pod):
+        return math.inf
+    periods = (peak * 1000 / pod.limits[CPU] - NEAR_LIMIT) / (_REACHED_AT - NEAR_LIMIT)
+    return periods * max(1.0, pod.limits[CPU] / _LIMIT_PER_THREAD)
+
+
+def _contended_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Return on how many CPUs a pod is known to wait: its pressure holds for at least as many as it uses."""
+    recent = np.nan_to_num(_recent(analysis, analysis.pod_pressure, pod))
+    lasting = min(1.0, float(recent[-1]), float(recent.mean())) if len(recent) else 0.0
+    return float(np.fmax(0.0, lasting * _cores(analysis, pod)[0]))
+
+
+def describe_unknown_use(analysis: SignalAnalysis, pod: Pod) -> str | None:
+    """Say that a pod's throttling cannot be ruled out because samples are missing, and what to do; otherwise None."""
+    if not pod.limits[CPU] or not _measures_cores(analysis):
+        return None
+    # A pod that is not Ready may have no series for a long time, as while its image is pulled.
+    if analysis.past_cpu is None or (pod.ready and math.isnan(_cores(analysis, pod)[0])):
+        unknown = "recent use could not be read" if analysis.past_cpu is None else "use is not measured"
+        return f"{pod} may be throttled at {_own_limit(pod)}, but its {unknown}; run bayplan doctor"
+    return None
+
+
+def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
+    """Say how a pod's limits hold it back. `cores` is its use, if that is known."""
+    found = []
+    if cores is None and pod.limits[CPU]:
+        found.append(f"its use is not known; if that reaches {_own_limit(pod)}, it is throttled on any node")
+    elif cores is not None and _reaches(pod, cores, _REACHED_AT):
+        found.append(f"{_describe_use(pod, cores, cores)}, as it would be on any node; raise the limit")
+    elif cores is not None and _reaches(pod, cores, NEAR_LIMIT):
+        found.append(_describe_use(pod, cores, cores))
+    if pod.limits[MEMORY] and pod.health is not None and any(one.out_of_memory for one in pod.health.containers):
+        limit = format_quantity(MEMORY, pod.limits[MEMORY])
+        found.append(f"it was killed for lack of memory, and would have its own memory limit of {limit} on any node")
+    return found
+
+
+def _measures_cores(analysis: SignalAnalysis) -> bool:
+    return CPU in analysis.pod_scores and analysis.policy.signals.resources[CPU].pod_per == "allocatable"
+
+
+def _cores(analysis: SignalAnalysis, pod: Pod) -> tuple[float, float]:
+    """Return a pod's newest use, and its highest during the debounce. What is not known is NaN."""
+    if not _measures_cores(analysis):
+        return math.nan, math.nan
+    signal = analysis.policy.signals.resources[CPU]
+    capacity = full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, Anchors(signal.zero, signal.full))
+    newest = analysis.pod_scores[CPU].get(str(pod), math.nan) * capacity
+    return newest, float(np.fmax.reduce(_recent(analysis, analysis.past_cpu, pod), initial=newest))
+
+
+def _recent(analysis: SignalAnalysis, past: Traces | None, pod: Pod) -> Floats:
+    if past is None or (row := past.use.row.get(str(pod))) is None:
+        return np.empty(0)
+    return np.asarray(past.use.values[row, past.times >= analysis.cluster.now - analysis.policy.debounce])
+
+
+def _reaches(pod: Pod, cores: float, share: float) -> bool:
+    """Return whether so many cores are a share of a pod's CPU limit, or more. Throttled bursts are not seen."""
+    return 0 < share * pod.limits[CPU] <= cores * 1000
+
+
+def _describe_use(pod: Pod, newest: float, peak: float) -> str:
+    if _reaches(pod, peak, _REACHED_AT):
+        return f"{pod} {'is' if _reaches(pod, newest, _REACHED_AT) else 'was recently'} throttled at {_own_limit(pod)}"
+    return f"{pod} has used {format_share(peak * 1000 / pod.limits[CPU])} of {_own_limit(pod)} and may be throttled"
+
+
+def _own_limit(pod: Pod) -> str:
+    return f"its own CPU limit of {format_quantity(CPU, pod.limits[CPU])}"

@@ -1,0 +1,73 @@
+"""The objectives that each workload has, whether or not they are measured."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from policies.rules.analysis import SignalAnalysis
+from policies.rules.slo.workload_kinds import service_namer
+from policies.slo.evaluation import Objective, slo_matcher
+from policies.slo.latency_objectives import replicas_by_workload
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
+
+
+@dataclass(frozen=True, slots=True)
+class DeclaredObjective:
+    """A workload's objectives in words, such as `p99 <= 250ms`. `problem` says why some or all pods are not measured.
+
+    They are `ignored` if the policy gives them no effect, as opposed to lacking data for now.
+    """
+
+    text: str
+    problem: str = ""
+    ignored: bool = False
+
+
+def declared_objectives(seen: SignalAnalysis, known: Tolerances = NO_TOLERANCES) -> dict[str, DeclaredObjective]:
+    """Return the objectives of each workload (`namespace/name`) that has any. Those `known` outlast their series."""
+    each = {
+        name: [
+            DeclaredObjective(
+                str(one.goal or "invalid"),
+                one.problem
+                or seen.partly_measured.get(name)
+                or seen.unmeasured.get(name, "" if one.pods else "it has no pod"),
+                ignored=bool(one.problem),
+            )
+        ]
+        for name, one in seen.goals.items()
+    }
+    for objective in seen.objectives:
+        if objective.goal is None:
+            for name, declared in _declared_by_slo(objective, seen, known):
+                each.setdefault(name, []).append(declared)
+    return {
+        name: DeclaredObjective(
+            ", ".join(one.text for one in some),
+            min((one.problem for one in some), key=bool),
+            ignored=all(one.ignored for one in some),
+        )
+        for name, some in each.items()
+    }
+
+
+def _declared_by_slo(
+    objective: Objective, seen: SignalAnalysis, known: Tolerances
+) -> Iterator[tuple[str, DeclaredObjective]]:
+    """Yield an SLO's workloads. An empty selector leaves it to the query to say which are meant."""
+    slo, text = objective.slo, objective.text
+    name_of = service_namer(seen)
+    measured = dict.fromkeys(name_of(subject.pods[0]) for subject in objective.subjects)
+    declared = DeclaredObjective(
+        text, "" if objective.verified else f"{slo.name} has no age query", ignored=not slo.age
+    )
+    yield from ((name, declared) for name in measured)
+    lost = {
+        name
+        for name, one in known.services.items()
+        if name not in measured and one.curve and text in one.objective.split(", ")
+    }
+    if (selects := slo.selector.compiled().requirements) or lost:
+        reached, lacking = slo_matcher(slo, seen.policy), replace(declared, problem=f"{slo.name} has no series for it")
+        for name, (_, newest) in replicas_by_workload(seen.cluster).items():
+            if name not in measured and (selects or name in lost) and reached(newest):
+                yield name, lacking

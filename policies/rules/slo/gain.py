@@ -1,0 +1,66 @@
+"""Weighs a move for a missed objective: as any move for load, but it must also be expected to cure the miss."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+from typing import ClassVar, Final
+
+import numpy as np
+
+from policies.buoyancy.expected_overload import RiskModel
+from policies.eviction.forecast import ClusterForecast
+from policies.eviction.overload_gain import NOT_WORTH_MOVING, OverloadGain
+from policies.rules.slo.backoff import check_attempts
+from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.resources import CPU
+from policies.values.signals import Floats
+
+_USUAL_PODS: Final = 20  # on a node
+_DOUBLING: Final = 0.028  # a busy cluster always has a miss to cure, so the price must stop the day's moves
+_STEADY_RISE: Final = 0.005  # without it, many moves of little gain use up the day's share in the first hour
+
+
+def cure_model(usual: RiskModel, *, price: float, pods_per_node: float) -> RiskModel:
+    """Return the model for cures. Where nodes have many pods, each counts for less, and so must its move."""
+    price *= _USUAL_PODS / max(_USUAL_PODS, pods_per_node)
+    return replace(usual, price=price, doubling=_DOUBLING, steady_rise=_STEADY_RISE)
+
+
+@dataclass(frozen=True, eq=False)
+class CureGain(OverloadGain):
+    """`trials` has the keys of the services of which no replica is well."""
+
+    counts_cures: ClassVar[bool] = True
+    trials: Collection[str] = ()
+
+    def check_worth(self, candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+        """Refuse a pod whose leaving would not pay wherever it went, or that must wait for earlier moves."""
+        is_trial = any(key in self.trials for key in candidate.for_services)
+        if refusal := check_attempts(candidate, forecast.context, is_trial=is_trial):
+            return refusal
+        if candidate.node not in forecast.occupancy.rows.row:
+            return None
+        net, price = self.at_most([candidate], forecast)[0], self.price(candidate, forecast)
+        message = (
+            f"by the last day's load of {candidate.node}, the move gains {max(0.0, net + price):.3f}, "
+            f"but after that day's moves it must gain {price:.3f}"
+        )
+        return Refusal(NOT_WORTH_MOVING, message) if net <= 0 else None
+
+    def shortfall(self, candidate: Candidate, forecast: ClusterForecast) -> float | None:  # noqa: ARG002  # as the base class
+        """Return the share of its node that must leave for a cure; None for the pod that misses."""
+        return candidate.excess_use
+
+    def explain(self, victim: Victim, forecast: ClusterForecast) -> Victim:
+        """Return the victim with its gain and price as evidence, and a reason that says who moves."""
+        noted = super().explain(victim, forecast).candidate
+        who = f"its neighbour {noted.pod}, which uses {noted.scores[CPU]:.0%}" if noted.sufferers else "it"
+        more = "" if noted.outstanding is None else ", and more may follow"
+        return replace(victim, candidate=replace(noted, reason=f"{victim.candidate.reason}; moving {who}{more}"))
+
+    def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
+        """Give a neighbour that is too small its share of the cure."""
+        alone, costs = super()._relief(candidates, uses, forecast), self._miss_costs(forecast)
+        counts = np.ceil([(one.excess_use / one.scores[CPU]) if one.excess_use else 1.0 for one in candidates])
+        if costs is None or counts.max() == 1:
+            return alone
+        return np.maximum(alone, costs.relief(candidates, counts[:, None] * uses) / counts)

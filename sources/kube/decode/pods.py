@@ -1,0 +1,657 @@
+"""Decode pods, including their effective resource requests and their health.
+
+The descheduler decodes pods in full. The extender, which holds up to 150,000 pods, uses a lean form with fewer fields.
+
+This code runs for every pod in the cluster, so it uses plain loops: calling `any` on a generator is three times slower.
+"""
+
+import posixpath
+import re
+import sys
+from collections.abc import Iterable, Mapping
+from copy import copy
+from dataclasses import fields, make_dataclass
+from functools import cache
+from typing import Any, Final
+
+from policies.values.cluster import LISTS_OF
+from policies.values.data_stores import data_store_of
+from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
+from policies.values.pods import GATED, NOT_IN_SAMPLE, DeviceClaim, NodeVolume, Owner, Phase, Pod
+from policies.values.resources import (
+    CPU,
+    MEMORY,
+    NO_PARTS,
+    NOTHING,
+    PODS,
+    ContainerRequests,
+    RequestParts,
+    Resources,
+    total,
+    whole,
+)
+from policies.values.state_signs import CLIENT_SIDECARS, NO_PORT, STORE_PORTS, names_server, sign_in_name
+from policies.values.steering import STEERED_TO
+from policies.values.stray_objectives import annotations_to_keep
+from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE, Detachment
+from policies.values.work_signs import COSTLY_TO_DELETE, Program, find_work_word
+from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
+from sources.kube.decode.fields import (
+    IN_TREE_SOURCES,
+    DecodeCache,
+    disk_of,
+    has_soft_spread,
+    intern_or_none,
+    intern_text,
+    labels_of,
+    pod_constraints,
+    repelling_constraints,
+    resources,
+    shared_seconds,
+    unix_seconds,
+    unix_seconds_or_none,
+)
+from sources.kube.decode.objects import groups_of
+from sources.kube.decode.probes import decode_start_allowance
+from sources.kube.preferred_terms import without_preference
+
+_ONE_SLOT: Final = Resources({PODS: 1})
+_POD_LEVEL: Final = ("cpu", "memory", "hugepages-")  # the resources that pod-level requests may name
+_Raw = Mapping[str, Any]
+_MIRROR: Final = "kubernetes.io/config.mirror"
+_CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
+_LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
+_SHARES: Final = frozenset({"nfs", "azureFile", "cephfs", "glusterfs", "rbd", "iscsi", "fc", "flexVolume"})
+_DEFAULT_GRACE: Final = 30
+_PAUSE_IMAGE: Final = re.compile(r"(^|/)pause(-amd64|-arm64)?([:@][^/]*)?$")
+# The volume sources that decisions read; most volumes are none of these.
+STORAGE_SOURCES: Final = _LEFT_BEHIND | _SHARES | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
+_EMPTY: Final[_Raw] = {}
+
+_phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
+# `Pod` with the same slots, but not frozen: a frozen class sets each of its fields through a call, which was a
+# quarter of the time to decode a pod.
+_PodDraft: Final = make_dataclass(
+    "_PodDraft", [(one.name, one.type, copy(one)) for one in fields(Pod)], slots=True, eq=False, repr=False
+)
+
+STATUS_LISTS: Final[Mapping[Role, str]] = {
+    "main": "containerStatuses",
+    "init": "initContainerStatuses",
+    "ephemeral": "ephemeralContainerStatuses",
+}
+
+
+def pod_requests(spec: _Raw, status: _Raw) -> Resources:
+    """Return the pod's effective resource requests. Identical pods share the result.
+
+    Counts containers, init containers, sidecars, overhead, resizes, what DRA hands out and one `pods` slot, by the
+    formula of kube-scheduler 1.38 (kubernetes/component-helpers, resource/helpers.go).
+
+    Raises:
+        QuantityError, KeyError, TypeError, AttributeError: a part is malformed.
+    """
+    return _requests_and_parts(spec, status)[0]
+
+
+def _requests_and_parts(spec: _Raw, status: _Raw) -> tuple[Resources, RequestParts]:
+    init = spec.get("initContainers")
+    init_statuses = status.get("initContainerStatuses")
+    return _REQUESTS.of(
+        [*map(_container, spec["containers"])],
+        [*map(_container, init)] if init else (),
+        [*map(_granted, status.get("containerStatuses") or ())],
+        [*map(_granted, init_statuses)] if init_statuses else (),
+        [spec.get("overhead"), _resize_is_infeasible(status), handed_out(status, "requests")],
+        [(spec.get("resources") or {}).get("requests"), *_granted_whole(status)],
+    )
+
+
+def handed_out(status: _Raw, side: str) -> _Raw | None:
+    """Return the "requests" or "limits" that DRA adds to a pod. The entry without a container has the totals."""
+    for entry in status.get("extraNodeAllocatableResources") or ():
+        if not entry.get("containerName"):
+            return entry.get(side) or None
+    return None
+
+
+def _container(raw: _Raw) -> list[Any]:
+    return [raw.get("name"), (raw.get("resources") or {}).get("requests"), raw.get("restartPolicy")]
+
+
+def _granted(raw: _Raw) -> list[Any]:
+    return [raw.get("name"), (raw.get("resources") or {}).get("requests"), raw.get("allocatedResources")]
+
+
+def _granted_whole(status: _Raw) -> list[Any]:
+    """Return the applied and the allocated pod-level requests from a pod's status."""
+    return [(status.get("resources") or {}).get("requests"), status.get("allocatedResources")]
+
+
+def _resize_is_infeasible(status: _Raw) -> bool:
+    for condition in status.get("conditions") or ():
+        if condition.get("type") == "PodResizePending" and condition.get("reason") == "Infeasible":
+            return True
+    return status.get("resize") == "Infeasible"  # before Kubernetes 1.33
+
+
+def _deferred_growth(requests: Resources, spec: _Raw, status: _Raw) -> Resources | None:
+    """Return what a deferred resize adds. The kubelet's answer may outlast a resize that was withdrawn."""
+    held = pod_requests(spec, {**status, "resize": "Infeasible"})  # which counts only what the kubelet has granted
+    growth = {name: more for name in (CPU, MEMORY) if (more := requests[name] - held[name]) > 0}
+    return Resources(growth) if growth else None
+
+
+def _total_requests(
+    containers: list[Any],
+    init: list[Any],
+    granted: list[Any],
+    init_granted: list[Any],
+    rest: list[Any],
+    whole: list[Any],
+) -> tuple[Resources, RequestParts]:
+    overhead, infeasible, extra = resources(rest[0]), rest[1], resources(rest[2])
+    statuses = {name: (actuated, allocated) for name, actuated, allocated in (*init_granted, *granted)}
+    stages = [_stages(one, statuses, infeasible=infeasible) for one in (*containers, *init)]
+    # Summed stage by stage before the largest is taken: what one container gives up in a resize, another may take.
+    requests = NOTHING
+    # Actuated requests are read from the cgroups, which already have what DRA hands out.
+    for stage, added in zip(zip(*stages, strict=True), (extra, extra, NOTHING), strict=False):
+        running, starting = stage[: len(containers)], stage[len(containers) :]
+        peak = _with_init_containers(total(running), zip(init, starting, strict=True))
+        requests = requests.largest_with(peak + added)
+    pod_level = _pod_level(whole, overhead, infeasible=infeasible)
+    # Like overhead, DRA's share comes on top of a replacement's containers, unless a pod-level request includes it.
+    parts = _parts(containers, init, whole[0], overhead + extra.without(pod_level.keys()))
+    return Resources({**requests.amounts, **pod_level}) + overhead + _ONE_SLOT, parts
+
+
+def _parts(containers: list[Any], init: list[Any], pod_level: _Raw | None, overhead: Resources) -> RequestParts:
+    if len(containers) == 1 and not (init or pod_level or overhead.amounts):
+        return NO_PARTS
+    starting = (ContainerRequests(name or "", resources(given), ends=again != "Always") for name, given, again in init)
+    running = (ContainerRequests(name or "", resources(given)) for name, given, _ in containers)
+    return RequestParts(containers=(*starting, *running), pod_level=resources(pod_level), overhead=overhead)
+
+
+def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Resources]]) -> Resources:
+    """Return a pod's peak requests, including its init containers and sidecars.
+
+    Init containers run one at a time before the main containers start, whereas sidecars keep running.
+    """
+    sidecars, peak = NOTHING, NOTHING
+    for container, requests in init:
+        peak = peak.largest_with(requests + sidecars)
+        if container[2] == "Always":
+            sidecars = sidecars + requests
+    return (running + sidecars).largest_with(peak)
+
+
+def _stages(container: list[Any], statuses: _Raw, *, infeasible: bool) -> tuple[Resources, Resources, Resources]:
+    """Return a container's desired, allocated and actuated (applied) requests, which differ during a resize.
+
+    If the status omits them, allocated requests default to the desired requests, and actuated to allocated.
+    """
+    actuated, allocated = statuses.get(container[0], (None, None))
+    desired = NOTHING if infeasible else resources(container[1])
+    admitted = desired if allocated is None else resources(allocated)
+    return desired, admitted, admitted if actuated is None else resources(actuated)
+
+
+def _pod_level(whole: list[Any], overhead: Resources, *, infeasible: bool) -> dict[str, int]:
+    """Return the pod-level requests, which override the sum of the containers' requests.
+
+    During a resize, the larger of the old and new values is used.
+    """
+    wanted, actual, allocated = map(resources, whole)
+    named = {name: amount for name, amount in wanted.amounts.items() if name.startswith(_POD_LEVEL)}
+    if whole[1] is None:
+        return named
+    held = actual.largest_with(allocated)  # the kubelet counts the overhead in
+    return {name: max(held[name] - overhead[name], 0 if infeasible else amount) for name, amount in named.items()}
+
+
+_REQUESTS: Final = DecodeCache(_total_requests)
+
+
+def decode_pod(raw: _Raw) -> Pod:
+    """Decode a pod with every field that a rule or rail uses.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    pod = _draft(metadata, spec, status)
+    _read_protections(pod, metadata, spec)
+    pod.gated = bool(spec.get("schedulingGates"))
+    if STEERED_TO in pod.annotations:
+        spec = {**spec, "affinity": without_preference(spec.get("affinity"))}
+    pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
+    pod.soft_spread = has_soft_spread(spec)
+    running = _running_containers(spec)
+    _read_signs(pod, metadata, running)
+    pod.limits = _limits(running, spec, status)
+    pod.start_allowance = shared_seconds(decode_start_allowance(spec))
+    if pod.devices:
+        pod.device_claims = decode_device_claims(spec, status)
+    pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
+    pod.health = decode_health(status, ready=pod.ready) if pod.node else None
+    return _frozen(pod)
+
+
+def _read_protections(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add the fields by which rails keep a pod on its node: annotations, grace period, groups and volumes."""
+    annotations = metadata.get("annotations") or _EMPTY
+    pod.annotations = annotations_to_keep(annotations, labels=_EMPTY)  # a pod keeps all its labels anyway
+    pod.static = _is_static(annotations, metadata)
+    pod.grace_seconds = shared_seconds(_grace(metadata, spec))
+    if pod.terminating:
+        pod.grace_ends_at = unix_seconds(metadata["deletionTimestamp"])
+    pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
+    if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
+        pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
+        pod.node_volumes = _node_volumes(volumes, spec)
+        pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
+        pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
+        if len(volumes) > len(pod.local_storage):
+            _read_write_access(pod, volumes, spec)
+
+
+def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add which claims and shares the pod can write to. One without a mount counts, as it may be a block device."""
+    only_read: dict[str, bool] = {}
+    for container in (*spec["containers"], *(spec.get("initContainers") or ())):
+        for mount in container.get("volumeMounts") or ():
+            name = mount.get("name")
+            only_read[name] = only_read.get(name, True) and mount.get("readOnly")
+    written = []
+    for volume in volumes:
+        source = next(iter(STORAGE_SOURCES.intersection(volume)))
+        if not (only_read.get(volume.get("name", "")) or (volume[source] or _EMPTY).get("readOnly")):
+            written.append(_claim(volume, pod.name))
+            if source in _SHARES:
+                pod.writable_shares += (intern_text(volume["name"]),)
+    if len(written) < len(volumes):
+        pod.read_only_claims = tuple(claim for claim in pod.claims if claim not in written)
+
+
+def _running_containers(spec: _Raw) -> list[_Raw]:
+    running: list[_Raw] = spec["containers"]
+    if init := spec.get("initContainers"):
+        return [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+    return running
+
+
+def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
+    given = [(one.get("resources") or _EMPTY).get("limits") for one in running]
+    whole = (spec.get("resources") or _EMPTY).get("limits")
+    return _LIMITS.of(given, whole, handed_out(status, "limits")) if whole or (given and all(given)) else NOTHING
+
+
+def _total_limits(containers: list[_Raw | None], whole: _Raw | None, extra: _Raw | None) -> Resources:
+    each, amounts = [*map(resources, containers)], {}
+    together = total(each) + resources(extra)
+    for name in (CPU, MEMORY):
+        amounts[name] = resources(whole)[name] or (together[name] if all(one[name] for one in each) else 0)
+    return Resources({name: amount for name, amount in amounts.items() if amount})
+
+
+_LIMITS: Final = DecodeCache(_total_limits)
+
+
+def _read_signs(pod: Any, metadata: _Raw, running: list[_Raw]) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add the signs of state and of work in progress. Only their words are kept, because commands may hold secrets.
+
+    Other init containers than sidecars do not count: they only wait for a store, or prepare it.
+    """
+    containers = [
+        (raw.get("name"), raw.get("image"), raw.get("command"), raw.get("args"), raw.get("ports")) for raw in running
+    ]
+    component = pod.labels.get("app.kubernetes.io/component") or pod.labels.get("component") or ""
+    owner = pod.owner and (pod.owner.kind, pod.owner.name)
+    pod.data_store, pod.state_sign, pod.work_sign = _SIGNS.of(containers, owner, component)
+
+    cost = (metadata.get("annotations") or _EMPTY).get(DELETION_COST)
+    if cost and cost.isdecimal() and cost.strip("0"):
+        pod.work_sign = COSTLY_TO_DELETE
+
+
+def _find_signs(containers: list[Any], owner: tuple[str, str] | None, component: str) -> tuple[str, str, str]:
+    """Return the data store, the sign of state and the sign of work, which all pods of a template share."""
+    programs = [
+        Program(name or "", image or "", (*(command or ()), *(arguments or ())), bool(ports))
+        for name, image, command, arguments, ports in containers
+    ]
+    data_store = next(filter(None, (data_store_of(program.image) for program in programs)), "")
+    kind, owner_name = owner or ("", "")
+    without_hash = owner_name.rpartition("-")[0]
+    workload = without_hash if without_hash and kind == REPLICA_SET.name else owner_name
+    work_sign = find_work_word(programs, workload=workload, component=component)
+    return data_store, _state_sign(containers, without_hash), work_sign
+
+
+def _state_sign(containers: list[Any], workload: str) -> str:
+    """Find a sign of state in a container, a sidecar, or the name of the workload."""
+    own_containers = [(name, *rest) for name, *rest in containers if name not in CLIENT_SIDECARS] or containers
+    listens = False
+    for name, image, _, _, ports in own_containers:
+        if sign := sign_in_name(image or "") or sign_in_name(name or ""):
+            return sign
+        for port in ports or ():
+            if port.get("containerPort") in STORE_PORTS:
+                return str(port["containerPort"])
+            listens = True
+    return sign_in_name(workload) or ("" if listens or names_server(workload) else NO_PORT)
+
+
+_SIGNS: Final = DecodeCache(_find_signs)
+
+
+def decode_lean_pod(raw: _Raw) -> Pod:
+    """Decode only the fields that the extender needs: no annotations or volumes, and few constraints.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
+    if pod.priority < 0 and (pod.pauses or _grace(raw["metadata"], raw["spec"]) == 0):
+        return decode_pod(raw)  # it may be a placeholder, which its annotations and volumes decide
+    pod.constraints = repelling_constraints(raw["spec"], namespace=pod.namespace)
+    return _frozen(pod)
+
+
+def decode_lean_pod_with_constraints(raw: _Raw) -> Pod:
+    """Decode what `decode_lean_pod` does, and all constraints, hard and soft.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
+    if pod.priority < 0:
+        return decode_pod(raw)  # it may be a placeholder
+    pod.constraints = pod_constraints(raw["spec"], namespace=pod.namespace, labels=pod.labels)
+    return _frozen(pod)
+
+
+def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
+    """Decode what `decode_lean_pod` does, and the fields that tell whether the pod can ever move.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    pod = _draft(metadata, spec, status)
+    if pod.priority < 0:
+        return decode_pod(raw)  # it may be a placeholder
+    _read_protections(pod, metadata, spec)
+    pod.constraints = repelling_constraints(spec, namespace=pod.namespace)
+    return _frozen(pod)
+
+
+def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
+    """Return a mutable pod with the fields that `decode_pod` and `decode_lean_pod` both need."""
+    conditions = {one["type"]: one for one in status.get("conditions") or ()}
+    scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
+    pod = _PodDraft(
+        namespace=sys.intern(metadata["namespace"]),
+        name=metadata["name"],
+        uid=metadata["uid"],
+        labels=labels_of(metadata.get("labels")),
+        annotations=_EMPTY,  # by default each pod would get an empty dictionary of its own
+    )
+    pod.owner = controller_of(metadata)
+    if mark := find_mark(pod.labels):
+        _read_marks(pod, metadata, mark)
+    elif pod.owner is None:
+        pod.owner = _adopter(pod.labels, metadata)
+    pod.node = intern_or_none(spec.get("nodeName"))
+    if nominated_node := status.get("nominatedNodeName"):
+        pod.nominated_node = sys.intern(nominated_node)
+    pod.scheduler_name = sys.intern(spec.get("schedulerName") or "default-scheduler")
+    pod.phase = _phase(status.get("phase") or Phase.PENDING)
+    pod.ready = ready is not None and ready.get("status") == "True"
+    pod.created_at = unix_seconds(metadata["creationTimestamp"])
+    pod.bound_at = _since(scheduled, "True") if pod.node else None
+    # The kubelet's timestamps use the node's clock; a slow one must not make the pod look older than it can be.
+    earliest = _not_before(pod.created_at, pod.bound_at) or pod.created_at
+    pod.started_at = _not_before(earliest, unix_seconds_or_none(status.get("startTime")))
+    pod.ready_since = _not_before(earliest, _since(ready, "True"))
+    if scheduled is not None and scheduled.get("status") != "True":
+        pod.unscheduled = f"{scheduled.get('reason') or ''}: {scheduled.get('message') or ''}"
+        only_waits = scheduled.get("reason") == GATED or NOT_IN_SAMPLE in pod.unscheduled
+        pod.unschedulable_since = None if only_waits else _since(scheduled, "False")
+    pod.terminating = metadata.get("deletionTimestamp") is not None
+    pod.priority = int(spec.get("priority") or 0)
+    pod.priority_class = sys.intern(spec.get("priorityClassName") or "")
+    pod.preempts = spec.get("preemptionPolicy") != "Never"
+    if pod.priority < 0:
+        containers = (*spec["containers"], *(spec.get("initContainers") or ()))
+        pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
+    pod.requests, pod.request_parts = _requests_and_parts(spec, status)
+    if "resourceClaims" in spec or "extendedResourceClaimStatus" in status:
+        pod.devices = _devices(spec, status)
+    resize = conditions.get("PodResizePending")
+    if (resize.get("reason") if resize else status.get("resize")) == "Deferred" and pod.node:
+        pod.deferred = _deferred_growth(pod.requests, spec, status)
+    return pod
+
+
+def _adopter(labels: Mapping[str, str], metadata: _Raw) -> Owner | None:
+    """Return the ReplicaSet that a pod was given back to, and that is about to adopt it."""
+    for one in metadata.get("ownerReferences") or ():
+        if one["kind"] == REPLICA_SET.name and kind_by_hash(labels).name_from(one["name"], labels):
+            return controller_of({"ownerReferences": [{**one, "controller": True}]})
+    return None
+
+
+def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Restore a detached pod's template hash and owner, so that it still counts as part of its workload."""
+    labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
+    controlled = mark != DETACHED
+    template_hash = labels.pop(mark)
+    try:
+        deadline = unix_seconds(annotations[MOVE_DEADLINE])
+    except (KeyError, ValueError):
+        deadline = 0.0
+    pod.detached = Detachment(
+        template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline, controlled=controlled
+    )
+    pod.labels = labels_of({MARKS[mark]: template_hash, **labels})
+    former = [{**one, "controller": one["kind"] == REPLICA_SET.name} for one in metadata.get("ownerReferences") or ()]
+    if controlled or pod.owner is None:
+        pod.owner = controller_of({"ownerReferences": former})
+
+
+def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`
+    draft.__class__ = Pod
+    return draft  # type: ignore[no-any-return]  # it is one now
+
+
+def controller_of(metadata: _Raw) -> Owner | None:
+    """Return an object's controlling owner, or None. Objects with the same owner share the result.
+
+    Raises:
+        KeyError, TypeError, AttributeError: a reference is malformed.
+    """
+    for one in metadata.get("ownerReferences") or ():
+        if one.get("controller"):
+            return _OWNERS.of(one["kind"], one["name"], one.get("uid") or "", one.get("apiVersion"))
+    return None
+
+
+def _owner(kind: str, name: str, uid: str, api_version: str | None) -> Owner:
+    """Build an `Owner`, appending the API group if a custom kind has the same name as a built-in one."""
+    group = (api_version or "apps").partition("/")[0]
+    foreign = kind in LISTS_OF and group not in {"apps", "extensions"}
+    return Owner(f"{kind}.{group}" if foreign else kind, name, uid)
+
+
+_OWNERS: Final = DecodeCache(_owner)
+
+
+def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
+    """List the pod's ResourceClaims, and the extended resources for which kube-scheduler created a claim."""
+    mappings = (status.get("extendedResourceClaimStatus") or {}).get("requestMappings") or ()
+    claims = spec.get("resourceClaims") or ()
+    if not claims and not mappings:
+        return ()
+    return (*(one["name"] for one in claims), *sorted({one["resourceName"] for one in mappings}))
+
+
+def decode_device_claims(spec: _Raw, status: _Raw) -> tuple[DeviceClaim, ...]:
+    """Return the DRA claims of a pod or a template."""
+    made = {one["name"]: one.get("resourceClaimName") for one in status.get("resourceClaimStatuses") or ()}
+    claims = tuple(
+        DeviceClaim(
+            intern_text(one["name"]),
+            intern_text(one.get("resourceClaimTemplateName") or ""),
+            intern_text(one.get("resourceClaimName") or made.get(one["name"]) or ""),
+        )
+        for one in spec.get("resourceClaims") or ()
+    )
+    extended = (status.get("extendedResourceClaimStatus") or _EMPTY).get("resourceClaimName")
+    return (*claims, DeviceClaim("", claim=intern_text(extended))) if extended else claims
+
+
+def _since(condition: _Raw | None, status: str) -> float | None:
+    if condition is None or condition.get("status") != status:
+        return None
+    return unix_seconds_or_none(condition.get("lastTransitionTime"))
+
+
+def _not_before(earliest: float, at: float | None) -> float | None:
+    return at if at is None or at > earliest else earliest
+
+
+def _is_static(annotations: _Raw, metadata: _Raw) -> bool:
+    if _MIRROR in annotations or annotations.get(_CONFIG_SOURCE, "api") != "api":
+        return True
+    for reference in metadata.get("ownerReferences") or ():  # noqa: SIM110
+        if reference.get("kind") == "Node":
+            return True
+    return False
+
+
+def _grace(metadata: _Raw, spec: _Raw) -> float:
+    for seconds in (metadata.get("deletionGracePeriodSeconds"), spec.get("terminationGracePeriodSeconds")):
+        if seconds is not None:
+            return float(seconds)
+    return _DEFAULT_GRACE
+
+
+def _is_left_behind(volume: _Raw) -> bool:
+    """Return whether a volume's data would be unavailable to the pod's replacement.
+
+    Inline CSI volumes are deleted with the pod, but read-only ones (secrets, certificates) have no data to lose.
+    """
+    if "csi" in volume:
+        return not volume["csi"].get("readOnly")
+    return not _LEFT_BEHIND.isdisjoint(volume)
+
+
+def _node_volumes(volumes: list[_Raw], spec: _Raw) -> tuple[NodeVolume, ...]:
+    """Decode a pod's emptyDir and hostPath volumes. Pods from the same template share the result."""
+    on_node = [one for one in volumes if "emptyDir" in one or "hostPath" in one]
+    names = [one["name"] for one in on_node if "emptyDir" in one]
+    containers = (*spec["containers"], *(spec.get("initContainers") or ())) if names else ()
+    mounts = [
+        (mount["name"], mount["mountPath"])
+        for container in containers
+        for mount in container.get("volumeMounts") or ()
+        if mount.get("name") in names
+    ]
+    return _NODE_VOLUMES.of(on_node, mounts) if on_node else ()
+
+
+def _decode_node_volumes(volumes: list[_Raw], mounts: list[tuple[str, str]]) -> tuple[NodeVolume, ...]:
+    return tuple(_node_volume(one, [path for name, path in mounts if name == one["name"]]) for one in volumes)
+
+
+_NODE_VOLUMES: Final = DecodeCache(_decode_node_volumes)
+
+
+def _node_volume(volume: _Raw, paths: list[str]) -> NodeVolume:
+    empty_dir = volume.get("emptyDir") or {}
+    return NodeVolume(
+        name=intern_text(volume["name"]),
+        host_path="hostPath" in volume,
+        memory=empty_dir.get("medium") == "Memory",
+        size_limit=whole(empty_dir.get("sizeLimit") or 0) or None,  # the kubelet takes 0 as no limit
+        mounts=tuple(sorted({posixpath.normpath("/" + path.lstrip("/")) for path in paths})),
+    )
+
+
+def _claim(volume: _Raw, pod: str) -> str | None:
+    """Return the name of a volume's PersistentVolumeClaim, or None if it has none.
+
+    Kubernetes names the claim of an ephemeral volume `<pod>-<volume>`.
+    """
+    if "persistentVolumeClaim" in volume:
+        return str(volume["persistentVolumeClaim"]["claimName"])
+    return f"{pod}-{volume['name']}" if "ephemeral" in volume else None
+
+
+def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
+    """Return the details of a bound pod, or None if it is Ready and has never restarted.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
+    """
+    ready = ready and status.get("phase") == "Running"  # the condition can outlive a pod that has failed
+    if ready and not _has_restarted(status):
+        return None
+    containers = [
+        state
+        for role, key in STATUS_LISTS.items()
+        for one in status.get(key) or ()
+        if (state := _container_state(role, one)) is not None
+    ]
+    if ready:
+        return _WHILE_READY.of(containers)
+    return PodHealth(
+        state=intern_text(status.get("reason") or ""),
+        containers=_containers(containers),
+        conditions=tuple(map(_condition, status.get("conditions") or ())),
+    )
+
+
+def _has_restarted(status: _Raw) -> bool:
+    # Plain loops, because this runs for every pod.
+    for one in status.get("containerStatuses") or ():
+        if one.get("restartCount"):
+            return True
+    for one in status.get("initContainerStatuses") or ():  # noqa: SIM110
+        if one.get("restartCount"):
+            return True
+    return False
+
+
+def _container_state(role: Role, raw: _Raw) -> list[Any] | None:
+    state, restarts = raw.get("state") or {}, int(raw.get("restartCount") or 0)
+    if (ended := state.get("terminated")) is not None:
+        reason = ended.get("reason") or ""
+        return [role, restarts, reason, int(ended.get("exitCode") or 0), reason == OOM_KILLED]
+    killed = ((raw.get("lastState") or _EMPTY).get("terminated") or _EMPTY).get("reason") == OOM_KILLED
+    waiting = (state.get("waiting") or {}).get("reason") or ""
+    return [role, restarts, waiting, None, killed] if restarts or waiting else None
+
+
+def _containers(states: list[list[Any]]) -> tuple[ContainerHealth, ...]:
+    return tuple(
+        ContainerHealth(
+            role=role, restarts=restarts, state=intern_text(state), exit_code=exit_code, out_of_memory=killed
+        )
+        for role, restarts, state, exit_code, killed in states
+    )
+
+
+_WHILE_READY: Final = DecodeCache(lambda states: PodHealth(containers=_containers(states)))
+
+
+def _condition(raw: _Raw) -> PodCondition:
+    return PodCondition(
+        type=intern_text(raw["type"]),
+        status=intern_text(raw.get("status") or ""),
+        cause=intern_text(raw.get("reason") or ""),
+        since=unix_seconds_or_none(raw.get("lastTransitionTime")),
+    )

@@ -1,0 +1,54 @@
+"""Read HorizontalPodAutoscalers, which count a surge's extra pod."""
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from policies.values.resources import parse_quantity
+from policies.values.surges import Autoscaler
+from sources.kube import listing
+from sources.kube.api import ApiError, KubeApi, may
+from sources.kube.decode.fields import MalformedObject, decode_checked
+
+_Raw = Mapping[str, Any]
+
+
+def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
+    """Return a namespace's autoscalers by the kind and name of their target.
+
+    Those that cannot be read are left out: a surge notices by itself that its workload grows.
+    """
+    if may(api, namespace=namespace, verb="list", group="autoscaling", resource="horizontalpodautoscalers") is False:
+        return {}
+    try:
+        page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
+        return dict(decode_checked(_decode, raw) for raw in page.items)
+    except (ApiError, MalformedObject):
+        return {}
+
+
+def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
+    spec = raw["spec"]
+    targets = _of_memory(spec.get("metrics") or ())
+    measured = _of_memory((raw.get("status") or {}).get("currentMetrics") or ())
+    ratios = (_ratio(measured.get(key, {}).get("current") or {}, one["target"]) for key, one in targets.items())
+    scales_up = ((spec.get("behavior") or {}).get("scaleUp") or {}).get("selectPolicy") != "Disabled"
+    autoscaler = Autoscaler(
+        name=raw["metadata"]["name"],
+        max_replicas=int(spec["maxReplicas"]) if scales_up else 0,
+        memory_ratio=max(ratios, default=0.0),
+    )
+    return (spec["scaleTargetRef"]["kind"], spec["scaleTargetRef"]["name"]), autoscaler
+
+
+def _of_memory(metrics: Iterable[_Raw]) -> dict[str, _Raw]:
+    """Return the metrics of memory by container. That of the whole pod has the empty name."""
+    sources = (one.get("resource") or one.get("containerResource") or {} for one in metrics)
+    return {one.get("container") or "": one for one in sources if one.get("name") == "memory"}
+
+
+def _ratio(current: _Raw, target: _Raw) -> float:
+    """Return use as a share of its target. Use that is not reported is taken to be at the target."""
+    key = "averageValue" if target.get("averageValue") else "averageUtilization"
+    if current.get(key) is None:
+        return 1.0
+    return float(parse_quantity(str(current[key])) / parse_quantity(str(target[key])))

@@ -1,0 +1,614 @@
+"""A `SignalReader` for Prometheus: runs the policy's queries in parallel and returns grids with sample ages.
+
+A failed query affects only its own signal and raises no exception.
+"""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Final, Protocol
+
+import numpy as np
+
+from policies.model.kubelet import IO
+from policies.model.policy import Policy, with_rate_windows
+from policies.slo.latency_objectives import Goals
+from policies.values.messages import RemarkCause, prefixed, with_cause
+from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, Undecided, UseHistory
+from sources.prometheus.responses import DateHeader, Series, Span
+from sources.runtime import COLLECTOR, Clock, SystemClock
+from sources.signals import background, queries
+from sources.signals.grids import (
+    Ages,
+    NodeNameResolver,
+    ResolvedNames,
+    SampleTable,
+    ages_of,
+    align_to_step,
+    grid_of,
+    tabulate,
+)
+from sources.signals.history import HistoryCache
+from sources.signals.prometheus.allocatable import share_of_allocatable
+from sources.signals.prometheus.node_selectors import on_sampled_nodes
+from sources.signals.prometheus.resolvers import NameResolvers
+from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
+from sources.signals.prometheus.unread_io import IO_QUERIES, BusyDisks, io_moves_no_pod
+from sources.signals.queries import (
+    CLUSTER_LABELS,
+    QueryFailure,
+    QueryRunner,
+    RunQuery,
+    ThreadedQueryRunner,
+    describe_mixed_clusters,
+    duplicate_objects_query,
+    recent_labels_query,
+    selectors,
+)
+from sources.signals.reader import NO_SERIES, HistoryScope, Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
+from sources.signals.stores import SignalStore, origin_key
+
+NODE_FIELDS: Final = ("node", "available", "pressure", "age")
+# Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
+_MAX_CLOCK_SKEW: Final = 10.0
+_POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
+_OLDEST_WORKLOADS: Final = 600.0  # seconds; the extender remembers for longer which pods have come and gone
+_SUMMED: Final = ("node", "pressure", "pod")
+_TRACES: Final = ".traces.pod"
+_POD_PRESSURE: Final = "cpu.pressure.pod"
+_OF_PODS: Final = ("pod", "pod_age", "workload")
+
+
+class QuerySource(Protocol):
+    """The part of `PrometheusSource` that readers use."""
+
+    @property
+    def dated(self) -> DateHeader | None:
+        """Return the most recent Date header."""
+        ...
+
+    def instant(self, query: str, at: float) -> Sequence[Series]:
+        """Run an instant query at the given time."""
+        ...
+
+    def range(self, query: str, span: Span) -> Sequence[Series]:
+        """Run a range query over the given span."""
+        ...
+
+    def close(self) -> None:
+        """Close connections."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class QueryRound:
+    """The results of one batch of queries: a table or an error for each query name.
+
+    `carried` has the queries whose newest values are from an earlier read: its age, and the objects read since.
+    The queries in `incomplete` have both a table and an error, because the part for some nodes failed.
+    """
+
+    texts: dict[str, str]
+    tables: dict[str, SampleTable]
+    errors: dict[str, str]
+    times: Floats
+    carried: dict[str, tuple[float, Collection[str]]] = field(default_factory=dict)
+    incomplete: set[str] = field(default_factory=set)
+
+    def add(self, other: "QueryRound") -> None:
+        """Add the results of other queries at the same times."""
+        self.texts.update(other.texts)
+        self.tables.update(other.tables)
+        self.errors.update(other.errors)
+        self.incomplete.update(other.incomplete)
+
+    def fail(self, names: Iterable[str], error: str) -> None:
+        """Replace some queries' results by an error."""
+        for name in names:
+            self.tables.pop(name, None)
+            self.errors[name] = error
+            self.incomplete.discard(name)
+
+    def fail_for(self, objects: Collection[str], name: str, error: str) -> None:
+        """Note that a second query for some objects failed. They become unmeasured, and the others keep their rows."""
+        table = self.tables[name]
+        self.tables[name] = table.only(set(table.objects).difference(objects))
+        self.errors[name] = error
+        self.incomplete.discard(name)
+
+    def has_failed(self, name: str) -> bool:
+        """Return whether a query got no whole answer. One without series is a fault of the set-up, and no failure."""
+        return self.errors.get(name, NO_SERIES) != NO_SERIES
+
+    def unread(self, resource: str, nodes: Collection[str]) -> set[str]:
+        """Return those of some nodes that a failed query for a resource has left unmeasured."""
+        names = (f"{resource}.{field}" for field in NODE_FIELDS)
+        failed = [self.tables.get(name) for name in names if self.has_failed(name)]
+        return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
+
+    def only_complete(self) -> "QueryRound":
+        """Return the results without the tables that lack a part."""
+        tables = {name: table for name, table in self.tables.items() if name not in self.incomplete}
+        return replace(self, tables=tables, incomplete=set())
+
+
+class PrometheusReader:
+    """A `SignalReader` for Prometheus. By default, the queries of each read run in parallel."""
+
+    def __init__(
+        self,
+        policy: Policy,
+        source: QuerySource,
+        inventory: InventoryProvider,
+        *,
+        clock: Clock | None = None,
+        asker: QueryRunner | None = None,
+    ) -> None:
+        self._policy = self._given = policy
+        self._source = source
+        self._inventory = inventory
+        self._clock = clock or SystemClock()
+        self._asker = asker or ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=self._clock)
+        self._troubles = QueryErrorLog()
+        self._minor_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
+        # A caller with its own runner, such as the simulator, gets no work in the background.
+        self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample, beside=asker is None)
+        self._background = background.BackgroundTask() if asker is None else None
+        self._workloads: SignalHistory | None = None
+        self._windows: Mapping[str, float] = {}
+        self._node_names = NodeNameResolver({}, ())
+        self._caches: dict[str, HistoryCache] = {}
+        self._store: SignalStore | None = None
+        self._io_moves_no_pod = io_moves_no_pod(policy)
+        self._busy_disks = BusyDisks()
+
+    def keep_in(self, store: SignalStore) -> None:
+        """Keep scrape intervals, the workloads' history and the nodes with busy disks in a store."""
+        self._store = self._sampling.store = store
+        if self._io_moves_no_pod:
+            self._busy_disks.keep_in(store)
+
+    def latest(self, at: float) -> SignalHistory:
+        """Return the latest node and workload signals, as one column, with the workloads' history."""
+        self._adapt_windows(at, provisional=True)
+        signals, beside = self._policy.signals, self._background
+        if beside is None or not signals.calm_step or len(self._inventory().nodes) < background.FEWEST_NODES:
+            return self._latest((*NODE_FIELDS, "workload"), at)
+        # Queries over every pod may take so long that the nodes' values would go stale meanwhile.
+        latest = self._latest(NODE_FIELDS, at)
+        if not latest.lost:
+            beside.run(lambda: self._read_workloads(at))
+        return _with_workloads(latest, self._workloads)
+
+    def _read_workloads(self, at: float) -> None:
+        self._workloads = self._latest(("workload",), at)
+
+    def _latest(self, fields: Iterable[str], at: float) -> SignalHistory:
+        texts = queries.resource_queries(self._policy, fields)
+        latest = self._history(self._reported(self._read_latest(texts, at)), workloads=True)
+        resources, failures = dict(latest.resources), dict(latest.failures)
+        for name, readings in latest.resources.items():
+            query = f"{name}.history"
+            if readings.workload and readings.workload.objects and self._policy.signals.resources[name].history:
+                past = self._read_use_history(name, at, patience=_POLL_PATIENCE)
+                # With the rows of the present, the workloads' names are sent to the extender only once.
+                past = replace(past, row=readings.workload.row, values=past.of(readings.workload.objects))
+                resources[name] = replace(readings, history=past)
+                failures |= {one: words for one, words in self._troubles.now().items() if one == query}
+        return replace(latest, resources=resources, failures=failures)
+
+    def history(self, at: float, *, span: float) -> SignalHistory:
+        """Return node and SLO signals over a span that ends within the last step.
+
+        The results are discarded if Prometheus' clock is ahead: samples would look more recent than they are, and seem
+        to postdate evictions that they do not reflect. A clock that is behind needs no check, as its samples look
+        stale.
+        """
+        began = self._clock.monotonic() - self._inventory().age  # before any query, whose time would look like skew
+        self._adapt_windows(at)
+        texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
+        found = self._reported(self._read_span(texts, at, span))
+        goals = in_force(self._inventory().goals)
+        readings = self._read_goals(goals, found) if goals else {}
+        if (skew := self._clock_skew(at=at, began=began)) is not None:
+            found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
+        history = self._history(found, workloads=False)
+        return with_readings(history, goals, readings) if goals else history
+
+    def _clock_skew(self, *, at: float, began: float) -> str | None:
+        """Return how far Prometheus' clock is ahead, if it is too far.
+
+        A pause of this process since `at` looks the same. So the API server is asked for its time before that is said.
+        """
+        dated = self._source.dated
+        ask_server_time = self._inventory().server_time
+        suspicion = clock_skew(dated, at=at, began=began)
+        if suspicion is None or ask_server_time is None or (server_time := ask_server_time()) is None:
+            return suspicion
+        return clock_skew(dated, at=server_time, began=self._clock.monotonic())
+
+    def _read_goals(self, goals: Goals, load: QueryRound) -> Mapping[str, Reading]:
+        if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
+            return dict.fromkeys(goals, Reading(lack=unreadable(next(iter(load.errors.values())))))
+        return self._measure_goals(goals, load.times)
+
+    def _measure_goals(self, goals: Goals, times: Floats) -> Mapping[str, Reading]:
+        return self.goal_reader.read(goals, times, whole=self._inventory().history is None)
+
+    @cached_property
+    def goal_reader(self) -> GoalReader:
+        """What measures objectives in one line."""
+        return LatencyReader(self._given, self._source, self._asker)
+
+    def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
+        """Return some nodes' rates between successive samples."""
+        texts, times = queries.newest_queries(self._policy, resource), self._times(at, span)
+        history = SignalHistory(times=np.append(times[:-1], at), step=self._policy.signals.step)
+        if not texts:
+            return history
+        # A range ends on a multiple of the step, which may be a sample too early.
+        found = self._round(texts, history.times[-1:], self._for_nodes(nodes, self._at(at)))
+        answered = {name: texts[name] for name in found.tables}
+        past = self._round(answered, times, self._for_nodes(nodes, self._over(times))) if len(times) > 1 else found
+        errors = (words for words in (past.errors | found.errors).values() if words != NO_SERIES)
+        self._minor_errors.tell(f"{resource}.newest", next(errors, None))
+        tables = {name: _ending_with(table, found.tables[name]) for name, table in past.tables.items()}
+        readings = self._readings(replace(past, tables=tables), resource, workloads=False)
+        return replace(history, resources={resource: readings})
+
+    def present_load(self, nodes: Collection[str], at: float) -> SignalHistory:
+        """Return every resource of some nodes, in one round of queries."""
+        texts = queries.resource_queries(self._policy, NODE_FIELDS)
+        found = self._round(texts, np.array([at]), self._for_nodes(nodes, self._at(at)))
+        failed = (words for name, words in found.errors.items() if name not in found.tables)
+        self._minor_errors.tell("present load", next(failed, None))
+        return self._history(found, workloads=False)
+
+    def pods(self, resource: str, at: float) -> Grid:
+        """Return pods' usage of one resource."""
+        self._adapt_windows(at)
+        texts = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
+        found = self._read_pods(texts, at)
+        if self._inventory().only_new_pods:
+            texts = {name: text for name, text in texts.items() if found.errors.get(name) != NO_SERIES}
+        self._reported(replace(found, texts=texts))
+        return self._grid(found, f"{resource}.pod")
+
+    def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
+        """Return pods' past usage of a resource, and the nodes that they ran on according to the series' labels."""
+        self._adapt_windows(at)
+        query = self._policy.signals.queries(resource).get("pod")
+        return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
+
+    def pod_pressure(self, at: float, *, span: float) -> Traces:
+        """Return pods' past CPU pressure, which kubelets export from Kubernetes 1.34 on."""
+        if (query := queries.pod_pressure_query(self._policy)) is None:
+            return Traces()
+        name, times = _POD_PRESSURE, self._times(at, span)
+        found = self._round({name: query}, times, self._for_traced_pods(self._over(times)))
+        self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
+        return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
+
+    def _sample(self, selector: str) -> Sequence[str]:
+        return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
+
+    def _check_series(self, name: str, selector: str, ask: RunQuery) -> Sequence[Series]:  # noqa: ARG002  # for subclasses
+        """Ask about enough of the series of the named query's selector to find those of other clusters."""
+        return ask(selector)
+
+    def _for_traced_pods(self, ask: RunQuery) -> RunQuery:
+        """Return a function that runs a query for at least the pods in the inventory's `TraceScope`."""
+        return ask
+
+    def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
+        """Return a function that runs a query for at least these nodes."""
+        return ask
+
+    def _undecided(self, scope: HistoryScope, newest: QueryRound) -> Undecided:
+        """Return the objects whose past is needed.
+
+        A node that a failed query has left unmeasured gives and gets no pod, whatever its past. Asking for it would
+        only burden a server that is struggling already.
+        """
+        undecided = scope.undecided(self._history(newest, workloads=False))
+        by_resource = {name: nodes - newest.unread(name, nodes) for name, nodes in undecided.resources.items()}
+        return replace(undecided, resources=by_resource)
+
+    def _read_latest(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._instant(texts, at)
+
+    def _read_span(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        return self._read_history(texts, at, span)
+
+    def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        return self._range(texts, at, span)
+
+    def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._instant(texts, at)
+
+    def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
+        found = self._reported(self._range({name: query}, at, span))
+        if name not in found.tables:
+            return None
+        use = grid_of(found.tables[name], None)
+        nodes = self._pod_nodes(query, span, self._at(at)) if use.objects else {}
+        return None if nodes is None else Traces(times=found.times, use=use, nodes=nodes)
+
+    def _pod_nodes(self, query: str, span: float, ask: RunQuery) -> Mapping[str, frozenset[str]] | None:
+        """Map each pod in a query's series to the nodes that it ran on.
+
+        Returns {} if Prometheus rejects the query as invalid, and None if the query fails for another reason.
+        """
+        namings, name = self._resolvers(), "traces.node"
+        pods, nodes = namings.of("traces.pod"), namings.of(name)
+        text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)
+        answer = self._asker.ask({name: text}, ask)[name]
+        self._troubles.tell(name, answer.words if isinstance(answer, QueryFailure) else None)
+        if isinstance(answer, QueryFailure):
+            return {} if answer.misread else None
+        found: dict[str, set[str]] = {}
+        for series in answer:
+            pod, node = pods.known(series.labels), nodes.known(series.labels)
+            if pod and node:
+                found.setdefault(pod, set()).add(node)
+        return {pod: frozenset(places) for pod, places in found.items()}
+
+    def clusters(self, resources: Iterable[str], at: float, *, only_pods: bool = False) -> str | None:
+        """Describe the first node or pod that has series from several clusters, or return None if there is none."""
+        namings, fields = self._resolvers(), ("pod",) if only_pods else _SUMMED
+        checks = {
+            f"{name} {one}": (name, one)
+            for resource in resources
+            for name, query in queries.resource_queries(self._policy, fields, resource=resource).items()
+            for one in selectors(query)
+        }
+
+        def query_of(name: str, selector: str) -> str:
+            return duplicate_objects_query(selector, namings.of(name).labels, by=CLUSTER_LABELS)
+
+        texts = {key: query_of(*check) for key, check in checks.items()}
+        by_text = {texts[key]: check for key, check in checks.items()}
+
+        def run(text: str) -> Sequence[Series]:
+            name, selector = by_text[text]
+            return self._check_series(name, selector, lambda some: self._source.instant(query_of(name, some), at))
+
+        answers = self._asker.ask(texts, run)
+        for name, answer in answers.items():
+            query = name.partition(" ")[0]
+            if not isinstance(answer, QueryFailure):
+                words = describe_mixed_clusters(answer, namings.of(query))
+            elif answer.misread:
+                words = None
+            else:
+                words = with_cause(f"cannot check for series from other clusters: {answer.words}", RemarkCause.SIGNALS)
+            if words is not None:
+                return prefixed(query, words)
+        return None
+
+    def workloads(self, resource: str, at: float) -> Grid:
+        """Return workloads' usage of one resource."""
+        self._adapt_windows(at)
+        texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
+        return self._grid(self._reported(self._read_latest(texts, at)), f"{resource}.workload")
+
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return the workloads' past usage per replica. Only moments that have not been read before are queried."""
+        self._adapt_windows(at)
+        return self._read_use_history(resource, at, patience=self._policy.signals.prometheus.timeout)
+
+    def _read_use_history(self, resource: str, at: float, *, patience: float) -> UseHistory:
+        """Query unread moments, newest first, and start no further query after `patience` seconds."""
+        name, texts = f"{resource}.history", queries.resource_queries(self._policy, ("history",), resource=resource)
+        key, cache = origin_key(self._policy, texts.get(name, "")), self._caches.get(resource)
+        if cache is None or cache.key != key:  # a window that was too short may have found nothing
+            cache = self._caches[resource] = HistoryCache(name=name, key=key, store=self._store)
+        cache.advance(at)
+        until = self._clock.monotonic() + patience
+        while texts and len(times := cache.next_query(at, nodes=len(self._inventory().nodes))):
+            ask = self._at(float(times[0])) if len(times) == 1 else self._over(times, step=float(times[1] - times[0]))
+            table = self._reported(self._round(texts, times, ask)).tables.get(name)
+            if table is None:
+                cache.fail(times, at=at)
+                break
+            cache.add(times, table.objects, table.values)
+            if self._clock.monotonic() >= until:
+                break
+        cache.save()
+        return cache.history
+
+    def failures(self) -> dict[str, str]:
+        """Return the current error of each query."""
+        return dict(self._troubles.now())
+
+    def close(self) -> None:
+        """Close threads and connections."""
+        self._sampling.close()
+        self._asker.close()
+        self._source.close()
+
+    def _resolvers(self) -> NameResolvers:
+        """Return name resolvers for the current `Inventory`, reindexing node addresses if the nodes have changed."""
+        inventory, nodes = self._inventory(), self._node_names
+        if nodes.nodes != inventory.nodes:
+            nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
+        return NameResolvers(self._policy, inventory, nodes=nodes)
+
+    def _adapt_windows(self, at: float, *, provisional: bool = False) -> None:
+        """Adapt the queries' rate windows to the measured scrape intervals."""
+        windows = self._sampling.windows(at, provisional=provisional)
+        if windows != self._windows:
+            self._windows, self._policy = windows, with_rate_windows(self._given, windows)
+
+    def _instant(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._round(texts, np.array([at]), self._at(at))
+
+    def _range(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        times = self._times(at, span)
+        return self._instant(texts, at) if len(times) == 1 else self._round(texts, times, self._over(times))
+
+    def _times(self, at: float, span: float) -> Floats:
+        step = self._policy.signals.step
+        return align_to_step(at, step) - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
+
+    def _at(self, at: float) -> RunQuery:
+        return lambda query: self._source.instant(query, at)
+
+    def _over(self, times: Floats, *, step: float | None = None) -> RunQuery:
+        span = Span(start=float(times[0]), end=float(times[-1]), step=step or self._policy.signals.step)
+        return lambda query: self._source.range(query, span)
+
+    def _round(self, texts: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
+        resolver = self._resolvers()
+        answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in texts.items()}, ask)
+        found = QueryRound(texts=texts, tables={}, errors={}, times=times)
+        resolved = ResolvedNames()
+        for name, answer in answers.items():
+            series = answer.answered if isinstance(answer, QueryFailure) else answer
+            if isinstance(answer, QueryFailure):
+                found.errors[name] = answer.words
+                # A missing node is merely unmeasured. But a missing pod would make its node's other pods look guilty.
+                if not (series and _is_of_nodes(name)):
+                    continue
+                found.incomplete.add(name)
+            with COLLECTOR.paused():
+                table = tabulate(series, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
+            if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
+                found.errors.setdefault(name, NO_SERIES)
+            found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
+        return found
+
+    def _reported(self, found: QueryRound) -> QueryRound:
+        """Log the errors of a batch and keep them for `failures`."""
+        troubles = {
+            name: found.errors[name] if name in found.errors else found.tables[name].trouble for name in found.texts
+        }
+        # Do not repeat the warning for every batch while the source is down.
+        said = not found.tables and set(troubles.values()) <= set(self._troubles.now().values())
+        self._troubles.tell_all(troubles, said=said)
+        return found
+
+    def _discard_results(self, found: QueryRound, words: str) -> QueryRound:
+        self._troubles.tell_all(dict.fromkeys(found.tables, words))
+        return replace(found, tables={}, incomplete=set())
+
+    def _history(self, found: QueryRound, *, workloads: bool) -> SignalHistory:
+        troubles = self._troubles.now()
+        failures = {name: troubles[name] for name in found.texts if name in troubles}
+        return SignalHistory(
+            times=found.times,
+            step=self._policy.signals.step,
+            resources={
+                name: self._readings(found, name, workloads=workloads) for name in self._policy.signals.resources
+            },
+            slos={
+                slo.name: self._grid(found, queries.slo_name(slo.name))
+                for slo in self._policy.slos
+                if queries.slo_name(slo.name) in found.texts
+            },
+            failures=failures,
+            lost="" if found.tables else next(iter(failures.values()), ""),
+            rate_windows=self._windows,
+            borne=frozenset(found.incomplete).union(self._failed_io_queries(found)),
+        )
+
+    def _failed_io_queries(self, found: QueryRound) -> list[str]:
+        """Return the queries for IO that got no answer while other resources were read, if IO moves no pod."""
+        has_others = any(_is_of_nodes(name) and name not in IO_QUERIES for name in found.tables)
+        if not (has_others and self._io_moves_no_pod):
+            return []
+        return [name for name in IO_QUERIES if found.has_failed(name)]
+
+    def _nodes_without_io(self, found: QueryRound) -> frozenset[str]:
+        """Return the nodes that count as measured although their IO could not be read."""
+        if not self._io_moves_no_pod:
+            return frozenset()
+        nodes = self._inventory().nodes
+        if (stalls := found.tables.get(IO_QUERIES[0])) is not None:
+            self._busy_disks.note(stalls, self._policy, existing=nodes)
+        if all(name in found.tables for name in self._failed_io_queries(found)):
+            return frozenset()
+        return self._busy_disks.others(nodes)
+
+    def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
+        signal = self._policy.signals.resources[name]
+        node = self._grid(found, f"{name}.node")
+        if signal.node_per == "allocatable":
+            available = None if signal.available is None else self._grid(found, f"{name}.available")
+            node = share_of_allocatable(node, available, self._inventory().nodes, resource=name)
+        return ResourceReadings(
+            node=node,
+            unsupported=self._nodes_without_io(found) if name == IO else frozenset(),
+            pressure=None if signal.pressure is None else self._grid(found, f"{name}.pressure"),
+            cache=self._grid(found, f"{name}.cache") if f"{name}.cache" in found.texts else None,
+            workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
+        )
+
+    def _grid(self, found: QueryRound, name: str) -> Grid:
+        age = queries.age_name(name, found.texts)
+        ages = None
+        if age is not None:
+            ages = Ages(table=found.tables.get(age), stale_after=self._policy.signals.stale_after)
+        if name not in found.tables:
+            # A failed query with an age query stays verified: its nodes count as uncovered, as with stale values.
+            return Grid.empty(len(found.times), verified=ages is not None)
+        grid = grid_of(found.tables[name], ages)
+        return _carried(grid, *found.carried[name]) if name in found.carried else grid
+
+
+def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> SignalHistory:
+    """Return the nodes' readings with the workloads of an earlier read."""
+    if earlier is None or not 0 <= (age := latest.times.item(-1) - earlier.times.item(-1)) <= _OLDEST_WORKLOADS:
+        return latest
+    resources = dict(latest.resources)
+    for name, one in earlier.resources.items():
+        if one.workload is not None:
+            workload = replace(one.workload, carried=one.workload.carried + age)
+            resources[name] = replace(resources[name], workload=workload, history=one.history)
+    return replace(latest, resources=resources, failures={**latest.failures, **earlier.failures})
+
+
+def _carried(grid: Grid, seconds: float, exempt: Collection[str]) -> Grid:
+    """Return a grid whose newest values were read some seconds ago. They stay as fresh as they were then."""
+    carried = np.full((len(grid.objects), 1), seconds)
+    carried[[grid.row[name] for name in exempt if name in grid.row]] = 0.0
+    grid.ages[:, -1:] += carried
+    return replace(grid, carried=carried)
+
+
+def _ending_with(past: SampleTable, last: SampleTable) -> SampleTable:
+    """Return a table whose last column is that of another."""
+    newest, values = dict(zip(last.objects, last.values[:, -1].tolist(), strict=True)), past.values.copy()
+    values[:, -1] = [newest.get(name, np.nan) for name in past.objects]
+    return replace(past, values=values, present=np.isfinite(values))
+
+
+def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | None:
+    """Return a message if Prometheus' clock is too far ahead of the API server's.
+
+    `at` is the API server's time at the moment when the local monotonic clock read `began`.
+    """
+    ahead = 0.0 if dated is None else dated.date - (at + dated.received - began)
+    if ahead <= _MAX_CLOCK_SKEW:
+        return None
+    why = f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
+    return with_cause(why, RemarkCause.CLOCK_SKEW)
+
+
+def _is_of_nodes(name: str) -> bool:
+    return not name.startswith("slo/") and name.rpartition(".")[2] in NODE_FIELDS
+
+
+def _expected(name: str, inventory: Inventory) -> bool:
+    """Return whether a query should return series.
+
+    An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes, or for
+    moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are assumed to
+    exist whenever nodes do.
+    """
+    if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name) or queries.is_optional(name):
+        return False
+    of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
+    return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))

@@ -1,0 +1,283 @@
+"""Measures objectives in one line with Prometheus: finds each workload's histogram, and reads its percentile.
+
+A failure affects only the objectives that depend on the query. Nothing is asked while no workload has an objective.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+import numpy as np
+
+from policies.model.objectives import AVERAGED_OVER, RANGES
+from policies.model.policy import Policy
+from policies.model.signals import samples_wanted
+from policies.slo.latency_objectives import Goals, WorkloadGoal
+from policies.values.formatting import format_duration
+from policies.values.signals import Floats
+from sources.prometheus.responses import Series
+from sources.signals.grids import PodNameResolver, tabulate
+from sources.signals.queries import QueryRunner, SampleSource
+from sources.signals.slo.buckets import EXACT, Bounds, proven_values
+from sources.signals.slo.histogram_search import HistogramFinder
+from sources.signals.slo.latency_queries import RANGE_LABEL, PodMetric, cgroup_counters, least_requests
+from sources.signals.slo.latency_readings import AGE, RANGE, VALUE, Reading, goal_of, pressure_reading, rows_of
+from sources.signals.slo.series_owners import Doubt, check_owners
+from sources.signals.slo.shared_queries import Answer, SharedQuery, SharedQueryRunner
+
+_CFS_PERIOD: Final = 0.1  # seconds
+_STALE: Final = "its histogram has no fresh samples"
+_LEFT_OUT: Final = (
+    "probes and streams, such as /health and /stream, are left out: to count them, add the histogram to "
+    'objectives.histograms with matchers on its label for the path, such as http_route!=""'
+)
+_NAME_REUSED: Final = "its newest samples still include those of an earlier pod with the same name"
+_PRESSURE_DROPPED: Final = (
+    "Prometheus has its pods' CPU usage, but not container_pressure_cpu_waiting_seconds_total: add that metric to the "
+    "scraper's allow-list (those of Azure, Google and Grafana's k8s-monitoring lack it), or use signals.source: "
+    "kubelet; kubelets report it from Kubernetes 1.34 on"
+)
+_KUBELETS_NOT_SCRAPED: Final = (
+    "Prometheus has neither the CPU pressure nor the CPU usage of its pods: scrape the kubelets' /metrics/cadvisor, "
+    "or use signals.source: kubelet"
+)
+
+
+class LatencyReader:
+    """A `GoalReader` for Prometheus. It remembers where the histograms are, but no samples."""
+
+    def __init__(self, policy: Policy, source: SampleSource, runner: QueryRunner) -> None:
+        self._policy = policy
+        self._queries = SharedQueryRunner(source, runner, step=policy.signals.step)
+        self._finder = HistogramFinder(policy, self._queries)
+
+    def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:
+        """Return the readings by workload. Unless `whole`, the past is read only for those that miss."""
+        self._queries.begin_reading(float(times[-1]))
+        self._finder.search({name: goals[name] for name in goals if goal_of(goals[name]).percentile}, times.item(-1))
+        recent = times[-samples_wanted(AVERAGED_OVER, self._policy.signals.step) :]
+        if whole or len(recent) == len(times):
+            return self._read(goals, times)
+        found, missing = self._read(goals, recent), {}
+        for name, one in found.items():
+            if one.cells is not None:
+                unread = np.full((len(one.cells), len(times) - len(recent), 3), np.nan)
+                found[name] = replace(one, cells=np.concatenate([unread, one.cells], axis=1))
+                if (one.cells[..., VALUE] > goal_of(goals[name]).limit).any():
+                    missing[name] = goals[name]
+        return found | self._read(missing, times)
+
+    def _read(self, goals: Goals, times: Floats) -> dict[str, Reading]:
+        sensitive = {name: one for name, one in goals.items() if not goal_of(one).percentile}
+        found = self._read_pressure(sensitive, times) if sensitive else {}
+        return found | self._read_latency({name: goals[name] for name in goals if name not in sensitive}, times)
+
+    def _read_latency(self, goals: Goals, times: Floats) -> dict[str, Reading]:
+        """Replicas are compared with each other, so all use one histogram: the first that measures any of them."""
+        searches = self._finder.searches
+        found = {name: Reading(lack=searches[name].lack) for name in goals}
+        untried = {name: list(searches[name].bounds) for name in goals if searches[name].bounds}
+        while untried:
+            groups = defaultdict[PodMetric, dict[str, WorkloadGoal]](dict)
+            for name, histograms in untried.items():
+                groups[histograms.pop(0)][name] = goals[name]
+            for histogram, group in groups.items():
+                for name, reading in self._read_histogram(histogram, group, times).items():
+                    # After a failure the next histogram is not tried: its other values would distort what was learned.
+                    # The same holds while the buckets prove nothing.
+                    is_settled = reading.measured or reading.cells is None or bool(reading.undecided)
+                    if is_settled or found[name].cells is None or found[name].lack == _STALE:
+                        found[name] = reading
+                    if is_settled or not untried[name]:
+                        del untried[name]
+        for name, reading in found.items():
+            if reading.cells is not None:
+                searches[name].sampled = reading.lack != _STALE
+        return found
+
+    def _read_histogram(self, histogram: PodMetric, goals: Goals, times: Floats) -> dict[str, Reading]:
+        groups = defaultdict[float, dict[str, WorkloadGoal]](dict)
+        for name, workload in goals.items():
+            groups[goal_of(workload).percentile][name] = workload
+        queries = {f"{histogram.name} times": SharedQuery(histogram.sampled_at, goals, self._with_past(times))}
+        for percentile, some in groups.items():
+            queries[f"{histogram.name} p{percentile:g}"] = SharedQuery(
+                partial(histogram.quantile, percentile, ranges=RANGES[:1]), some, times
+            )
+        sampled, *answers = self._queries.ask(queries).values()
+        ownership = check_owners(sampled.series, histogram, goals)
+        found: dict[str, Reading] = {}
+        for (percentile, some), answer in zip(groups.items(), answers, strict=True):
+            cells = _cells(answer.series, histogram, some, times)
+            sampled_at = _table(ownership.sample_times, histogram, some, self._with_past(times), merge=True)
+            # The longer ranges read seven times the samples, so only workloads with too few requests pay for them.
+            lacking = np.isfinite(sampled_at[:, -len(times) :]) & np.isnan(cells[..., VALUE])
+            quiet = [name for name, rows in _blocks(some) if name not in answer.lacks and lacking[rows].any()]
+            if quiet:
+                longer = self._ask_longer(histogram, percentile, {name: some[name] for name in quiet}, times)
+                cells = _cells([*answer.series, *longer.series], histogram, some, times)
+                answer.lacks |= longer.lacks
+            self._add_ages(cells, sampled_at, times)
+            doubts = _drop_doubtful(cells, some, ownership.doubts, sampled_at=sampled_at, times=times)
+            bounds, failures = self._bounds(histogram, some, cells, now=times.item(-1))
+            failures |= answer.lacks | sampled.lacks
+            for name, rows in _blocks(some):
+                if name in failures:
+                    found[name] = Reading(lack=failures[name])
+                else:
+                    found[name] = _latency_reading(
+                        some[name], histogram, cells[rows], bounds[name], doubts.get(name, "")
+                    )
+        return found
+
+    def _ask_longer(self, histogram: PodMetric, percentile: float, goals: Goals, times: Floats) -> Answer:
+        """Ask for each longer range in a query of its own. With their matchers, both would be too long for one."""
+        queries = {
+            f"{histogram.name} p{percentile:g}-over-{span:g}s": SharedQuery(
+                partial(histogram.quantile, percentile, ranges=[span]), goals, times
+            )
+            for span in RANGES[1:]
+        }
+        together = Answer()
+        for answer in self._queries.ask(queries).values():
+            together.series = [*together.series, *answer.series]
+            together.lacks |= answer.lacks
+        return together
+
+    def _bounds(
+        self, histogram: PodMetric, goals: Goals, cells: Floats, *, now: float
+    ) -> tuple[dict[str, list[Bounds | None]], dict[str, str]]:
+        """Return the bounds of each workload's pods, and the failures. A rollout may bring other bounds."""
+
+        def known(name: str) -> list[Bounds | None]:
+            return self._finder.searches[name].bounds_of(histogram, goals[name].pods.values())
+
+        bounds = {name: known(name) for name in goals}
+        has_value = np.isfinite(cells[:, -1, VALUE]).tolist()
+        with_new_pods = {
+            name: goals[name]
+            for name, rows in _blocks(goals)
+            if None in bounds[name] and (None, True) in zip(bounds[name], has_value[rows], strict=True)
+        }
+        failures = self._finder.add_new_pods(histogram, with_new_pods, now) if with_new_pods else {}
+        return bounds | {name: known(name) for name in with_new_pods}, failures
+
+    def _read_pressure(self, goals: Goals, times: Floats) -> dict[str, Reading]:
+        waits, *others = cgroup_counters(self._policy)
+        queries = {
+            f"{waits.name} times": SharedQuery(waits.sampled_at, goals, self._with_past(times)),
+            # A kernel without PSI reports that no task has ever waited.
+            f"{waits.name} rate": SharedQuery(partial(waits.rate, counting=True), goals, times),
+            **{f"{one.name} rate": SharedQuery(one.rate, goals, times) for one in others},
+        }
+        answers = [*self._queries.ask(queries).values()]
+        cells, periods, cores = (_cells(one.series, waits, goals, times) for one in answers[1:])
+        sampled_at = _table(answers[0].series, waits, goals, self._with_past(times))
+        self._add_ages(cells, sampled_at, times)
+        doubts = _drop_doubtful(cells, goals, {}, sampled_at=sampled_at, times=times)
+        found = {}
+        for name, rows in _blocks(goals):
+            usage = cores[rows, :, VALUE]
+            throttled = periods[rows, :, VALUE] * _CFS_PERIOD
+            reading = pressure_reading(goals[name], cells[rows], cores=usage, throttled=throttled)
+            if np.isnan(sampled_at[rows]).all():
+                reading = replace(reading, lack=_KUBELETS_NOT_SCRAPED if np.isnan(usage).all() else _PRESSURE_DROPPED)
+            found[name] = replace(reading, lack=doubts[name]) if name in doubts else reading
+        return found | {name: Reading(lack=lack) for answer in answers for name, lack in answer.lacks.items()}
+
+    def _with_past(self, times: Floats) -> Floats:
+        """Return the times, with enough earlier ones to show how often a pod is scraped."""
+        step = self._policy.signals.step
+        return np.asarray(times[-1] - step * np.arange(max(len(times), int(RANGES[-1] / step)))[::-1])
+
+    def _add_ages(self, cells: Floats, sampled: Floats, times: Floats) -> None:
+        """Fill in the ages, and blank what is older than both `staleAfter` and two of the pod's scrape intervals."""
+        signals, gaps = self._policy.signals, np.diff(sampled, axis=1)
+        interval = np.fmin.reduce(np.where(gaps > 0, gaps, np.nan), axis=1, initial=np.nan, keepdims=True)
+        oldest = np.fmax(signals.stale_after, interval * (0 if "staleAfter" in signals.pinned else 2))
+        cells[..., AGE] = times - sampled[:, -len(times) :]
+        cells[~(np.abs(cells[..., AGE]) <= oldest)] = np.nan
+
+
+def _blocks(goals: Goals) -> Iterator[tuple[str, slice]]:
+    """Yield each workload with its rows in a `_table`."""
+    first = 0
+    for name, one in goals.items():
+        yield name, slice(first, first + len(one.pods))
+        first += len(one.pods)
+
+
+def _table(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Floats, *, merge: bool = False) -> Floats:
+    """Return a row for each pod of the workloads, in their order. `merge` is as in `tabulate`."""
+    resolver = PodNameResolver(None, namespaces=metric.labels[:1], pods=metric.labels[1:])
+    table = tabulate(answer, resolver, times, merge=merge)
+    row = {name: at for at, name in enumerate(table.objects)}
+    return rows_of((pod for one in goals.values() for pod in one.pods), row, table.values)
+
+
+def _cells(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Floats) -> Floats:
+    """Return the pods' values with the range behind each."""
+    cells = np.full((sum(len(one.pods) for one in goals.values()), len(times), 3), np.nan)
+    by_range = defaultdict[str | None, list[Series]](list)
+    for series in answer:
+        by_range[series.labels.get(RANGE_LABEL)].append(series)
+    for span in reversed(RANGES):
+        if some := by_range[f"{span:g}"]:
+            values = _table(some, metric, goals, times)
+            known = np.isfinite(values) & (values >= 0)
+            cells[known, VALUE], cells[known, RANGE] = values[known] * metric.unit, span
+    return cells
+
+
+def _drop_doubtful(
+    cells: Floats, goals: Goals, doubts: Mapping[str, Doubt], *, sampled_at: Floats, times: Floats
+) -> dict[str, str]:
+    """Blank each value whose range may hold another pod's samples. Return why, for the workloads that it affects now.
+
+    A StatefulSet's new pod has the name of the old one. A sample from before its creation is the old pod's.
+    """
+    pods = [(name, key, pod) for name, workload in goals.items() for key, pod in workload.pods.items()]
+    created_at = np.array([pod.created_at for _, _, pod in pods])[:, None]
+    doubted_until = np.where(sampled_at < created_at, sampled_at, -np.inf).max(axis=1)
+    for row, (_, key, _) in enumerate(pods if doubts else ()):
+        if key in doubts:
+            doubted_until[row] = max(doubted_until[row], doubts[key].until)
+    is_doubtful = times - np.fmax(cells[..., RANGE], RANGES[0]) <= doubted_until[:, None]
+    cells[is_doubtful, VALUE] = np.nan
+    reasons: dict[str, str] = {}
+    for row in np.flatnonzero(is_doubtful[:, -1]).tolist():
+        name, key, _ = pods[row]
+        reasons[name] = doubts[key].reason if key in doubts else reasons.get(name, _NAME_REUSED)
+    return reasons
+
+
+def _latency_reading(
+    workload: WorkloadGoal, histogram: PodMetric, cells: Floats, bounds: Sequence[Bounds | None], doubt: str
+) -> Reading:
+    """Return a workload's reading, with only the values that each pod's buckets prove."""
+    goal = goal_of(workload)
+    undecided = ""
+    for shared_bounds in dict.fromkeys(bounds):
+        if shared_bounds == EXACT:
+            continue
+        rows = [row for row, pod_bounds in enumerate(bounds) if pod_bounds == shared_bounds]
+        if shared_bounds is None:
+            cells[rows, :, VALUE] = np.nan
+            continue
+        proven = proven_values(cells[rows, :, VALUE], shared_bounds, goal)
+        cells[rows, :, VALUE] = proven.values
+        undecided = undecided or proven.undecided
+    lack = _STALE
+    if np.isfinite(cells[:, -1, AGE]).any():
+        least = f"{least_requests(goal.percentile):,} per pod within {format_duration(RANGES[-1])}"
+        lack = f"too few requests: p{goal.percentile:g} needs {least}; a lower percentile needs fewer; {_LEFT_OUT}"
+    return Reading(
+        cells,
+        lack=undecided or doubt or lack,
+        histogram=histogram.metric,
+        undecided=undecided,
+        doubt="" if doubt == _NAME_REUSED else doubt,  # that passes within minutes
+        bounds={pod: pod_bounds for pod, pod_bounds in zip(workload.pods, bounds, strict=True) if pod_bounds},
+    )

@@ -1,0 +1,170 @@
+"""Runs queries that many workloads share, so that one namespace's huge histogram does not fail the others'."""
+
+import threading
+from bisect import bisect_right, insort
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from itertools import chain
+from typing import Final, NamedTuple
+
+from policies.slo.latency_objectives import Goals, WorkloadGoal
+from policies.values.signals import Floats
+from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, SourceUnreachable, Span
+from sources.signals.queries import QueryFailure, QueryRunner, SampleSource, is_overloaded
+from sources.signals.reader import QueryErrorLog
+from sources.signals.slo.latency_queries import JOINED, PodPatterns, pod_patterns, titled
+from sources.signals.slo.latency_readings import unreadable
+
+_LONG_QUERY: Final = 4_000  # characters; once it is encoded, a proxy may refuse it
+_LONGEST_QUERY: Final = 16_384  # VictoriaMetrics refuses more, with the same status as for too many samples
+_MOST_CUTS: Final = 10  # enough to single out one of a thousand namespaces
+_JOIN_AFTER: Final = 3600.0  # seconds without a part that was too heavy
+_MOST_PODS: Final = 800  # in one query; at 20 buckets each, half a second of a slow core
+_OPEN_PORTIONS: Final = 2  # more would make each other time out
+_MOST_TIMEOUTS: Final = 2  # that one reading waits for; a single one may be due to one histogram
+
+
+class SharedQuery(NamedTuple):
+    """A query for some workloads. `write` returns its text for some pods, or for all."""
+
+    write: Callable[[PodPatterns | None], str]
+    goals: Goals
+    times: Floats
+
+
+@dataclass(slots=True)
+class Answer:
+    """The series of all parts of a query. `parts` has them apart."""
+
+    series: Sequence[Series] = ()
+    lacks: dict[str, str] = field(default_factory=dict)  # by workload, why it is not covered
+    parts: list[Sequence[Series]] = field(default_factory=list)
+
+
+class _Part(NamedTuple):
+    title: str
+    query: SharedQuery
+
+
+class SharedQueryRunner:
+    """Asks for hundreds of pods in one query. One that is too heavy is halved by namespace."""
+
+    def __init__(self, source: SampleSource, runner: QueryRunner, *, step: float) -> None:
+        self._source, self._runner, self._step = source, runner, step
+        self._errors = QueryErrorLog()
+        self._cuts: dict[str, list[str]] = {}  # by title, the namespaces at which a new part begins
+        self._open = threading.Semaphore(_OPEN_PORTIONS)
+        self._heavy_at: dict[str, float] = {}
+        self._timeouts: list[QueryError] = []
+        self._has_answered = False  # in this reading; only then is a timeout the fault of one query
+
+    def begin_reading(self, now: float) -> None:
+        """Forget the last reading's timeouts, and the cuts that seem no longer needed."""
+        self._timeouts = []
+        self._has_answered = False
+        self._cuts = {title: cuts for title, cuts in self._cuts.items() if now - self._heavy_at[title] < _JOIN_AFTER}
+
+    def ask(self, queries: Mapping[str, SharedQuery]) -> dict[str, Answer]:
+        """Return, by title, the `series` and the `lacks` of the workloads for which the query failed."""
+        found = {title: Answer() for title in queries}
+        parts = [part for title, query in queries.items() for part in self._split(title, query)]
+        while parts:
+            results, parts = self._run_all(parts), []
+            self._has_answered |= any(not isinstance(result, QueryFailure) for _, result, _ in results)
+            for part, result, error in results:
+                answer = found[part.title]
+                if not isinstance(result, QueryFailure):
+                    answer.series = _joined(answer.series, result)
+                    answer.parts.append(result)
+                elif _is_too_large(error) and self._halve(part):
+                    parts += self._split(*part)
+                else:
+                    answer.lacks |= dict.fromkeys(part.query.goals, unreadable(result.words))
+                    if self._has_answered and _is_timeout(error):
+                        self._halve(part)  # for the next reading: this one has waited enough
+        self._errors.tell_all({title: next(iter(one.lacks.values()), None) for title, one in found.items()})
+        return found
+
+    def _split(self, title: str, query: SharedQuery) -> Iterator[_Part]:
+        groups, cuts = defaultdict[int, dict[str, WorkloadGoal]](dict), self._cuts.get(title, [])
+        for name, one in query.goals.items():
+            groups[bisect_right(cuts, name.partition("/")[0])][name] = one
+        parts = groups.values() if JOINED in title else chain.from_iterable(map(_in_portions, groups.values()))
+        return (_Part(title, query._replace(goals=some)) for some in parts)
+
+    def _halve(self, part: _Part) -> bool:
+        if JOINED in part.title:  # its buckets name no namespace, so each half would read them all
+            return False
+        namespaces = sorted({name.partition("/")[0] for name in part.query.goals})
+        self._heavy_at[part.title] = part.query.times.item(-1)
+        if len(namespaces) == 1 or len(self._cuts.get(part.title, ())) >= _MOST_CUTS:
+            return False
+        insort(self._cuts.setdefault(part.title, []), namespaces[len(namespaces) // 2])
+        return True
+
+    def _run_all(self, parts: list[_Part]) -> list[tuple[_Part, Sequence[Series] | QueryFailure, QueryError | None]]:
+        if len(self._timeouts) >= _MOST_TIMEOUTS:
+            return [(one, QueryFailure(str(self._timeouts[-1])), None) for one in parts]
+        by_text = {titled(one.title, one.query.write(pod_patterns(one.query.goals))): one for one in parts}
+        errors: dict[str, QueryError | None] = dict.fromkeys(by_text)
+
+        def run(text: str) -> Sequence[Series]:
+            is_large = 2 * sum(len(one.pods) for one in by_text[text].query.goals.values()) > _MOST_PODS
+            try:
+                with self._open if is_large else nullcontext():
+                    if is_large and len(late := [one for one in errors.values() if one and _is_timeout(one)]) > 1:
+                        raise late[0]  # the portions still queued would each wait as long
+                    return self._run(text, by_text[text])
+            except QueryError as error:
+                errors[text] = error
+                raise
+
+        results = self._runner.ask({text: text for text in by_text}, run)
+        self._timeouts += [error for error in errors.values() if error and _is_timeout(error)][:1]
+        return [(one, results[text], errors[text]) for text, one in by_text.items()]
+
+    def _run(self, text: str, part: _Part) -> Sequence[Series]:
+        """Run a query. If it may have been refused for its length, run it without the pods' names."""
+        title, query = part
+        try:
+            return self._evaluate(text, query.times)
+        except (QueryRefused, SourceUnreachable) as error:  # a proxy may also drop the connection
+            busy = isinstance(error, QueryRefused) and is_overloaded(error)
+            if len(text) <= _LONG_QUERY or busy or (_is_too_large(error) and len(text) <= _LONGEST_QUERY):
+                raise
+        wider = pod_patterns(query.goals)._replace(names='".+"') if title in self._cuts else None
+        return self._evaluate(titled(title, query.write(wider)), query.times)
+
+    def _evaluate(self, text: str, times: Floats) -> Sequence[Series]:
+        if len(times) == 1:
+            return self._source.instant(text, times.item(0))
+        return self._source.range(text, Span(start=times.item(0), end=times.item(-1), step=self._step))
+
+
+def _in_portions(goals: Goals) -> Iterator[Goals]:
+    """Yield the workloads in groups of up to `_MOST_PODS` pods. A larger one is a group of its own."""
+    some, pods = dict[str, WorkloadGoal](), 0
+    for name in sorted(goals):
+        if some and pods + len(goals[name].pods) > _MOST_PODS:
+            yield some
+            some, pods = {}, 0
+        some[name], pods = goals[name], pods + len(goals[name].pods)
+    yield some
+
+
+def _joined(series: Sequence[Series], more: Sequence[Series]) -> Sequence[Series]:
+    """Join two answers. The pattern for `api` also matches the pods of `api-gateway`, which may be in both."""
+    return [*{frozenset(one.labels.items()): one for one in (*series, *more)}.values()] if series else more
+
+
+def _is_too_large(error: QueryError | None) -> bool:
+    return isinstance(error, QueryRefused) and error.status == HTTPStatus.UNPROCESSABLE_ENTITY
+
+
+def _is_timeout(error: QueryError | None) -> bool:
+    if isinstance(error, QueryRefused):
+        return is_overloaded(error) and error.status != HTTPStatus.TOO_MANY_REQUESTS
+    return isinstance(error, SourceTimedOut)
