@@ -91,7 +91,7 @@ class Gauges(Collector):
         yield policy
 
     def _counted_nodes(self) -> set[str]:
-        return self._memory.cache.nodes.copy().keys() - self._memory.board.ratings.left_out.keys()
+        return self._memory.cache.nodes.copy().keys() - self._memory.scores.ratings.left_out.keys()
 
     def _signals(self) -> Iterator[Metric]:
         states = GaugeMetricFamily(
@@ -104,7 +104,7 @@ class Gauges(Collector):
             "Age of the oldest signal value that is not yet stale.",
             labels=["resource"],
         )
-        history = self._memory.board.current_history(now=self._clock.now())
+        history = self._memory.scores.current_history(now=self._clock.now())
         counted = self._counted_nodes()
         for name in self._memory.compiled_policies.current.policy.signals.resources:
             readings = history.resources.get(name)
@@ -123,7 +123,7 @@ class Gauges(Collector):
         yield ages
 
     def _nodes(self) -> Iterator[Metric]:
-        memory, ratings = self._memory, self._memory.board.ratings
+        memory, ratings = self._memory, self._memory.scores.ratings
         nodes = GaugeMetricFamily(
             "bayplan_extender_nodes", "Number of nodes by how complete their signals are.", labels=["confidence"]
         )
@@ -142,7 +142,7 @@ class Gauges(Collector):
             "Highest estimated, not yet measured load on any node, as a contention score.",
             labels=["resource"],
         )
-        for resource, most in memory.board.largest_loads().items():
+        for resource, most in memory.scores.largest_loads().items():
             assumed.add_metric([resource], most)
         yield assumed
 
@@ -152,7 +152,7 @@ class Gauges(Collector):
         yield GaugeMetricFamily(
             "bayplan_extender_sleeping_pods",
             "Pods waiting because the filter refused every node.",
-            value=len(memory.holding.sleepers()),
+            value=len(memory.waiting_pods.sleepers()),
         )
 
     def _standings(self) -> Iterator[Metric]:
@@ -160,7 +160,7 @@ class Gauges(Collector):
 
         Exporting all nodes would take seven series for each of up to 5,000 nodes.
         """
-        standings = self._memory.board.least_buoyant(MOST_NODES)
+        standings = self._memory.scores.least_buoyant(MOST_NODES)
         buoyancy = GaugeMetricFamily(
             "bayplan_extender_node_buoyancy",
             "Buoyancy of a node, as used by filter and by prioritize.",
@@ -171,7 +171,7 @@ class Gauges(Collector):
         contention = GaugeMetricFamily(
             "bayplan_extender_node_contention", "Contention score of a node's resource.", labels=["node", "resource"]
         )
-        ratings = self._memory.board.ratings
+        ratings = self._memory.scores.ratings
         for one in standings:
             _add(buoyancy, [one.node, "filter"], one.filter_buoyancy)
             _add(buoyancy, [one.node, "prioritize"], one.score_buoyancy)
@@ -190,7 +190,7 @@ class Gauges(Collector):
             "Fraction of the pods covered by an SLO whose average value meets the objective.",
             labels=["slo"],
         )
-        for name, one in self._memory.board.readings.slacks.objectives.items():
+        for name, one in self._memory.scores.readings.slacks.objectives.items():
             slack.add_metric([name], one.slack)
             compliance.add_metric([name], one.compliance)
         yield from (slack, compliance)

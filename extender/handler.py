@@ -24,7 +24,7 @@ from extender.trackers.replicas import ReplicaTracker
 from extender.trackers.reservations import ReservationTracker
 from extender.trackers.siblings import SiblingTracker
 from extender.waiting.detours import DetourTracker
-from extender.waiting.pods import BuoyancyHolds
+from extender.waiting.pods import WaitingPods
 from extender.waiting.vetoes import Veto, VetoedPods
 from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
@@ -95,7 +95,7 @@ class HandlerState:
     compiled_policies: CompiledPolicyCache
     nodes: NodeScoreSource
     ledger: LedgerCache
-    holding: BuoyancyHolds
+    waiting_pods: WaitingPods
     clock: Clock
     plans: PlanTracker = field(default_factory=PlanTracker)
     nudged: threading.Event = field(default_factory=threading.Event)
@@ -147,11 +147,11 @@ class ExtenderHandler:
         ):
             now = self._state.clock.monotonic()
             again = now + (_NEXT_SAMPLE_AFTER if skips else _RETRY_AFTER)
-            self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
+            self._state.waiting_pods.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
         elif not decision.passed and _waits_for_headroom(pod, decision, view):
             self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
         elif decision.exempt is None:
-            self._state.holding.awaken(_key(pod))
+            self._state.waiting_pods.awaken(_key(pod))
         if _LOG.isEnabledFor(logging.DEBUG):
             refused = {reason.value: list(names) for reason, names in decision.refused.items()}
             _LOG.debug(
@@ -315,14 +315,14 @@ class ExtenderHandler:
     ) -> PlacementView:
         """Build the state needed to decide on a pod. The keyword arguments may be omitted for scoring."""
         state, compiled = self._state, self._state.compiled_policies.current
-        hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
+        waiting, records = state.waiting_pods.of(_key(pod)), state.ledger.of(owners(pod))
         return PlacementView(
             scope=compiled.scope,
             buoyancy=compiled.policy.buoyancy,
             ratings=state.nodes.ratings,
             steered=self._steered(records, compiled),
             hold_over=self._hold_left(pod, compiled) <= 0,
-            emptied=hold is not None and hold.asleep and hold.congested,
+            emptied=waiting is not None and waiting.asleep and waiting.congested,
             plan=plan,
             kept_room=kept_room,
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
@@ -370,8 +370,8 @@ class ExtenderHandler:
         return steered_nodes(records, now=self._state.clock.now(), avoid_source=avoid)
 
     def _hold_left(self, pod: Pod, compiled: CompiledPolicy) -> float:
-        hold = self._state.holding.of(_key(pod))
-        held_for = None if hold is None else self._state.clock.monotonic() - hold.since
+        waiting = self._state.waiting_pods.of(_key(pod))
+        held_for = None if waiting is None else self._state.clock.monotonic() - waiting.since
         return self._left(compiled.policy.buoyancy.max_hold, held_for, pod)
 
     def _left(self, longest: float, held_for: float | None, pod: Pod) -> float:
@@ -388,12 +388,14 @@ class ExtenderHandler:
         until = now + self._hold_left(pod, compiled)
         ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
         wakes = min([until, *(now + left for left in ends)])
-        self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested)
+        self._state.waiting_pods.refuse(
+            _key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested
+        )
 
     def _recheck(self, decision: FilterDecision) -> None:
         """Trigger a retry of the pod if a node recovered just after the filter refused that node for low buoyancy.
 
-        The pod's hold was not yet recorded at that moment, so the recovery itself did not trigger a retry.
+        The pod was not yet recorded as waiting at that moment, so the recovery itself did not trigger a retry.
         """
         low = self._state.nodes.ratings.below
         if any(name not in low for name in decision.refused[Reason.BUOYANCY]):

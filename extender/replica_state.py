@@ -22,7 +22,7 @@ from extender.trackers.replicas import ReplicaTracker
 from extender.trackers.reservations import ReservationTracker
 from extender.trackers.siblings import SiblingTracker
 from extender.waiting.detours import DetourTracker
-from extender.waiting.pods import BuoyancyHolds
+from extender.waiting.pods import WaitingPods
 from extender.waiting.vetoes import VetoedPods
 from policies.values import cluster
 from policies.values.cluster import Node
@@ -45,12 +45,12 @@ class ReplicaState:
 
     compiled_policies: CompiledPolicyCache
     cache: PodAndNodeCache
-    board: NodeScoreCache
+    scores: NodeScoreCache
     plans: PlanTracker
     nudged: threading.Event
     ledger: LedgerCache = field(default_factory=LedgerCache)
     reports: ReportTotals = field(default_factory=ReportTotals)
-    holding: BuoyancyHolds = field(default_factory=BuoyancyHolds)
+    waiting_pods: WaitingPods = field(default_factory=WaitingPods)
     vetoes: VetoedPods = field(default_factory=VetoedPods)
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
@@ -68,15 +68,15 @@ class ReplicaState:
         object.__setattr__(self, "siblings", SiblingTracker(self.replicas))
         object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
         object.__setattr__(
-            self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
+            self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.scores.ratings.left_out)
         )
 
     @staticmethod
     def under(compiled: CompiledPolicy) -> "ReplicaState":
         """Return the initial state of a replica under this policy."""
         compiled_policies, cache, nudged = CompiledPolicyCache(compiled), PodAndNodeCache(), threading.Event()
-        board, plans = NodeScoreCache(cache, compiled_policies, freed=nudged), PlanTracker(cache, nudged=nudged)
-        return ReplicaState(compiled_policies=compiled_policies, cache=cache, board=board, plans=plans, nudged=nudged)
+        scores, plans = NodeScoreCache(cache, compiled_policies, freed=nudged), PlanTracker(cache, nudged=nudged)
+        return ReplicaState(compiled_policies=compiled_policies, cache=cache, scores=scores, plans=plans, nudged=nudged)
 
 
 def watched_kinds(namespace: str, pods: WatchedKind[Pod] = LEAN_PODS) -> tuple[WatchedKind[Any], ...]:
@@ -109,7 +109,7 @@ class WatchDispatcher:
             self.memory.plans.leader(change.after, now=self.clock.monotonic())
         elif change.kind == REPORTS:
             self.memory.reports.put(change.after or {})
-            self.memory.board.tolerances = self.memory.reports.status.tolerances
+            self.memory.scores.tolerances = self.memory.reports.status.tolerances
 
     def _pod(self, before: Pod | None, after: Pod | None) -> None:
         now = self.clock.now()
@@ -127,10 +127,10 @@ class WatchDispatcher:
             self.memory.pins.pod_changed(pod.uid)
             self.memory.detours.preferences.pod_changed(pod.uid)
         if node is not None:
-            self.memory.board.turn(node)
+            self.memory.scores.turn(node)
         settled = before if after is None else after if after.node is not None else None
         if settled is not None:
-            self.memory.holding.forget(settled.uid)
+            self.memory.waiting_pods.forget(settled.uid)
             self.memory.detours.forget(settled.uid)
             self.memory.siblings.forget(settled.uid)
             self.memory.vetoes.forget(settled.uid)

@@ -105,52 +105,52 @@ class ExtenderService:
     With a simulated clock, call `step` instead of `start`.
     """
 
-    def __init__(self, around: ExtenderDependencies) -> None:
-        self._around = around
+    def __init__(self, deps: ExtenderDependencies) -> None:
+        self._deps = deps
         self._stopping = threading.Event()
         self._draining = threading.Event()
         self._threads: list[threading.Thread] = []
         self._stepped = False
-        self.health = Health(around.clock)
-        self.memory = ReplicaState.under(self._compile(around.policy_file.current))
-        self._clock = ServerTime(around.clock)
-        self._api = TimedApi(around.api, self._clock)
+        self.health = Health(deps.clock)
+        self.memory = ReplicaState.under(self._compile(deps.policy_file.current))
+        self._clock = ServerTime(deps.clock)
+        self._api = TimedApi(deps.api, self._clock)
         self._handler = self._make_handler()
         self._waker = self._make_waker()
-        self._standby = Standby(around.clock, spare=self._is_spare)
+        self._standby = Standby(deps.clock, spare=self._is_spare)
         self._election = self._follow_election()
-        sources = self._open(around.policy_file.current)
+        sources = self._open(deps.policy_file.current)
         self._poller = Poller(
             self.memory, sources, clock=self._clock, asks_at=self._clock.latest, standby=self._standby
         )
         self._ager = SignalExpirer(self.memory, clock=self._clock)
-        self._idler = Idler(around.clock, busy=self._is_busy)
-        self._lease_idler = Idler(around.clock, busy=self._acknowledges)
+        self._idler = Idler(deps.clock, busy=self._is_busy)
+        self._lease_idler = Idler(deps.clock, busy=self._acknowledges)
         self._watch = self._follow()
-        self._holds = HoldWatch(self._api, self.memory, namespace=around.namespace, clock=around.clock)
+        self._holds = HoldWatch(self._api, self.memory, namespace=deps.namespace, clock=deps.clock)
         self._prober = Prober(
-            around.run_probes,
-            policy=lambda: around.policy_file.current.policy,
+            deps.run_probes,
+            policy=lambda: deps.policy_file.current.policy,
             targets=self._targets,
-            clock=around.clock,
+            clock=deps.clock,
         )
-        replica = Replica(around.namespace, around.identity)
+        replica = Replica(deps.namespace, deps.identity)
         # Use the API server's clock, so that one read of the Lease shows whether this replica is alive.
         server_time = self._watch.server_time
         self._lease = ReplicaLease(
             TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
         )
         self.readiness = self._make_readiness()
-        gauges = Gauges(self.memory, around.policy_file, clock=self._clock, standby=self.readiness.standby)
+        gauges = Gauges(self.memory, deps.policy_file, clock=self._clock, standby=self.readiness.standby)
         self.memory.metrics.registry.register(GuardedCollector(self.health, *gauges.groups()))
         self.memory.metrics.registry.register(CrashCollector("extender", self.health))
-        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=around.clock, on_call=self._standby.use)
-        self.admin = None if around.admin_port is None else self._listen(around.admin_host, around.admin_port)
+        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=deps.clock, on_call=self._standby.use)
+        self.admin = None if deps.admin_port is None else self._listen(deps.admin_host, deps.admin_port)
 
     def start(self) -> None:
         """Start the threads that watch, poll, renew the Lease and serve the admin listener."""
         sys.setswitchinterval(_SWITCH_EVERY)
-        self._around.policy_file.listen(self.use_policy)
+        self._deps.policy_file.listen(self.use_policy)
         self._watch.start(self._stopping)
         for name, task in self._tasks().items():
             thread = threading.Thread(target=self._supervise, args=(name, task), name=name, daemon=True)
@@ -171,7 +171,7 @@ class ExtenderService:
                 self.memory.siblings.read_watches = partial(self._watch.step, self._stopping)
                 self._waker.wake_untracked_pods()
             self._poller.step()
-        if self._around.page:
+        if self._deps.page:
             self._holds.step(self._stopping)
         self._ager.step()
         self.memory.plans.step(self._clock.monotonic())
@@ -193,7 +193,7 @@ class ExtenderService:
         for thread in self._threads:
             thread.join(within)
         self._poller.sources.close()
-        self._around.close()
+        self._deps.close()
         self._watch.join(within)
 
     def explain(self, namespace: str, name: str, scheduler: str = "") -> dict[str, Any] | None:
@@ -210,15 +210,15 @@ class ExtenderService:
             return {"error": _WAKING}
         pod = replace(pod, scheduler_name=scheduler or pod.scheduler_name)
         objects = dict(self.memory.cache.nodes)
-        known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.board, objects=objects)
+        known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.scores, objects=objects)
         return known | {"policyHash": self.memory.compiled_policies.current.digest}
 
     def nodes(self) -> dict[str, Any]:
         """Describe every known node, independent of any pod."""
         if not self._refresh():
             return {"error": _WAKING}
-        board = self.memory.board
-        rows = describe_nodes(dict(self.memory.cache.nodes), board.ratings, board.standing)
+        scores = self.memory.scores
+        rows = describe_nodes(dict(self.memory.cache.nodes), scores.ratings, scores.standing)
         return {"nodes": rows, "policyHash": self.memory.compiled_policies.current.digest}
 
     def use_policy(self, loaded: LoadedPolicy) -> None:
@@ -231,7 +231,7 @@ class ExtenderService:
             self._watch.decode_again(self._pod_kind())
         self._standby.use()  # every replica tries a new policy's queries
         self._poller.hurry()
-        self.memory.board.follow(before.signals, now=self._clock.now())
+        self.memory.scores.follow(before.signals, now=self._clock.now())
         self.memory.nudged.set()
         self._stir()
         if old is not self._poller.sources:
@@ -243,7 +243,9 @@ class ExtenderService:
 
     def _is_busy(self) -> bool:
         plans = self.memory.plans
-        return bool(plans.active_plan.obeyed or plans.waiting or plans.preempting or self.memory.holding.sleepers())
+        return bool(
+            plans.active_plan.obeyed or plans.waiting or plans.preempting or self.memory.waiting_pods.sleepers()
+        )
 
     def _acknowledges(self) -> bool:
         """Return whether the Lease's annotations may change without a watch event."""
@@ -251,7 +253,7 @@ class ExtenderService:
 
     def _tasks(self) -> dict[str, Task]:
         serving: dict[str, Task] = {} if self.admin is None else {"admin": self.admin.run}
-        if self._around.page:
+        if self._deps.page:
             serving["drains"] = self._holds.run
         if self._election is not None:
             serving["election"] = self._election.reflector.run
@@ -261,7 +263,7 @@ class ExtenderService:
             "pins": self._step_pins,
             "plans": self._step_plans,
             "poll": self._poll,
-            "policy": self._around.policy_file.run,
+            "policy": self._deps.policy_file.run,
             "queries": self._prober.run,
             "settle": self._freeze_heap,
             "wake": partial(self._waker.run, idler=self._idler),
@@ -269,7 +271,7 @@ class ExtenderService:
 
     def _supervise(self, name: str, task: Task) -> None:
         stop = self._stopping
-        supervise(name, lambda: task(stop), stop=stop, health=self.health, clock=self._around.clock)
+        supervise(name, lambda: task(stop), stop=stop, health=self.health, clock=self._deps.clock)
 
     def _poll(self, stop: threading.Event) -> None:
         """Poll the signal sources, starting once the nodes are synced.
@@ -287,8 +289,8 @@ class ExtenderService:
 
         The first renewal waits briefly for the caches to sync, so that a quick restart does not abort a plan.
         """
-        ends = self._around.clock.monotonic() + _KNOWS_WITHIN
-        while not self._watch.synced and self._around.clock.monotonic() < ends and not stop.wait(_LOOKS_EVERY):
+        ends = self._deps.clock.monotonic() + _KNOWS_WITHIN
+        while not self._watch.synced and self._deps.clock.monotonic() < ends and not stop.wait(_LOOKS_EVERY):
             pass
         while not stop.is_set():
             if self._only_shows():
@@ -308,18 +310,18 @@ class ExtenderService:
         if self.memory.compiled_policies.current.policy.signals.source != "prometheus":
             return False
         if self._only_shows():
-            return self._around.admin_port is not None
+            return self._deps.admin_port is not None
         return self._election is not None and self._election.is_held_elsewhere()
 
     def _refresh(self) -> bool:
         return self._standby.refresh(within=_WAKES_WITHIN)
 
     def _follow_election(self) -> SchedulerLease | None:
-        around = self._around
-        if not around.scheduler_lease:
+        deps = self._deps
+        if not deps.scheduler_lease:
             return None
-        pod, use = (around.namespace, around.identity), self._standby.use
-        return SchedulerLease(self._api, around.scheduler_lease, own_pod=pod, clock=around.clock, on_handover=use)
+        pod, use = (deps.namespace, deps.identity), self._standby.use
+        return SchedulerLease(self._api, deps.scheduler_lease, own_pod=pod, clock=deps.clock, on_handover=use)
 
     def _step_plans(self, stop: threading.Event) -> None:
         while not self._idler.wait(stop, _PLANS_EVERY):
@@ -357,18 +359,18 @@ class ExtenderService:
                 return
 
     def _compile(self, loaded: LoadedPolicy) -> CompiledPolicy:
-        return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=self._around.namespace)
+        return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=self._deps.namespace)
 
     def _open(self, loaded: LoadedPolicy) -> Sources:
         cache = self.memory.cache
-        return self._around.open_sources(
+        return self._deps.open_sources(
             SignalSourceConfig(
                 policy=loaded.policy,
                 inventory=lambda: Inventory(nodes=dict(cache.nodes), bound=cache.pods),
                 pods=cache.pods,
                 health=self.health,
                 clock=self._clock,
-                by_workload=self._around.page,
+                by_workload=self._deps.page,
                 rests=self._standby.rests,
             )
         )
@@ -384,10 +386,10 @@ class ExtenderService:
 
     def _follow(self) -> ClusterWatch:
         settings = WatchSettings(
-            kinds=watched_kinds(self._around.namespace, self._pod_kind()),
+            kinds=watched_kinds(self._deps.namespace, self._pod_kind()),
             server_time=self._clock,
             health=self.health,
-            clock=self._around.clock,
+            clock=self._deps.clock,
         )
         dispatch = WatchDispatcher(memory=self.memory, clock=self._clock, election=self._election)
 
@@ -406,11 +408,11 @@ class ExtenderService:
             self.memory.metrics.registry,
             self.explain,
             nodes=self.nodes,
-            private_diagnostics=self._around.private_diagnostics,
+            private_diagnostics=self._deps.private_diagnostics,
         )
-        if self._around.page:
+        if self._deps.page:
             reader = FrameReader(self.memory, paced=True, holds=self._holds)
-            title = f"{self._around.namespace}/{self._around.identity}"
+            title = f"{self._deps.namespace}/{self._deps.identity}"
             page = LivePage(reader, title=title, clock=self._clock, warnings=self._warnings, on_view=self._refresh)
             app.register_blueprint(page.routes)
         return AdminServer(app, host=host, port=port)
@@ -427,11 +429,11 @@ class ExtenderService:
         return ExtenderHandler(
             HandlerState(
                 compiled_policies=memory.compiled_policies,
-                nodes=memory.board,
+                nodes=memory.scores,
                 node_objects=memory.cache.nodes,
-                congests=lambda pod, node: memory.board.congests(pod, node, records=memory.ledger.of(owners(pod))),
+                congests=lambda pod, node: memory.scores.congests(pod, node, records=memory.ledger.of(owners(pod))),
                 ledger=memory.ledger,
-                holding=memory.holding,
+                waiting_pods=memory.waiting_pods,
                 plans=memory.plans,
                 clock=self._clock,
                 nudged=memory.nudged,
@@ -447,7 +449,7 @@ class ExtenderService:
         )
 
     def _make_waker(self) -> Waker:
-        own_pod = OwnPod(self._around.namespace, self._around.identity)
+        own_pod = OwnPod(self._deps.namespace, self._deps.identity)
         vetoed = VetoWaker(
             self._api, self.memory, node_to_preempt_on=self._handler.node_to_preempt_on, clock=self._clock
         )
@@ -474,24 +476,24 @@ class ExtenderService:
             conditions={
                 "nodes and pods are known": self._knows_cluster,
                 "own Lease is renewed": lambda: self._only_shows() or self._lease.fresh,
-                "TLS files can be used": lambda: not self._around.tls_trouble(),
+                "TLS files can be used": lambda: not self._deps.tls_trouble(),
                 "not stopping": lambda: not self._draining.is_set(),
                 "own PDB blocks no drain": lambda: (
-                    not is_kept_in_vain(self.memory.cache, namespace=self._around.namespace, name=self._around.identity)
+                    not is_kept_in_vain(self.memory.cache, namespace=self._deps.namespace, name=self._deps.identity)
                 ),
             },
             remarks=lambda: dict.fromkeys(self._remarks()),
             plan=lambda: self.memory.plans.active_plan.version,
-            resources=lambda: self.memory.board.coverage.describe(self._resources()),
+            resources=lambda: self.memory.scores.coverage.describe(self._resources()),
             awaits_signals=self._awaits_signals,
             standby=lambda: self._standby.outdated,
         )
 
     def _awaits_signals(self) -> bool:
-        board = self.memory.board
-        if board.readings.history.failures or self._poller.sources.troubles() or self._prober.findings():
+        scores = self.memory.scores
+        if scores.readings.history.failures or self._poller.sources.troubles() or self._prober.findings():
             return False
-        known = board.coverage.ever.union(board.coverage.unsupported)
+        known = scores.coverage.ever.union(scores.coverage.unsupported)
         return self._prober.findings() is None or not known.issuperset(self._resources())
 
     def _resources(self) -> list[str]:
@@ -502,10 +504,10 @@ class ExtenderService:
             yield from self.memory.plans.active_plan.remarks()
             yield from self.memory.plans.sampling.remarks(self._clock.monotonic())
         yield from (f"{kind}: {words}" for kind, words in self._watch.troubles().items())
-        failures = (*self.memory.board.readings.history.failures.items(), *self._poller.sources.troubles().items())
-        unmeasured = self.memory.board.coverage.remarks(self._resources())
+        failures = (*self.memory.scores.readings.history.failures.items(), *self._poller.sources.troubles().items())
+        unmeasured = self.memory.scores.coverage.remarks(self._resources())
         of_signals = (*starmap(prefixed, failures), *self._prober.remarks(), *unmeasured)
         for text in () if self._standby.outdated else of_signals:
             yield with_cause(text, cause_of(text) or RemarkCause.SIGNALS)
-        troubles = (self._around.policy_file.trouble, self._waker.trouble, self._lease.trouble)
-        yield from (text for text in (*troubles, self._waker.nomination_trouble, self._around.tls_trouble()) if text)
+        troubles = (self._deps.policy_file.trouble, self._waker.trouble, self._lease.trouble)
+        yield from (text for text in (*troubles, self._waker.nomination_trouble, self._deps.tls_trouble()) if text)

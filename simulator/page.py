@@ -214,7 +214,7 @@ class _PassiveReplica:
         """Return the errors of watches and queries."""
         return {
             **self._watch.troubles(),
-            **self.memory.board.readings.history.failures,
+            **self.memory.scores.readings.history.failures,
             **self._poller.sources.troubles(),
         }
 

@@ -143,17 +143,17 @@ class PodVerdicts:
         for pod, refusal in self.held:
             way_out = self.ways_out[pod.uid]
             names[refusal.rail, way_out.reason, way_out.remedy].append(str(pod))
-        holds = [
+        groups = [
             ProtectedPods(
                 rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods))
             )
             for (rail, reason, remedy), pods in names.items()
         ]
-        holds.sort(key=lambda hold: (-hold.pods, hold.remedy is None, hold.reason))
+        groups.sort(key=lambda group: (-group.pods, group.remedy is None, group.reason))
         with_volumes = [pod for pod, refusal in self.held if refusal.rail == LOCAL_STORAGE]
         releases = find_releases([pod for pod in with_volumes if not self._refusal_by_layout(pod)], self.context)
         movable = len(self.movable)
-        return Mobility(pods=movable + len(self.held), movable=movable, holds=tuple(holds), releases=tuple(releases))
+        return Mobility(pods=movable + len(self.held), movable=movable, holds=tuple(groups), releases=tuple(releases))
 
 
 def find_mobility(

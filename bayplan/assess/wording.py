@@ -108,7 +108,7 @@ def sections(assessment: Assessment) -> list[Section]:
             if gain and not why_gain_is_open(assessment)
             else []
         ),
-        *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
+        *([Section(f"{movable}, DaemonSets aside", [*map(_protected_pods, mobility.holds)])] if mobility.pods else []),
         *([_releases(mobility.releases)] if mobility.releases else []),
         *_losses(assessment.workloads),
         *_reviews(assessment.workloads),
@@ -287,9 +287,14 @@ def _harm(pods: Mapping[str, int]) -> str:
     return text + (f", {unknown} not known" if unknown else "")
 
 
-def _hold(hold: ProtectedPods) -> Detail:
-    notes = [hold.remedy] if hold.remedy else []
-    return Detail(f"{hold.pods} kept by {hold.reason}", f", such as {hold.example}", notes, kept_pods=hold.pods)
+def _protected_pods(protected: ProtectedPods) -> Detail:
+    notes = [protected.remedy] if protected.remedy else []
+    return Detail(
+        f"{protected.pods} kept by {protected.reason}",
+        f", such as {protected.example}",
+        notes,
+        kept_pods=protected.pods,
+    )
 
 
 def _losses(rows: Sequence[WorkloadRow]) -> Iterator[Section]:

@@ -110,8 +110,8 @@ def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_ru
         return True
     given_back, left, reasons = list[Pod](), pods, dict[str, str]()
     for namespace in ledgers:
-        keeper = LedgerStore(api, namespace=namespace, writer="", clock=SystemClock())
-        undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
+        ledger_store = LedgerStore(api, namespace=namespace, writer="", clock=SystemClock())
+        undoer = Undoer(api, ledger_store=ledger_store, clock=SystemClock(), namespace=namespace, leads=lambda: True)
         more, left = undoer.give_back_all("`bayplan give-back` was run")
         given_back += more
         reasons |= {uid: f": {why}" for uid, why in undoer.stalled.items()}

@@ -140,9 +140,9 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
     names.update(policy.enforce or (), policy.drains.enforce or ())
     moved, held = ({*filter(test, names)} for test in (policy.acts_in, policy.holds_drains_in))
     may_move, may_hold = ({*filter(test, names)} for test in (reach.admits_moves, reach.admits_drains))
-    for doing, shut in (("moves pods", moved - may_move), ("holds drains", held - moved - may_hold)):
-        if shut:
-            yield error(f"the policy {doing} in {_places(shut)}, but the fence {REACH} refuses that", _FOLLOW)
+    for doing, refused in (("moves pods", moved - may_move), ("holds drains", held - moved - may_hold)):
+        if refused:
+            yield error(f"the policy {doing} in {_places(refused)}, but the fence {REACH} refuses that", _FOLLOW)
     if wider := (may_move - moved) | (may_hold - held - moved):
         seen = f"the fence {REACH} admits more than the policy asks for in {_places(wider)}"
         if policy.eviction.mode == "observe" and (policy.enforce or policy.drains.enforce):
@@ -170,8 +170,8 @@ def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterato
         f"{_BY_HELM}\nwith Kustomize, use the patch of deploy/components/protected-namespaces "
         f"with the list {json.dumps(sorted(wanted))}"
     )
-    if shut := sorted(filter(policy.acts_in, reach.protected - wanted)):
-        yield error(f"the policy moves pods in {', '.join(shut)}, but the fence {REACH} refuses that", fix)
+    if refused := sorted(filter(policy.acts_in, reach.protected - wanted)):
+        yield error(f"the policy moves pods in {', '.join(refused)}, but the fence {REACH} refuses that", fix)
     if unfenced := sorted(filter(reach.admits_moves, wanted) if reach.has_lists else wanted - reach.protected):
         yield note(f"the policy protects {', '.join(unfenced)}, but the fence {REACH} does not", fix)
 

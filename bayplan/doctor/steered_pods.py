@@ -76,9 +76,9 @@ def check_gates(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_landings(installation: InstallationReader) -> Iterator[Finding]:
     """Report steered replacements that landed on no checked node, or a cluster so large that they will."""
-    keeper = LedgerStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
+    ledger_store = LedgerStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
     try:
-        records = sorted(keeper.read().records, key=lambda one: -one.at)
+        records = sorted(ledger_store.read().records, key=lambda one: -one.at)
     except LedgerUnreadable as problem:
         raise CannotCheckError(str(problem), "run as a user who may list evictionrecords") from problem
     landed = [one for one in records if one.reserved_for is not None and landed_on(one, one.verification)][:_LAST_MOVES]

@@ -1,4 +1,4 @@
-"""Keeps the latest answer to "which nodes could go", and solves again only when that may give another one."""
+"""Caches the latest answer to "which nodes could go", and solves again only when that may give another one."""
 
 import logging
 import math
@@ -63,13 +63,13 @@ class Answers:
         """Solve at the next opportunity, if the cluster has changed."""
         self._due_at = -math.inf
 
-    def refresh(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
+    def refresh(self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
         """Return the latest answer, after solving again if that is due.
 
         Raises:
             CancelledError: the solve gave way to another plan.
         """
-        at, latest = inquiry.deps.clock.monotonic(), self.latest
+        at, latest = request_solver.deps.clock.monotonic(), self.latest
         dip = self._peaks.record(question.context, at=at)
         measured = len(fully_measured(question.measured))
         due = at >= self._due_at or measured > _MORE_MEASURED * self._measured
@@ -78,9 +78,9 @@ class Answers:
         state = f"{_state_of(question)} {dip}"
         if latest is None or state != self._state or _may_pass(latest) or at - self._solved_at >= _SOLVE_ANYWAY:
             widened = replace(question, context=with_wider_margin(question.context, dip))
-            answer = explain_dip(self._find(inquiry, _input_of(widened, closed)), dip)
+            answer = explain_dip(self._find(request_solver, _input_of(widened, closed)), dip)
             if dip and not {*closed} <= {*answer.names}:  # closed nodes need only the plain margin
-                answer = self._find(inquiry, replace(_input_of(question, closed), only=frozenset(closed)))
+                answer = self._find(request_solver, replace(_input_of(question, closed), only=frozenset(closed)))
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
@@ -89,7 +89,9 @@ class Answers:
         self._due_at, self._measured = at + _SOLVE_EVERY, measured
         return latest
 
-    def find_single(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
+    def find_single(
+        self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]
+    ) -> Consolidation:
         """Return an answer with one node besides the closed ones. It is solved once for each whole answer.
 
         Raises:
@@ -98,10 +100,10 @@ class Answers:
         if self._single is None:
             whole = _input_of(replace(question, context=with_wider_margin(question.context, self._dip)), closed)
             limit = min(question.time_limit, _REPAIR_SECONDS)
-            self._single = self._find(inquiry, replace(whole, most_nodes=len(closed) + 1, time_limit=limit))
+            self._single = self._find(request_solver, replace(whole, most_nodes=len(closed) + 1, time_limit=limit))
         return self._single
 
-    def repair(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
+    def repair(self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
         """Find new moves for the closed nodes alone, sparing the other nodes of the whole answer if possible.
 
         Raises:
@@ -111,15 +113,15 @@ class Answers:
             _input_of(question, closed), only=frozenset(closed), time_limit=min(question.time_limit, _REPAIR_SECONDS)
         )
         spared = frozenset(() if self.latest is None else self.latest.names).difference(closed)
-        answer = self._find(inquiry, replace(small, avoid=spared))
+        answer = self._find(request_solver, replace(small, avoid=spared))
         if spared and len(answer.nodes) < len(closed):
             self.expire()
-            answer = self._find(inquiry, small)
+            answer = self._find(request_solver, small)
         return answer
 
-    def _find(self, inquiry: RequestSolver, question: ConsolidationInput) -> Consolidation:
-        queue, stop = inquiry.queue, StopOnRequest(inquiry.queue)
-        solver = _RememberingSolver(inquiry.solver.solver(), inquiry.deps, self._searched)
+    def _find(self, request_solver: RequestSolver, question: ConsolidationInput) -> Consolidation:
+        queue, stop = request_solver.queue, StopOnRequest(request_solver.queue)
+        solver = _RememberingSolver(request_solver.solver.solver(), request_solver.deps, self._searched)
         queue.solving(CONSOLIDATION)
         try:
             answer = find_checking_surges_last(question, partial(find_consolidation, stop=stop, solver=solver))

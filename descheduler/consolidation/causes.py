@@ -204,7 +204,7 @@ class _Trial:
         if limits is not None:
             use, left = request[limits.resource], free[limits.resource]
             kept = limits.ceilings < limits.common
-            yield _Objection(StayReason.HEADROOM, limits.keepers, (kept & (left < use)) | limits.exceeded)
+            yield _Objection(StayReason.HEADROOM, limits.limited_by, (kept & (left < use)) | limits.exceeded)
             if item in limits.brought:
                 limit, name = limits.brought[item]
                 placed = self._free[limits.resource] - left

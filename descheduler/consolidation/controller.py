@@ -1,6 +1,6 @@
 """The controller of consolidation: it closes the cheapest nodes and submits their moves as plans.
 
-`answers.py` says which nodes could go, and `handover.py` opens closed nodes again.
+`cache.py` says which nodes could go, and `closed_nodes.py` opens closed nodes again.
 """
 
 import logging
@@ -62,7 +62,7 @@ class Consolidator:
     searches must measure by name.
     """
 
-    keeper: ClosedNodeController
+    closed_nodes: ClosedNodeController
     answers: Answers = field(default_factory=Answers)
     _moves: dict[str, tuple[Move, ...]] = field(default_factory=dict)
     _doubted_at: dict[str, float] = field(default_factory=dict)
@@ -74,33 +74,35 @@ class Consolidator:
     _named: list[str] = field(default_factory=list, init=False)
     _when_found: FreeRoom | None = field(default=None, init=False)
 
-    def serve(self, inquiry: RequestSolver) -> PlanningResult:
+    def serve(self, solver: RequestSolver) -> PlanningResult:
         """Take the next step, which is a plan only while a closed node has pods that may move."""
-        decided = self.decide(inquiry)
+        decided = self.decide(solver)
         if isinstance(decided, PlanningResult):
             return decided
-        result = PlanRun(replace(inquiry, request=replace(inquiry.request, purpose=decided))).plain()
-        self.learn(result, by_hand=inquiry.memory.recovery.stopped_by_hand(inquiry.deps.reader.now()))
+        result = PlanRun(replace(solver, request=replace(solver.request, purpose=decided))).plain()
+        self.learn(result, by_hand=solver.memory.recovery.stopped_by_hand(solver.deps.reader.now()))
         return result
 
-    def decide(self, inquiry: RequestSolver) -> EmptyNodes | PlanningResult:
+    def decide(self, solver: RequestSolver) -> EmptyNodes | PlanningResult:
         """Return the moves of the next plan, or else what was done or is awaited."""
-        deps = inquiry.deps
-        if self.keeper.can_close and not deps.leads():
+        deps = solver.deps
+        if self.closed_nodes.can_close and not deps.leads():
             return PlanningResult(outcome=STANDBY)
-        question = inquiry.question(inquiry.loaded.policy.plan.time_limit, observing=False)
+        question = solver.question(solver.loaded.policy.plan.time_limit, observing=False)
         if isinstance(question, PlanningResult):
             return question
         question = replace(question, context=for_consolidation(question.context))
-        held = self.keeper.held() & question.context.cluster.nodes.keys()
+        held = self.closed_nodes.held() & question.context.cluster.nodes.keys()
         names = (name for name in (*self._moves, *sorted(held)) if name in held)  # in the order of their closing
         self._moves = {name: outstanding(self._moves.get(name, ()), question.context) for name in names}
         try:
-            decided = self._decide(inquiry, self._with_named_pods(inquiry, question))
+            decided = self._decide(solver, self._with_named_pods(solver, question))
         except CancelledError:
             return PlanningResult(outcome=CANCELLED)
-        self.keeper.last_pods = frozenset(one.uid for moves in self._moves.values() for one in moves if one.by_drain)
-        self._publish(inquiry, decided)
+        self.closed_nodes.last_pods = frozenset(
+            one.uid for moves in self._moves.values() for one in moves if one.by_drain
+        )
+        self._publish(solver, decided)
         return decided
 
     def learn(self, result: PlanningResult, *, by_hand: bool) -> None:
@@ -114,35 +116,35 @@ class Consolidator:
             self._failures = 0
             self._give_up(self._planned, f"{why}: {result.detail}")
 
-    def _decide(self, inquiry: RequestSolver, question: SolveInput) -> EmptyNodes | PlanningResult:
+    def _decide(self, solver: RequestSolver, question: SolveInput) -> EmptyNodes | PlanningResult:
         policy = question.context.policy
-        if not policy.consolidates or not self.keeper.can_close:
-            found = summarize(self.answers.refresh(inquiry, question, ()))
+        if not policy.consolidates or not self.closed_nodes.can_close:
+            found = summarize(self.answers.refresh(solver, question, ()))
             if policy.consolidates:
                 _LOG.warning("%s", SINGLE_RUN)
             return PlanningResult(outcome=OBSERVED, detail=f"{found}; {SINGLE_RUN}" if policy.consolidates else found)
-        context = replace(question.context, controls=inquiry.deps.controls.read(policy))
-        if self._moves and (decided := self._empty_closed(inquiry, question, context)) is not None:
+        context = replace(question.context, controls=solver.deps.controls.read(policy))
+        if self._moves and (decided := self._empty_closed(solver, question, context)) is not None:
             return decided
-        answer = self.answers.refresh(inquiry, question, self._moves)
-        why = self._why_not_close(inquiry, context) if answer.nodes else ""
-        return self._close_any(inquiry, question, context, answer) if why is None else _waiting(why)
+        answer = self.answers.refresh(solver, question, self._moves)
+        why = self._why_not_close(solver, context) if answer.nodes else ""
+        return self._close_any(solver, question, context, answer) if why is None else _waiting(why)
 
     # ------------------------------------------------------------------ emptying the closed nodes
 
     def _empty_closed(
-        self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext
+        self, solver: RequestSolver, question: SolveInput, context: EvictionContext
     ) -> EmptyNodes | PlanningResult | None:
         """Return the next plan for the closed nodes, or why it must wait. Return None if they are all empty."""
-        at = inquiry.deps.clock.monotonic()
+        at = solver.deps.clock.monotonic()
         waited_for, decided = self._waits_for, self._next_plan(context)
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
-            refusal = self._check(inquiry, question, self._moves, self._when_found)
+            refusal = self._check(solver, question, self._moves, self._when_found)
             if refusal is not None and refusal.rail == UNKNOWN_LOAD:
                 return _waiting(f"a closed node waits: {refusal.message}")
             if refusal is not None:
-                repaired = self._repair(inquiry, self._with_named_pods(inquiry, question))
+                repaired = self._repair(solver, self._with_named_pods(solver, question))
                 return self._next_plan(context) if repaired else _waiting("no safe moves were found for a closed node")
             self._doubted_at.clear()
         return decided
@@ -160,7 +162,7 @@ class Consolidator:
                 self._give_up(name, found.failure.message)
             elif seconds_needed(moves, context) > left:
                 self._give_up(name, f"its {format_count(len(moves), 'move')} would not end before its deadline")
-            elif (pod := pod_that_needs(name, self.keeper.misses.counted, context)) is not None:
+            elif (pod := pod_that_needs(name, self.closed_nodes.misses.counted, context)) is not None:
                 waiting = waiting or _waiting(f"{name} is not emptied while {pod} misses its objective on {pod.node}")
             elif found.moves:
                 self._planned = name
@@ -176,7 +178,7 @@ class Consolidator:
 
     def _check(
         self,
-        inquiry: RequestSolver,
+        solver: RequestSolver,
         question: SolveInput,
         moves: dict[str, tuple[Move, ...]],
         when_found: FreeRoom | None = None,
@@ -184,7 +186,7 @@ class Consolidator:
         """Return why these moves no longer empty their nodes safely, by their pods' own use, or None."""
         context, every = question.context, [move for each in moves.values() for move in each]
         pods = [context.cluster.pods[move.uid] for move in every if move.uid in context.cluster.pods]
-        samples = inquiry.deps.measure(pods).samples
+        samples = solver.deps.measure(pods).samples
         if samples.failure is not None:
             return Refusal(UNKNOWN_LOAD, f"the use of its pods could not be read: {samples.failure}")
         measured = question.measured.with_use(samples.use)
@@ -195,23 +197,23 @@ class Consolidator:
             self._named = [*dict.fromkeys((*named, *self._named))][:_MOST_NAMED]
         return refusal
 
-    def _with_named_pods(self, inquiry: RequestSolver, question: SolveInput) -> SolveInput:
+    def _with_named_pods(self, solver: RequestSolver, question: SolveInput) -> SolveInput:
         """Add the own use of the pods whose moves were refused, or a search would propose them again."""
         pods = question.context.cluster.pods
         self._named = [uid for uid in self._named if uid in pods]
         if not self._named:
             return question
-        use = inquiry.deps.measure([pods[uid] for uid in self._named]).samples.use
+        use = solver.deps.measure([pods[uid] for uid in self._named]).samples.use
         return replace(question, measured=question.measured.with_use(use))
 
-    def _repair(self, inquiry: RequestSolver, question: SolveInput) -> bool:
+    def _repair(self, solver: RequestSolver, question: SolveInput) -> bool:
         """Find new moves for the closed nodes. Return False if one of them cannot be emptied.
 
         Such a node is given up at once if a pod pins it for good. Otherwise it gets a second chance a minute later,
         since a pod's start or a gap in the metrics may be the cause.
         """
-        at, closed = inquiry.deps.clock.monotonic(), list(self._moves)
-        answer = self.answers.repair(inquiry, question, closed)
+        at, closed = solver.deps.clock.monotonic(), list(self._moves)
+        answer = self.answers.repair(solver, question, closed)
         if answer.failure:
             return False
         self._moves |= group_by_node(answer)
@@ -228,42 +230,42 @@ class Consolidator:
     def _give_up(self, name: str, why: str) -> None:
         self._moves.pop(name, None)
         self.answers.expire()
-        self.keeper.give_up(name, f"it can no longer be emptied: {why}")
+        self.closed_nodes.give_up(name, f"it can no longer be emptied: {why}")
 
     # ------------------------------------------------------------------ closing another node
 
-    def _why_not_close(self, inquiry: RequestSolver, context: EvictionContext) -> str | None:
-        if inquiry.deps.clock.monotonic() < self._forbidden_until:
+    def _why_not_close(self, solver: RequestSolver, context: EvictionContext) -> str | None:
+        if solver.deps.clock.monotonic() < self._forbidden_until:
             return NO_RIGHT
         closed = [node.name for node in context.cluster.nodes.values() if is_closed(node)]
         if len(closed) >= (most := context.policy.plan.consolidation.max_nodes):
             return f"{format_count(len(closed), 'node')} closed, plan.consolidation.maxNodes is {most}"
         if leaving := sorted({*closed} - self._moves.keys()):
             return f"{leaving[0]} is about to be removed or opened"
-        if why := inquiry.deps.replicas.absent() or why_plans_would_miss(context):
+        if why := solver.deps.replicas.absent() or why_plans_would_miss(context):
             return why
         halt = next(cluster_halts(context), None)
         return None if halt is None else str(halt)
 
     def _close_any(
-        self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
+        self, solver: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
     ) -> PlanningResult:
         """Close a node of the answer or, if none can go first, the best node that can be emptied on its own.
 
         With pod affinity, the moves of each node in an answer may depend on those of another.
         """
-        closed, unquiet = {*self._moves}, unquiet_nodes(context, self.keeper.troubles())
-        result = self._close_next(inquiry, question, context, answer, unquiet)
+        closed, unquiet = {*self._moves}, unquiet_nodes(context, self.closed_nodes.troubles())
+        result = self._close_next(solver, question, context, answer, unquiet)
         others = (context.cluster.nodes.keys() & answer.names) - closed
         if self._moves.keys() != closed or len(others) <= 1 or others <= unquiet.keys():
             return result
-        single = self.answers.find_single(inquiry, question, closed)
-        second = self._close_next(inquiry, question, context, single, unquiet) if single.nodes else result
+        single = self.answers.find_single(solver, question, closed)
+        second = self._close_next(solver, question, context, single, unquiet) if single.nodes else result
         return result if self._moves.keys() == closed else second
 
     def _close_next(
         self,
-        inquiry: RequestSolver,
+        solver: RequestSolver,
         question: SolveInput,
         context: EvictionContext,
         answer: Consolidation,
@@ -277,13 +279,13 @@ class Consolidator:
             self.answers.expire()
         tried = 0
         for name in filterfalse(unquiet.__contains__, names):
-            if inquiry.queue.waits:  # in a large cluster, each check takes seconds
+            if solver.queue.waits:  # in a large cluster, each check takes seconds
                 raise CancelledError
             moves = outstanding(grouped[name], context)
             if (why := _why_too_slow(name, own_moves(moves), context)) is not None:
                 reasons.append(f"{name} stays open: {why}")
-            elif (refusal := self._check(inquiry, question, self._moves | {name: moves})) is None:
-                return self._close(inquiry, context, name, moves)
+            elif (refusal := self._check(solver, question, self._moves | {name: moves})) is None:
+                return self._close(solver, context, name, moves)
             elif refusal.rail == UNKNOWN_LOAD:
                 return _waiting(f"{name} stays open: {refusal.message}")
             else:
@@ -294,31 +296,31 @@ class Consolidator:
         return _waiting(next(filter(None, (*reasons, *map(unquiet.get, names))), ""))
 
     def _close(
-        self, inquiry: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
+        self, solver: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
     ) -> PlanningResult:
         self._moves[name] = moves  # first, as a call that gets no answer may close the node all the same
         self._failures, self._doubted_at, self._when_found = 0, {}, free_room(context)
         try:
-            closed = self.keeper.close(name, context.cluster, moves=len(own_moves(moves)))
+            closed = self.closed_nodes.close(name, context.cluster, moves=len(own_moves(moves)))
         except api.ApiError as error:
             if not isinstance(error, api.Forbidden):
                 _LOG.warning("failed to close node %s: %s", name, error)
                 return _waiting(f"{name} could not be closed: {error}")
             _LOG.warning("%s (%s)", NO_RIGHT, error)
-            self._forbidden_until = inquiry.deps.clock.monotonic() + _RETRY_FORBIDDEN
+            self._forbidden_until = solver.deps.clock.monotonic() + _RETRY_FORBIDDEN
             return _waiting(NO_RIGHT)
         return PlanningResult(outcome=NODE_CLOSED, detail=name) if closed else _waiting(f"{name} has just changed")
 
     # ------------------------------------------------------------------ publishing
 
-    def _publish(self, inquiry: RequestSolver, decided: EmptyNodes | PlanningResult) -> None:
-        deps, policy, answer = inquiry.deps, inquiry.loaded.policy, self.answers.latest
+    def _publish(self, solver: RequestSolver, decided: EmptyNodes | PlanningResult) -> None:
+        deps, policy, answer = solver.deps, solver.loaded.policy, self.answers.latest
         if answer is None or not deps.leads():
             return
         waiting = decided.detail if isinstance(decided, PlanningResult) and decided.outcome == WAITING else ""
-        if policy.consolidates and not self.keeper.can_close:
+        if policy.consolidates and not self.closed_nodes.can_close:
             waiting = SINGLE_RUN
-        report = replace(to_report(answer, policy), closed=self.keeper.closed, waiting=waiting)
+        report = replace(to_report(answer, policy), closed=self.closed_nodes.closed, waiting=waiting)
         deps.metrics.removable.set(report.node_count)
         deps.reporter.write_consolidation(report)
 

@@ -46,7 +46,7 @@ _ORIGINAL: Final = "the pod's own affinity or spread keeps its replacement from 
 class PlacementGuards:
     """Further constraints for the solver. `within` has the masks, by UID, that a pod's destination must be in.
 
-    `zone_keepers` has the UIDs of the pods on which one of their workload's zones depends. `confined` has the masks of
+    `zone_anchors` has the UIDs of the pods on which one of their workload's zones depends. `confined` has the masks of
     `within`, each with the reason why it leaves nodes out.
     """
 
@@ -54,7 +54,7 @@ class PlacementGuards:
         self._layout, self._closed = layout, closed
         self.within: dict[str, list[Mask]] = defaultdict(list)
         self.confined: dict[str, list[tuple[str, Mask]]] = defaultdict(list)
-        self.zone_keepers: set[str] = set()
+        self.zone_anchors: set[str] = set()
         self.separations: list[PodAntiAffinity] = []
         self.spreads = [*self._replica_caps(), *self._soft_spreads()]
         self._keep_node_preferences()
@@ -71,7 +71,7 @@ class PlacementGuards:
             self.separations += filter(None, [guard.apart])
             for uid, mask in guard.within.items():
                 self._confine(uid, mask, why=_ZONES)
-                self.zone_keepers.add(uid)
+                self.zone_anchors.add(uid)
 
     def _confine(self, uid: str, nodes: Mask, *, why: str) -> None:
         self.within[uid].append(nodes)
@@ -115,9 +115,9 @@ class PlacementGuards:
             if evenly is not None and evenly(first):
                 most = min(most, math.ceil(replicas / self._remaining_nodes(first, rows)))
             if most < min(replicas, slots):
-                keeper = "consolidation always keeps" if most == apart else "a duplicates rule asks for"
+                who_asks = "consolidation always keeps" if most == apart else "a duplicates rule asks for"
                 yield Spread(
-                    name=f"the spread of {ref} (at most {most} of {replicas} replicas on a node), which {keeper}",
+                    name=f"the spread of {ref} (at most {most} of {replicas} replicas on a node), which {who_asks}",
                     carriers=members,
                     counted=members,
                     domains=nodes,

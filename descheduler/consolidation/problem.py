@@ -41,7 +41,7 @@ class PosedConsolidation:
     layout: ProblemLayout
     problem: ConsolidationProblem
     unit_price: float
-    zone_keepers: frozenset[str] = frozenset()
+    zone_anchors: frozenset[str] = frozenset()
     requested: tuple[str | None, ...] = ()
     confined: Mapping[str, Sequence[tuple[str, Mask]]] = field(default_factory=dict)
     limits: ServiceLimits | None = None
@@ -94,7 +94,7 @@ def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
         layout=layout,
         problem=consolidation,
         unit_price=unit if settings.prices else 1.0,
-        zone_keepers=frozenset(guards.zone_keepers),
+        zone_anchors=frozenset(guards.zone_anchors),
         requested=requested,
         confined=guards.confined,
         limits=ServiceLimits.of(

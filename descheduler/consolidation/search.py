@@ -1,4 +1,4 @@
-"""Answers which nodes could be emptied, with which moves, and why the others stay."""
+"""Searches for the nodes that could be emptied and their moves, and says why the others stay."""
 
 import math
 from collections import Counter

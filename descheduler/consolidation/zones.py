@@ -41,8 +41,8 @@ def guard_zones(layout: ProblemLayout, closed: Collection[str], *, staying: Cont
 
     for ref, movable, certain, needs in _in_several_zones(layout, closed):
         best = {zone_of[pod.node]: pod for pod in sorted(movable, key=chance_to_stay)}
-        keepers = {zone: best[zone] for zone in sorted(best.keys() - certain - {-1})[: needs - len(certain)]}
-        yield _guard(ref, keepers, frozenset(certain | keepers.keys()), layout)
+        anchors = {zone: best[zone] for zone in sorted(best.keys() - certain - {-1})[: needs - len(certain)]}
+        yield _guard(ref, anchors, frozenset(certain | anchors.keys()), layout)
 
 
 def why_fewer_zones(layout: ProblemLayout, closed: Collection[str], targets: Mapping[str, str]) -> str | None:
@@ -75,15 +75,17 @@ def _in_several_zones(layout: ProblemLayout, closed: Collection[str]) -> Iterato
             yield _Zones(ref, pods, certain, len(before))
 
 
-def _guard(ref: WorkloadRef, keepers: dict[int, Pod], taken: frozenset[int], layout: ProblemLayout) -> ZoneGuard:
+def _guard(ref: WorkloadRef, anchors: dict[int, Pod], taken: frozenset[int], layout: ProblemLayout) -> ZoneGuard:
     """Let each of the pods stay in its zone, or go to one that the workload does not have."""
     codes, within = layout.rows.codes(ZONE), {}
-    for zone, pod in keepers.items():
-        shut = taken - {zone} | {-1}
-        within[pod.uid] = layout.occupancy.mask(("zones but", shut), partial(np.isin, codes, [*shut], invert=True))
-    if len(keepers) <= 1 or len(taken) > codes.max():
+    for zone, pod in anchors.items():
+        refused = taken - {zone} | {-1}
+        within[pod.uid] = layout.occupancy.mask(
+            ("zones but", refused), partial(np.isin, codes, [*refused], invert=True)
+        )
+    if len(anchors) <= 1 or len(taken) > codes.max():
         return ZoneGuard(within, None)
-    members, name = layout.numbers(keepers.values()), f"the zones of {ref} (plan.consolidation.keepZones)"
+    members, name = layout.numbers(anchors.values()), f"the zones of {ref} (plan.consolidation.keepZones)"
     return ZoneGuard(within, PodAntiAffinity(name=name, carriers=members, others=members, domains=layout.domains(ZONE)))
 
 

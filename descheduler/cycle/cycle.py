@@ -1,7 +1,7 @@
 """One descheduling cycle: observe, verify earlier evictions, propose, check, revalidate and evict, report.
 
 This module sets the order of the steps. Decisions come from `policies`; writes go through the evictor, the ledger
-keeper, the reporter or the event writer.
+store, the reporter or the event writer.
 """
 
 import math
@@ -116,7 +116,7 @@ class Cycle:
         self._right = EvictionRight(deps.api, deps.clock)
         self._sightings = SightingTracker(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._misses, self._unlisted_misses = SloSearchPace(), SloSearchPace()
+        self._slo_pace, self._unlisted_slo_pace = SloSearchPace(), SloSearchPace()
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
         self._totals = TotalsCounter(deps)
@@ -169,8 +169,8 @@ class Cycle:
             self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
         ended, outcomes = self.moves.take_ended(), choice.outcomes
         if loaded.policy.protects_services:
-            outcomes = self._misses.add_to(outcomes, state, loaded)
-            observed = self._unlisted_misses.add_to(observed, replace(state, for_unlisted=True), loaded)
+            outcomes = self._slo_pace.add_to(outcomes, state, loaded)
+            observed = self._unlisted_slo_pace.add_to(observed, replace(state, for_unlisted=True), loaded)
         result = CycleResult(
             at=state.cluster.now,
             mode="observe" if state.observing else "enforce",
@@ -208,19 +208,19 @@ class Cycle:
             if loaded.policy.steers_by_webhook:
                 deps.controls.probe_webhook(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
-        misses = not loaded.policy.protects_services or self._misses.are_due(loaded, cluster.now)
+        misses = not loaded.policy.protects_services or self._slo_pace.are_due(loaded, cluster.now)
         if self._stuck is None or self._stuck.policy_hash != loaded.hash:
-            self._stuck = StuckNodes(loaded.hash) if loaded.policy.signals.calm_step else None
+            self._stuck = StuckNodes(loaded.hash) if loaded.policy.skips_stuck_nodes else None
         state = self._signals.evaluate(
             cluster,
             known,
             loaded,
             age=deps.clock.monotonic() - taken,
             misses=misses,
-            unlisted_misses=not loaded.policy.observes_others or self._unlisted_misses.are_due(loaded, cluster.now),
+            unlisted_misses=not loaded.policy.observes_others or self._unlisted_slo_pace.are_due(loaded, cluster.now),
             pass_over=lambda seen: self._pass_over(replace(seen, controls=controls)),
         )
-        return replace(state, controls=controls, lookups=self.moves.mover)
+        return replace(state, controls=controls, lookups=self.moves.surge_runner)
 
     def _pass_over(self, state: CycleState) -> CycleState:
         """Settle the overloaded nodes that can give no pod now. A running plan may have to make way for any of them."""
@@ -320,9 +320,11 @@ class Cycle:
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
-        keeper = self._deps.keeper
+        ledger_store = self._deps.ledger_store
         try:
-            return keeper.settle(keeper.read_again(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
+            return ledger_store.settle(
+                ledger_store.read_again(), runs=partial(evictor.recorded_pod_runs, self._deps.api)
+            )
         except LedgerUnreadable as error:
             return error
 
@@ -350,19 +352,19 @@ class Cycle:
 
         waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
         barred = last_check_for(leads=deps.leads, stopping=deps.stopping, outdated=outdated)
-        door = ApiEvictor(deps.api, barred=barred, halted=halted)
+        api_evictor = ApiEvictor(deps.api, barred=barred, halted=halted)
         options = EvictionOptions(
             observing=state.observing,
-            evictor=RecordingEvictor(deps.api) if state.observing else door,
+            evictor=RecordingEvictor(deps.api) if state.observing else api_evictor,
             retry_for=min(state.policy.eviction.retry_for, patience),
             good_for=state.policy.signals.stale_after,
             draft=draft,
             announce=waiter.wait,
             confirm=partial(deps.controls.confirm, policy=state.policy),
-            mover=self.moves.mover,
+            surge_runner=self.moves.surge_runner,
         )
         eviction_deps = EvictionDependencies(
-            keeper=deps.keeper,
+            ledger_store=deps.ledger_store,
             leads=deps.leads,
             stopping=deps.stopping,
             outdated=outdated,
@@ -466,22 +468,24 @@ def _record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleS
     if not deps.leads():
         return state, ()
     news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
-    written = [(record, seen) for record, seen in (*news, *measure_landed(state)) if deps.keeper.land(record, seen)]
+    written = [
+        (record, seen) for record, seen in (*news, *measure_landed(state)) if deps.ledger_store.land(record, seen)
+    ]
     state = state.with_records(tuple(replace(record, verification=seen) for record, seen in written))
     changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
     deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
-    deps.keeper.forget(tuple(record for record in deletable if record.name not in changed))
+    deps.ledger_store.forget(tuple(record for record in deletable if record.name not in changed))
     closed = (pair for pair in written if is_open(pair[0]))
     return state, tuple((record, seen) for record, seen in closed if seen.landing is not record.verification.landing)
 
 
 def _record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
     """Record how much overload earlier moves have removed. Only the leader does this."""
-    if not (state.ledger.records and deps.leads() and deps.keeper.stores_benefits):
+    if not (state.ledger.records and deps.leads() and deps.ledger_store.stores_benefits):
         return state, ()
     use = dict(state.replacements)
     news = judge(state, partial(deps.signals, loaded), share=use.update)
     state = replace(state, replacements=use)
-    written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
+    written = tuple((record, seen) for record, seen in news if deps.ledger_store.write_benefit(record, seen))
     changed = tuple(replace(record, verification=seen) for record, seen in written)
     return state.with_records(changed) if changed else state, written

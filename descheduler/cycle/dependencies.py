@@ -49,7 +49,7 @@ class CycleDependencies:
     api: KubeApi
     clusters: ClusterSource
     signals: Callable[[LoadedPolicy, Inventory], SignalReader]
-    keeper: LedgerStore
+    ledger_store: LedgerStore
     reporter: Reporter
     events: EventWriter
     metrics: Metrics

@@ -1,4 +1,4 @@
-"""Remembers what services tolerate: between cycles in memory, and between processes in the report."""
+"""Learns how much load each service tolerates, and remembers it in memory and in the report."""
 
 import logging
 from collections import deque

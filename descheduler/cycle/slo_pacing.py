@@ -1,4 +1,7 @@
-"""Paces the search for cures. A busy cluster always has misses, and each search queries the pods of their nodes."""
+"""Paces the search for moves that cure missed SLOs.
+
+A busy cluster always has misses, and each search queries the pods of their nodes.
+"""
 
 import math
 

@@ -45,7 +45,7 @@ class _Contexts(NamedTuple):
 
 
 class StuckNodes:
-    """Under `signals.calmStep`, repeats a stuck node's refusals until its turn comes, or something about it changes."""
+    """Under `Policy.skips_stuck_nodes`, repeats a stuck node's refusals until its turn comes or the node changes."""
 
     def __init__(self, policy_hash: str) -> None:
         self.policy_hash = policy_hash

@@ -48,9 +48,9 @@ class CycleSurges:
         measure_again: Callable[[Pod, EvictionContext, LoadedPolicy], EvictionContext] | None = None,
     ) -> None:
         self._measure_again = measure_again
-        self.mover = SurgeRunner(
+        self.surge_runner = SurgeRunner(
             deps.api,
-            keeper=deps.keeper,
+            ledger_store=deps.ledger_store,
             clock=deps.clock,
             controls=deps.controls,
             policy=deps.policy,
@@ -115,7 +115,7 @@ class CycleSurges:
         for record in needless_surges(context):
             if record.name in self._open and record.node not in self.load.troubled:
                 why = f"{record.rule} no longer applies, and the replacement is not Ready yet"
-                self._note(self.mover.give_back(self._open[record.name], Cause.HALTED, why))
+                self._note(self.surge_runner.give_back(self._open[record.name], Cause.HALTED, why))
 
     def finish(self, seconds: float) -> None:
         """Wait up to `seconds` for the surges of a `--once` run to finish.
@@ -129,7 +129,7 @@ class CycleSurges:
     def give_back_all(self, why: str) -> None:
         """Undo the unfinished surges, if this process is still the leader."""
         for record in list(self._open.values()) if self._deps.leads() else ():
-            self._note(self.mover.give_back(record, Cause.HALTED, why))
+            self._note(self.surge_runner.give_back(record, Cause.HALTED, why))
 
     def take_ended(self) -> tuple[EvictionRecord, ...]:
         """Return the records of the surges that have ended since the last call."""
@@ -152,12 +152,12 @@ class CycleSurges:
         detached = [pod for pod in pods if pod.detached is not None and not pod.terminating]
         self._deps.metrics.detached.set(len(detached))
         if others := [pod for pod in detached if not self._is_followed(pod.uid)]:
-            self._deps.metrics.strays.inc(len(self.mover.sweep(others, halted=self._is_halted())))
+            self._deps.metrics.strays.inc(len(self.surge_runner.sweep(others, halted=self._is_halted())))
 
     def rescue(self, cause: str) -> None:
         """Advance or undo unfinished surges without evicting any pod. Used when a full cycle cannot run."""
         try:
-            ledger: Ledger | LedgerUnreadable = self._deps.keeper.read()
+            ledger: Ledger | LedgerUnreadable = self._deps.ledger_store.read()
         except LedgerUnreadable as error:
             ledger = error
         self.advance(ledger, recheck=lambda *_: Refusal(READABLE, cause))
@@ -170,7 +170,7 @@ class CycleSurges:
     def _look_again(self) -> None:
         try:
             if self._may_be_needless():
-                self.end_needless(*on_one_clock(self._deps.clusters.snapshot(), self._deps.keeper.read()))
+                self.end_needless(*on_one_clock(self._deps.clusters.snapshot(), self._deps.ledger_store.read()))
         except (ApiError, LedgerUnreadable) as error:
             _LOG.debug("failed to check whether the surges are still needed: %s", error)
 
@@ -205,12 +205,12 @@ class CycleSurges:
             del self._open[record.name]
             return record
         if plan:
-            return self._note(self.mover.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
+            return self._note(self.surge_runner.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
         # It needs no lock: its record has claimed the workload and a place in the limits since it began.
         rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
         check, others = recheck or self._recheck, tuple(self._open.values())
         return self._note(
-            self.mover.advance(record, recheck=check, troubled=self.load.troubled, records=others, rules=rules)
+            self.surge_runner.advance(record, recheck=check, troubled=self.load.troubled, records=others, rules=rules)
         )
 
     def _note(self, record: EvictionRecord) -> EvictionRecord:

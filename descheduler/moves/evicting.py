@@ -104,7 +104,7 @@ class EvictionOptions:
     `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
     valid. A victim that has not been tried by then is refused. `extra_time` adds the seconds that it took to renew the
     decision. `waited_for` names the rails whose refusals are temporary and are retried.
-    `mover` starts surges, and `plan` names the plan that they belong to, if any.
+    `surge_runner` starts surges, and `plan` names the plan that they belong to, if any.
     `announce` waits until the extender knows a new record, and returns whether that took time. `confirm` may still
     refuse a plain eviction because nothing would follow its record.
     """
@@ -115,7 +115,7 @@ class EvictionOptions:
     good_for: float
     draft: Callable[[Victim], EvictionRecord]
     waited_for: Collection[str] = rails_with(Trait.EVICTION_WAITS)
-    mover: SurgeRunner | None = None
+    surge_runner: SurgeRunner | None = None
     plan: str = ""
     announce: Callable[[EvictionRecord], bool] = lambda _: False
     confirm: Callable[[EvictionRecord], Refusal | None] = lambda _: None
@@ -130,7 +130,7 @@ class EvictionDependencies:
     the decision; the new one may forbid evictions. `lock` is held from the last check until the record is written.
     """
 
-    keeper: LedgerStore
+    ledger_store: LedgerStore
     leads: Callable[[], bool]
     stopping: Callable[[], bool]
     outdated: Callable[[], bool]
@@ -248,7 +248,7 @@ class _PendingEviction:
     def _claim(self, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
         try:
-            ledger = self._deps.keeper.read_again()
+            ledger = self._deps.ledger_store.read_again()
         except LedgerUnreadable as error:
             return Refusal(LEDGER, str(error), Scope.CLUSTER)
         others = ledger if self._record is None else ledger.without(self._record.name)
@@ -278,48 +278,50 @@ class _PendingEviction:
         if isinstance(draft, Refusal):
             return draft
         try:
-            return self._deps.keeper.write(draft, name=name, state=state)
+            return self._deps.ledger_store.write(draft, name=name, state=state)
         except api.AlreadyExists:
             return Refusal(LEDGER, f"another process already wrote record {name}; a pod is never evicted twice")
         except api.ApiError as error:
             return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
 
     def _draft(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
-        draft, mover = self._options.draft(victim), self._options.mover
+        draft, surge_runner = self._options.draft(victim), self._options.surge_runner
         if not victim.candidate.surge:
             return draft
         # The rails that a surge waives must never be waived for a plain eviction.
-        if mover is None:
+        if surge_runner is None:
             return Refusal(NO_SURGE, "this run cannot detach pods")
-        prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan, records=ledger.records)
+        prepared = surge_runner.prepare(draft, victim.candidate, plan=self._options.plan, records=ledger.records)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
             return state_machine.in_phase(prepared, SurgePhase.OBSERVED)
         return prepared
 
     def _call(self) -> EvictionAnswer | Refusal:
-        if self._surges() and self._options.mover is not None and self._record is not None:
-            self._record, answer = self._options.mover.start(self._record, self._victim.candidate, barred=self._barred)
+        if self._surges() and self._options.surge_runner is not None and self._record is not None:
+            self._record, answer = self._options.surge_runner.start(
+                self._record, self._victim.candidate, barred=self._barred
+            )
             return answer
         unconfirmed = None if self._record is None else self._options.confirm(self._record)
         barred = unconfirmed or self._barred()
         if barred is not None:
             return replace(barred, message=f"{barred.message}; detected after the record was written")
         if self._record is not None:
-            self._deps.keeper.calling(self._record)
+            self._deps.ledger_store.calling(self._record)
         return self._options.evictor.evict(self._victim.candidate.pod)
 
     def _refused(self, refusal: Refusal) -> EvictionAttempt:
         if self._record is None:
             return EvictionAttempt(victim=self._victim, refusal=refusal)
         answer = EvictionAnswer(AnswerKind.NOT_CALLED, str(refusal))
-        record = self._deps.keeper.conclude(self._record, answer)
+        record = self._deps.ledger_store.conclude(self._record, answer)
         return EvictionAttempt(victim=self._victim, record=record, answer=answer, refusal=refusal)
 
     def _concluded(self, answer: EvictionAnswer) -> EvictionAttempt:
         record = self._record
         if record is not None and not self._surges():
-            record = self._deps.keeper.conclude(record, answer)
+            record = self._deps.ledger_store.conclude(record, answer)
         return EvictionAttempt(victim=self._victim, record=record, answer=answer)
 
 

@@ -50,7 +50,7 @@ class IncrementalPlanView:
         self._clock = clock
         self._plan = plan
         self._has_devices = any(has_devices(entry.requests) for entry in plan.entries)
-        self._around = PlanPodTracker(plan)
+        self._tracker = PlanPodTracker(plan)
         self._owners: dict[str, dict[str, PodController]] = {}
         self._looked_at = float("-inf")
         self._lock = threading.Lock()
@@ -65,7 +65,7 @@ class IncrementalPlanView:
             case cluster.PODS:
                 self._on_pod_change(change.before, change.after)
             case cluster.NODES:
-                if (change.after or change.before).name in self._around.nodes:
+                if (change.after or change.before).name in self._tracker.nodes:
                     self._touch()
             case kind if kind in _OWNERS:
                 if any(self._is_owner(one) for one in (change.before, change.after) if one is not None):
@@ -106,29 +106,29 @@ class IncrementalPlanView:
             self._anew = self._anew or anew
 
     def _concerns(self, pod: Pod) -> bool:
-        around = self._around
-        return around.is_near(pod) or around.is_own(pod, self._workload_of(pod))
+        tracker = self._tracker
+        return tracker.is_near(pod) or tracker.is_own(pod, self._workload_of(pod))
 
     def _workload_of(self, pod: Pod) -> WorkloadRef | None:
-        return self._watch.workload_of(pod) if pod.namespace in self._around.namespaces else None
+        return self._watch.workload_of(pod) if pod.namespace in self._tracker.namespaces else None
 
     def _is_owner(self, controller: PodController) -> bool:
         ref, owner = controller.workload.ref, controller.owner
         above = None if owner is None else WorkloadRef(owner.kind, ref.namespace, owner.name)
-        return ref in self._around.owners or above in self._around.owners
+        return ref in self._tracker.owners or above in self._tracker.owners
 
     # ------------------------------------------------------------------ building the view
 
     def _resync(self) -> None:
         self._looked_at = self._clock.monotonic()
-        self._around = around = PlanPodTracker(self._plan)
+        self._tracker = tracker = PlanPodTracker(self._plan)
         self._owners = self._all_owners()
         known: dict[tuple[str, int], WorkloadRef | None] = {}  # pods of one owner share it as one object
         for pod in self._watch.values(cluster.PODS).values():
             key = pod.namespace, id(pod.owner)
             if key not in known:
                 known[key] = self._workload_of(pod)
-            around.put(pod, known[key])
+            tracker.put(pod, known[key])
 
     def _all_owners(self) -> dict[str, dict[str, PodController]]:
         return {
@@ -138,12 +138,12 @@ class IncrementalPlanView:
     def _take(self, uid: str) -> bool:
         """Update one pod from the watch, and return whether that affects the view."""
         pod = self._watch.get(cluster.PODS, uid)
-        return self._around.drop(uid) if pod is None else self._around.put(pod, self._workload_of(pod))
+        return self._tracker.drop(uid) if pod is None else self._tracker.put(pod, self._workload_of(pod))
 
     def _assembled(self, unreadable: Mapping[str, str]) -> Cluster:
-        pods = self._around.pods
+        pods = self._tracker.pods
         nodes = {
-            name: node for name in self._around.nodes if (node := self._watch.get(cluster.NODES, name)) is not None
+            name: node for name in self._tracker.nodes if (node := self._watch.get(cluster.NODES, name)) is not None
         }
         if self._has_devices:  # they can be counted only in the whole cluster
             whole = self._watch.snapshot()

@@ -125,7 +125,7 @@ class ClusterReader(ClusterSource, Protocol):
 class PlanDependencies:
     """The collaborators for computing and executing plans.
 
-    Plans have their own ledger `keeper`, because the keeper of the descheduling cycles would settle a record just
+    Plans have their own `ledger_store`, because the store of the descheduling cycles would settle a record just
     before a plan requests its eviction. `policy` returns the current policy, which may be newer than the plan's.
     `pause` sleeps and returns True if the process is stopping. `rejection` returns what is wrong with the newest
     policy, if anything.
@@ -137,7 +137,7 @@ class PlanDependencies:
     store: PlanStore
     slot: PlanSlotStore
     replicas: Replicas
-    keeper: LedgerStore
+    ledger_store: LedgerStore
     events: EventWriter
     reporter: Reporter
     metrics: PlanMetrics
@@ -188,7 +188,7 @@ class PlanDependencies:
         is_confirmed = measured.confirmation is not None and measured.confirmation.covers(pods, since=since)
         if measured.meter is not None and at < since and not is_confirmed:  # a single run has only one cycle
             try:
-                measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.keeper.read()))
+                measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.ledger_store.read()))
             except (ApiError, LedgerUnreadable) as error:
                 return replace(self.load, samples=Samples(failure=str(error)))
             if self.latest()[1] < self._stale_before():
@@ -215,7 +215,7 @@ class PlanDependencies:
             controls=Controls(),  # the planner has checked them, and `reread` does before each step
             records=ledger.records,
             load=load,
-            lookups=self.mover(),
+            lookups=self.surge_runner(),
         )
 
     def reread(
@@ -226,11 +226,11 @@ class PlanDependencies:
             victim, ledger, policy, load or self.load, observing=observing
         )
 
-    def mover(self) -> SurgeRunner:
+    def surge_runner(self) -> SurgeRunner:
         """Return a `SurgeRunner` that carries out surges and writes their records on behalf of plans."""
         return SurgeRunner(
             self.api,
-            keeper=self.keeper,
+            ledger_store=self.ledger_store,
             clock=self.clock,
             controls=self.controls,
             policy=self.policy,

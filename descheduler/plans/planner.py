@@ -74,27 +74,27 @@ _NOTHING: Final = frozenset({str(Proof.NOTHING_BETTER), str(Proof.NOTHING_FOUND)
 class PlanRun:
     """One attempt to compute a plan and to observe or execute it."""
 
-    inquiry: RequestSolver
+    request_solver: RequestSolver
 
     @property
     def deps(self) -> PlanDependencies:
         """The planner's dependencies."""
-        return self.inquiry.deps
+        return self.request_solver.deps
 
     @property
     def memory(self) -> PlannerState:
         """The state kept for the next attempt."""
-        return self.inquiry.memory
+        return self.request_solver.memory
 
     @property
     def request(self) -> PlanRequest:
         """The request being served."""
-        return self.inquiry.request
+        return self.request_solver.request
 
     @property
     def loaded(self) -> LoadedPolicy:
         """The policy that this attempt runs under."""
-        return self.inquiry.loaded
+        return self.request_solver.loaded
 
     def plain(self) -> PlanningResult:
         """Compute and run a plan without pausing scheduling.
@@ -102,10 +102,10 @@ class PlanRun:
         The plan is repaired if cluster changes invalidate it.
         """
         template = self._template(revision=1, phase=PlanPhase.INSTALLING)
-        computed = self.inquiry.first_plan(template)
+        computed = self.request_solver.first_plan(template)
         if isinstance(computed, PlanningResult):
             return computed
-        plan = self.inquiry.plan_of(computed)
+        plan = self.request_solver.plan_of(computed)
         if isinstance(plan, PlanningResult):
             return plan
         return self._observe(plan, computed) if plan.observing else self._install(plan, computed)
@@ -116,7 +116,7 @@ class PlanRun:
         No pod is held back if there is nothing to solve.
         """
         deps, template = self.deps, self._template(revision=0, phase=PlanPhase.COMPUTING)
-        idle = self.inquiry.idle(template)
+        idle = self.request_solver.idle(template)
         if idle is not None:
             return idle
         installation.await_replica_liveness(deps)
@@ -149,8 +149,8 @@ class PlanRun:
             return self._dropped(empty, stop_reason)
         deps.pause(_LANDS_WITHIN)
         within = empty.block_for - _LANDS_WITHIN - _IN_FORCE_WITHIN
-        computed = self.inquiry.first_plan(
-            empty, within=within, stop=BlockingSolveStop(self.inquiry.queue, AbortWatcher(guard))
+        computed = self.request_solver.first_plan(
+            empty, within=within, stop=BlockingSolveStop(self.request_solver.queue, AbortWatcher(guard))
         )
         stop_reason = guard.check_still_active()
         if stop_reason is not None and not stop_reason.passing:
@@ -158,7 +158,7 @@ class PlanRun:
         if isinstance(computed, PlanningResult):
             self._forget(empty)
             return computed
-        plan = self.inquiry.plan_of(computed)
+        plan = self.request_solver.plan_of(computed)
         if isinstance(plan, PlanningResult):
             self._forget(empty)
             return plan
@@ -208,7 +208,7 @@ class PlanRun:
         evictions = PlanEvictions(deps, plan, self.loaded, guard=None, purpose=self.request.purpose)
         evictions.measure(seen)
         for step in plan.disruptions:
-            if self.request.observed and self.inquiry.queue.waits:
+            if self.request.observed and self.request_solver.queue.waits:
                 break
             stop_reason = evictions.evict(step, seen.pods.get(step.uid))
             if stop_reason is not None:
@@ -242,7 +242,7 @@ class PlanRun:
         resting = memory.recovery.resting(self.loaded, deps.reader.now())
         memory.recovery.schedule_scan()  # an exception below would leave the plan open
         first = computed.question
-        repair = partial(self.inquiry.repair, first) if first is not None and first.purpose.may_repair else None
+        repair = partial(self.request_solver.repair, first) if first is not None and first.purpose.may_repair else None
         carrier = PlanExecutor(self._guard(plan), self.loaded, resting=resting, repair=repair)
         try:
             carrier.run()
@@ -302,7 +302,7 @@ class PlanRun:
             good_until=until,
             confirmed_until=partial(self._confirmed_until, plan),
             requested_for=purpose,
-            find_rival=RivalSearch(self.inquiry).find,
+            find_rival=RivalSearch(self.request_solver).find,
         )
 
     def _confirmed_until(self, plan: Plan) -> float:
@@ -310,7 +310,7 @@ class PlanRun:
 
         Such a plan may run for longer than its original measurements stay fresh.
         """
-        newer = self.inquiry.queue.peek(self.request.trigger)
+        newer = self.request_solver.queue.peek(self.request.trigger)
         if newer is None or not any(entry.surge for entry in plan.entries):
             return -math.inf
         asked = self.request.relief.union(*self.request.otherwise)
@@ -420,7 +420,7 @@ class Planner:
         if request.is_shown_once(loaded.policy):
             ledger = replace(ledger, records=ledger.records.replaced_by(without_observed_plans(ledger.records)))
         unhurried = purpose.name == RULE and loaded.policy.paces_plans and not loaded.policy.plan.blocking
-        inquiry = RequestSolver(
+        request_solver = RequestSolver(
             deps=self.deps,
             solver=self.solver,
             memory=self.memory,
@@ -431,8 +431,8 @@ class Planner:
             give_way=partial(self._give_way, queue) if unhurried or request.observed else None,
         )
         if (serve := self.controllers.get(request.trigger)) is not None:
-            return serve(inquiry)
-        attempt = PlanRun(inquiry)
+            return serve(request_solver)
+        attempt = PlanRun(request_solver)
         blocks = loaded.policy.plan.blocking and not observing and purpose.may_hold
         return attempt.blocking() if blocks else attempt.plain()
 
@@ -475,15 +475,15 @@ class Planner:
 
     def settle(self) -> bool:
         """Try to determine the outcome of unanswered eviction calls. Return True if none remain."""
-        keeper = self.deps.keeper
-        if keeper.open_calls:
+        ledger_store = self.deps.ledger_store
+        if ledger_store.open_calls:
             self._ledger()
-        return not keeper.open_calls
+        return not ledger_store.open_calls
 
     def _ledger(self) -> Ledger | LedgerUnreadable:
         try:
-            keeper = self.deps.keeper
-            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self.deps.api))
+            ledger_store = self.deps.ledger_store
+            return ledger_store.settle(ledger_store.read(), runs=partial(evictor.recorded_pod_runs, self.deps.api))
         except LedgerUnreadable as error:
             return error
 

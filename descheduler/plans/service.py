@@ -256,7 +256,7 @@ class PlanService:
             replicas=self.replicas,
             keeper_image=setting.keeper_image,
             # A separate writer ID, or the cycles would settle a record whose eviction a plan is about to request.
-            keeper=(LedgerStore if setting.installed else EmptyLedgerStore)(
+            ledger_store=(LedgerStore if setting.installed else EmptyLedgerStore)(
                 setting.api,
                 namespace=setting.namespace,
                 writer=f"{setting.holder}/plan",
@@ -342,7 +342,7 @@ class PlanService:
             if not self._setting.leads() or self.planner.ready() or self._setting.stop.wait(_CLEANUP_PAUSE):
                 break
         self.planner.settle()
-        self.planner.deps.keeper.see_settled(self.planner.settle, stop=self._setting.stop)
+        self.planner.deps.ledger_store.see_settled(self.planner.settle, stop=self._setting.stop)
 
     def details(self) -> dict[str, Any]:
         """Return the planning status for `/readyz`."""

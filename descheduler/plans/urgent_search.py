@@ -39,7 +39,7 @@ class RivalSearch:
 
     def _has_plan(self, request: PlanRequest, guard: PlanGuard) -> bool:
         try:
-            trial = replace(self.running, request=request, ledger=guard.deps.keeper.read())
+            trial = replace(self.running, request=request, ledger=guard.deps.ledger_store.read())
         except LedgerUnreadable:
             return False
         found = trial.first_plan(Plan(name="trial", trigger=request.trigger), stop=RepairStop(AbortWatcher(guard)))

@@ -97,7 +97,7 @@ class CycleRunner:
     """
 
     cycle: Cycle
-    keeper: LedgerStore
+    ledger_store: LedgerStore
     elector: Elector
     policy: Callable[[], LoadedPolicy]
     metrics: Metrics
@@ -185,7 +185,7 @@ class CycleRunner:
                 f"the lease {self.elector.terms.name} is held by {self.elector.other or 'an unknown process'}"
             )
         result = self._run(loaded, surge_wait=_SURGE_WAIT)
-        self.keeper.see_settled(self.cycle.settle, stop=self.stop)
+        self.ledger_store.see_settled(self.cycle.settle, stop=self.stop)
         return result
 
 
@@ -200,8 +200,10 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     try:
         if elector.take(threading.Event().wait):
             Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
-            keeper = LedgerStore(api, namespace=namespace, writer=holder, clock=SystemClock())
-            undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=elector.leads)
+            ledger_store = LedgerStore(api, namespace=namespace, writer=holder, clock=SystemClock())
+            undoer = Undoer(
+                api, ledger_store=ledger_store, clock=SystemClock(), namespace=namespace, leads=elector.leads
+            )
             undoer.give_back_all("the policy was rejected")
             clock, wait = SystemClock(), threading.Event().wait
             EnrolmentController(api=api, namespace=namespace, clock=clock, leads=elector.leads, wait=wait).fail_open()
@@ -293,7 +295,9 @@ class Process:
             clock=setting.clock,
             seed=setting.seed,
         )
-        self._keeper = LedgerStore(setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock)
+        self._ledger_store = LedgerStore(
+            setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
+        )
         self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
@@ -355,7 +359,7 @@ class Process:
                 + ("eviction.mode: observe" if loaded.policy.enforce is None else "enforce: []")
             )
         self.installed = False
-        self._keeper = EmptyLedgerStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
+        self._ledger_store = EmptyLedgerStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
         plans = self._planning(None) if enabled_purposes(loaded.policy) else None
         runner = self._runner(ListedClusters(setting.api, setting.clock), plans)
         try:
@@ -497,7 +501,7 @@ class Process:
             api=setting.api,
             clusters=clusters,
             signals=self._signals,
-            keeper=self._keeper,
+            ledger_store=self._ledger_store,
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=self._watch is None),
             events=(EventWriter if self.installed else MutedEventWriter)(
                 setting.api, instance=setting.holder, clock=setting.clock, on_failure=self.metrics.events_failed.inc
@@ -526,7 +530,7 @@ class Process:
             plans.planner.last_cycle = self._cycle.shared
         return CycleRunner(
             cycle=self._cycle,
-            keeper=self._keeper,
+            ledger_store=self._ledger_store,
             elector=self.elector,
             policy=lambda: setting.policy.current,
             metrics=self.metrics,
@@ -577,11 +581,11 @@ class Process:
         self.handover.on_work = plans.continue_consolidation
         return plans
 
-    def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
+    def _consolidate(self, solver: RequestSolver) -> PlanningResult:
         from descheduler.consolidation.controller import Consolidator  # noqa: PLC0415  # few policies need it
 
         self._consolidator = self._consolidator or Consolidator(self.handover)
-        return self._consolidator.serve(inquiry)
+        return self._consolidator.serve(solver)
 
     def _keep_handovers(self, watch: ClusterWatch | None) -> ClosedNodeController:
         setting = self.setting

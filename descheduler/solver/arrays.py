@@ -137,14 +137,14 @@ def _masks(problem: Problem, closed: Bools) -> tuple[Bools, Ints]:
     same: dict[bytes, int] = {}
     mask_of = np.empty(len(problem.items), dtype=np.int64)
     for index, item in enumerate(problem.items):
-        shut = item.node if item.must_leave and item.node is not None else NOWHERE
-        key = (item.eligible, shut)
+        refused = item.node if item.must_leave and item.node is not None else NOWHERE
+        key = (item.eligible, refused)
         if key not in known:
             row = np.zeros(len(problem.sites), dtype=np.bool_)
             row[list(problem.eligibility[item.eligible])] = True
             row &= ~closed
-            if shut >= 0:
-                row[shut] = False
+            if refused >= 0:
+                row[refused] = False
             known[key] = same.setdefault(row.tobytes(), len(rows))
             if known[key] == len(rows):
                 rows.append(row)

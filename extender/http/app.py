@@ -72,10 +72,10 @@ def _prioritize(call: VerbCall) -> bytes:
         _note_pod(call, "prioritize")
         return codec.prioritize_reply(request.names, [0] * len(request.names))
     names = request.names
-    if (gathered := _score_for_consolidation(call, request.pod, names)) is not None:
-        if isinstance(names, IndexedNames) and not isinstance(gathered.scores, list):
-            return codec.packed_reply(names, gathered.scores)
-        return codec.prioritize_reply(names, [*gathered.scores])
+    if (preferred := _score_for_consolidation(call, request.pod, names)) is not None:
+        if isinstance(names, IndexedNames) and not isinstance(preferred.scores, list):
+            return codec.packed_reply(names, preferred.scores)
+        return codec.prioritize_reply(names, [*preferred.scores])
     if isinstance(names, IndexedNames) and (scores := call.handler.packed_scores(request.pod, names)) is not None:
         return codec.packed_reply(names, scores)
     lines = call.handler.lines(request.pod, request.names)

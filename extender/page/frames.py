@@ -74,7 +74,11 @@ class FrameReader:
     def frame(self, *, now: float, warnings: Iterable[str] = ()) -> Json:
         """Return the state at `now` (Unix seconds), with `warnings` to show above it."""
         memory = self.memory
-        compiled, report, slacks = memory.compiled_policies.current, memory.reports.status, memory.board.readings.slacks
+        compiled, report, slacks = (
+            memory.compiled_policies.current,
+            memory.reports.status,
+            memory.scores.readings.slacks,
+        )
         policy = compiled.policy
         resources = sorted(policy.signals.resources)
         full_at = policy.signals.full_shares()
@@ -155,10 +159,10 @@ class FrameReader:
         yield from self._each(bound.pop() for _ in range(len(bound)))
 
     def _node(self, node: Node, resources: Sequence[str]) -> _NodeRow:
-        board = self.memory.board
-        standing = board.standing(node.name)
+        score_cache = self.memory.scores
+        standing = score_cache.standing(node.name)
         if standing is None:
-            why = board.ratings.left_out.get(node.name)
+            why = score_cache.ratings.left_out.get(node.name)
             return _NodeRow(node.name, why_unusable(node), "left out" if why else "missing", left_out=why)
         if standing.headroom is None:
             signals = "stale" if "stale" in standing.absent.values() else "missing"
@@ -173,7 +177,7 @@ class FrameReader:
             contested=standing.contested,
             slack=_rounded(standing.slack),
             buoyancy=_rounded(standing.filter_buoyancy),
-            congested=node.name in board.ratings.below,
+            congested=node.name in score_cache.ratings.below,
             scores=[_rounded(scores[name]) if name in scores else standing.absent.get(name) for name in resources],
             assumed=[_rounded(standing.assumed.get(name, 0)) for name in resources] if standing.assumed else (),
             pressure=[_rounded(standing.pressure.get(name, 0)) for name in resources] if standing.pressure else (),

@@ -97,7 +97,7 @@ class Poller:
         self._polled_at = -math.inf
         self._asks_at = asks_at or clock.now
         self._memory = memory
-        self._board = memory.board
+        self._scores = memory.scores
         self._clock = clock
         self._due = -math.inf
         self._soonest = -math.inf
@@ -118,8 +118,8 @@ class Poller:
         if self._standby.rests():
             due = self._polled_at + HISTORY_STEP
             self._standby.mark_outdated()
-            if self._board.readings.slacks is not NO_SLACKS:  # unlike samples, they do not expire
-                self._board.take(Readings(history=self._board.readings.history), now=self._clock.now())
+            if self._scores.readings.slacks is not NO_SLACKS:  # unlike samples, they do not expire
+                self._scores.take(Readings(history=self._scores.readings.history), now=self._clock.now())
         elif self._standby.outdated:
             due = -math.inf
         if self._clock.monotonic() >= due:
@@ -136,7 +136,7 @@ class Poller:
         slacks = NO_SLACKS if sources.slacks is None else sources.slacks.newest()
         if sources is not self.sources:
             return  # the policy changed during the read; a poll is still due
-        self._board.take(Readings(history=history, slacks=slacks), now=self._clock.now())
+        self._scores.take(Readings(history=history, slacks=slacks), now=self._clock.now())
         self._polled_at = began
         if not self._standby.rests():
             self._standby.mark_current()
@@ -153,7 +153,7 @@ class Poller:
         return max(_SHORTEST, min(EAGER, self._due - self._clock.monotonic()))
 
     def _bring_forward(self) -> None:
-        if any(hold.congested for hold in self._memory.holding.sleepers().values()):
+        if any(waiting.congested for waiting in self._memory.waiting_pods.sleepers().values()):
             self._due = min(self._due, self._soonest)
 
 
@@ -161,7 +161,7 @@ class SignalExpirer:
     """Expires samples on time, even while a poll is blocked."""
 
     def __init__(self, memory: ReplicaState, *, clock: Clock) -> None:
-        self._board = memory.board
+        self._scores = memory.scores
         self._clock = clock
 
     def run(self, stop: threading.Event) -> None:
@@ -172,15 +172,15 @@ class SignalExpirer:
     def step(self) -> None:
         """Recompute the node scores if a sample has become stale."""
         now = self._clock.now()
-        if now > self._board.expires():
-            self._board.age(now=now)
+        if now > self._scores.expires():
+            self._scores.age(now=now)
 
     def pause(self) -> float:
         """Return the seconds until the next sample becomes stale.
 
         The result is at most one second, because the next poll may bring samples that become stale sooner.
         """
-        return max(_SHORTEST, min(EAGER, self._board.expires() - self._clock.now()))
+        return max(_SHORTEST, min(EAGER, self._scores.expires() - self._clock.now()))
 
 
 Addresses: TypeAlias = Mapping[str, tuple[str, ...]]

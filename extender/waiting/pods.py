@@ -1,6 +1,6 @@
 """Records of pods that are waiting because of node buoyancy, the active plan or a delayed preemption.
 
-Times are monotonic seconds. Only `BuoyancyHolds` is thread-safe; the others are used under `PlanTracker.lock`.
+Times are monotonic seconds. Only `WaitingPods` is thread-safe; the others are used under `PlanTracker.lock`.
 """
 
 import threading
@@ -11,7 +11,7 @@ from typing import Final
 from policies.plans.reservations import PodKind
 from policies.values.pods import Pod
 
-# Bounds the life of a hold whose pod's end was missed. After an hour, the pod's PodScheduled condition (or the watch's
+# Bounds a record's life if its pod's end was missed. After an hour, the pod's PodScheduled condition (or the watch's
 # record of it) shows that the hold is long over, so nothing is lost.
 _FORGOTTEN_AFTER: Final = 3600.0
 # After its hold a pod gets a node, and kube-scheduler retries within 5:30 by itself. A pod not retried by then is gone,
@@ -40,52 +40,52 @@ class WaitingPod:
     congested: bool = True
 
 
-class BuoyancyHolds:
-    """The holds of pods that were refused every node, by UID. Request and watch threads share them."""
+class WaitingPods:
+    """The pods that were refused every node, by UID. Request and watch threads share them."""
 
     def __init__(self) -> None:
-        self._holds: dict[str, WaitingPod] = {}
+        self._pods: dict[str, WaitingPod] = {}
         self._lock = threading.Lock()
 
     def of(self, uid: str) -> WaitingPod | None:
-        """Return a pod's hold, or None if it has none."""
-        return self._holds.get(uid)
+        """Return a pod's record, or None if it has none."""
+        return self._pods.get(uid)
 
     def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, congested: bool = True) -> None:
-        """Record that a pod was refused every node. Later refusals update the hold but keep its start time."""
+        """Record that a pod was refused every node. Later refusals update its record but keep the start time."""
         with self._lock:
-            known = self._holds.get(uid)
+            known = self._pods.get(uid)
             since = known.since if known is not None else now
-            self._holds[uid] = WaitingPod(since=since, until=until, asleep=asleep, wakes=wakes, congested=congested)
+            self._pods[uid] = WaitingPod(since=since, until=until, asleep=asleep, wakes=wakes, congested=congested)
 
     def awaken(self, uid: str) -> None:
         """Record that at least one node passed the filter for a pod, so it no longer waits."""
-        if uid not in self._holds:
+        if uid not in self._pods:
             return  # the common case needs no lock
         with self._lock:
-            known = self._holds.get(uid)
+            known = self._pods.get(uid)
             if known is not None:
-                self._holds[uid] = replace(known, asleep=False)
+                self._pods[uid] = replace(known, asleep=False)
 
     def forget(self, uid: str) -> None:
         """Drop a pod that is bound or gone."""
-        if uid in self._holds:
+        if uid in self._pods:
             with self._lock:
-                self._holds.pop(uid, None)
+                self._pods.pop(uid, None)
 
     def sweep(self, now: float) -> None:
-        """Drop holds that expired long ago, and stop treating pods as waiting once their retry is overdue."""
+        """Drop records that expired long ago, and stop treating pods as waiting once their retry is overdue."""
         with self._lock:
-            for uid, hold in list(self._holds.items()):
-                if now > hold.until + _FORGOTTEN_AFTER:
-                    del self._holds[uid]
-                elif hold.asleep and now > hold.until + _ASKS_WITHIN:
-                    self._holds[uid] = replace(hold, asleep=False)
+            for uid, waiting in list(self._pods.items()):
+                if now > waiting.until + _FORGOTTEN_AFTER:
+                    del self._pods[uid]
+                elif waiting.asleep and now > waiting.until + _ASKS_WITHIN:
+                    self._pods[uid] = replace(waiting, asleep=False)
 
     def sleepers(self) -> dict[str, WaitingPod]:
-        """Return the holds of the pods that were refused every node in their last filter call."""
+        """Return the records of the pods that were refused every node in their last filter call."""
         with self._lock:
-            return {uid: hold for uid, hold in self._holds.items() if hold.asleep}
+            return {uid: waiting for uid, waiting in self._pods.items() if waiting.asleep}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

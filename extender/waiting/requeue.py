@@ -87,7 +87,7 @@ class Waker:
         if self._memory.compiled_policies.current.policy.steers_by_webhook:  # this process then only serves the page
             return False
         now = self._clock.monotonic()
-        self._memory.holding.sweep(now)
+        self._memory.waiting_pods.sweep(now)
         self._nominate(now)
         if self._vetoed is not None:
             self._vetoed.step()
@@ -95,12 +95,12 @@ class Waker:
         nudged = self._memory.nudged.is_set()
         if nudged:  # clearing unconditionally could lose a concurrent nudge
             self._memory.nudged.clear()
-        sleepers = self._memory.holding.sleepers()
+        sleepers = self._memory.waiting_pods.sleepers()
         # Wake a pod only once per deadline, even if kube-scheduler did not retry it.
         due = {
-            uid: hold.wakes
-            for uid, hold in sleepers.items()
-            if hold.wakes <= now and self._woken.get(uid) != hold.wakes
+            uid: waiting.wakes
+            for uid, waiting in sleepers.items()
+            if waiting.wakes <= now and self._woken.get(uid) != waiting.wakes
         }
         plans = self._memory.plans
         if plans.released.is_set():

@@ -27,9 +27,9 @@ from policies.values.pods import DO_NOT_DISRUPT, Owner, Pod
 NOMINATED: Final = "nominated"
 UNMEASURED: Final = "unmeasured"
 # Nodes are judged as a whole, before their pods, and the pace is checked with each move.
-_ASKED: Final = tuple(rail for rail in order.PLAN_RAILS if rail.hold is not RefusalDuration.PACE)
+_ASKED: Final = tuple(rail for rail in order.PLAN_RAILS if rail.duration is not RefusalDuration.PACE)
 _NEVER_WAITED_FOR: Final = frozenset(
-    {UNMEASURED, PODS_NOT_STARTING, *(rail.name for rail in _ASKED if rail.hold > RefusalDuration.BRIEF)}
+    {UNMEASURED, PODS_NOT_STARTING, *(rail.name for rail in _ASKED if rail.duration > RefusalDuration.BRIEF)}
 )
 _VETOES: Final = [rail for rail in _ASKED if rail.name == VETOES]
 _OF_DRAINS: Final = [rail for rail in _ASKED if rail.name in IGNORED_BY_DRAINS]
@@ -116,7 +116,7 @@ class PinFinder:
         context, candidate = self._context, as_candidate(pod)
         for rail in _ASKED:
             if rail.name not in IGNORED_BY_DRAINS | _ABOUT_GAPS and (refusal := rail.check(candidate, context)):
-                yield pin_by(pod, refusal, lasting=rail.hold_on(candidate, context) is RefusalDuration.LASTING)
+                yield pin_by(pod, refusal, lasting=rail.duration_for(candidate, context) is RefusalDuration.LASTING)
         for obstacle in find_drain_obstacles(pod, context):
             yield pin_by(pod, Refusal(NOT_DRAINED, obstacle.message))
         yield from self._pins_of_namespace(pod)
@@ -152,11 +152,11 @@ class PinFinder:
         return next(self._pins_by(_VETOES, candidate), None)
 
     def _pins_by(self, rails: Iterable[order.Rail], candidate: Candidate) -> Iterator[Pin]:
-        for refusal, hold in find_protections(candidate, self._context, rails, surge_first=False):
-            if hold is None or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY):
+        for refusal, duration in find_protections(candidate, self._context, rails, surge_first=False):
+            if duration is None or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY):
                 self.surge_only.add(candidate.pod.uid)
-            if hold is not None:
-                yield pin_by(candidate.pod, refusal, lasting=hold is RefusalDuration.LASTING)
+            if duration is not None:
+                yield pin_by(candidate.pod, refusal, lasting=duration is RefusalDuration.LASTING)
 
     def pins_of_move(self, pod: Pod) -> Iterator[Pin]:
         """Yield all that keeps Bayplan from moving a pod."""

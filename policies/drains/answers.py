@@ -42,24 +42,26 @@ def answer_eviction(
     pod: Pod,
     hold: EvictionHold | None,
     context: EvictionContext,
-    around: Surroundings | None = None,
+    surroundings: Surroundings | None = None,
 ) -> Answer:
     """Answer a request to evict a pod, given the pod's latest hold. A dry run always passes, and notes nothing."""
-    answer = _answer(request, pod, hold, context, around or Surroundings(pod, context))
+    answer = _answer(request, pod, hold, context, surroundings or Surroundings(pod, context))
     if not request.dry_run:
         return answer
     return Answer("dry-run", f"would be held: {answer.message}" if answer.held else f"would pass: {answer.message}")
 
 
 def _answer(
-    request: EvictionRequest, pod: Pod, hold: EvictionHold | None, context: EvictionContext, around: Surroundings
+    request: EvictionRequest, pod: Pod, hold: EvictionHold | None, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
     if answer := _answer_without_hold(request, pod, context):
         return answer
     if hold is None or _is_over(hold, context):
-        return _find_needless(request, pod, context, around) or _answer_first(request, pod, hold, context, around)
-    note = _note_retry(request, pod, hold, context, around)
-    return replace(_answer_retry(request, pod, note or hold, context, around), note=note)
+        return _find_needless(request, pod, context, surroundings) or _answer_first(
+            request, pod, hold, context, surroundings
+        )
+    note = _note_retry(request, pod, hold, context, surroundings)
+    return replace(_answer_retry(request, pod, note or hold, context, surroundings), note=note)
 
 
 def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionContext) -> Answer | None:
@@ -78,29 +80,33 @@ def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionCo
 
 
 def _note_retry(
-    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> EvictionHold | None:
     """Return what a retry adds to a hold, whatever the answer: a playbook's rerun may find the replacement Ready."""
     if request.caller == hold.caller and not hold.observed and eligibility.is_evictable(pod, context):
-        alone = len(around.holds_on(hold.node)) == 1  # spares most retries a read
-        if alone and callers.has_stopped_at(hold, _identify(request, context, around), around, now=context.now):
-            if callers.gets_another_round(hold, around, now=context.now):
+        alone = len(surroundings.holds_on(hold.node)) == 1  # spares most retries a read
+        if alone and callers.has_stopped_at(
+            hold, _identify(request, context, surroundings), surroundings, now=context.now
+        ):
+            if callers.gets_another_round(hold, surroundings, now=context.now):
                 return replace(hold, retried_at=hold.retried_at or context.now)
             return replace(hold, impatient=True)
-    if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, around)):
+    if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, surroundings)):
         return replace(hold, stranded=workload, retried_at=context.now)
     return replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
 
 
-def _find_stranded(pod: Pod, drainer: Drainer | None, context: EvictionContext, around: Surroundings) -> str:
+def _find_stranded(pod: Pod, drainer: Drainer | None, context: EvictionContext, surroundings: Surroundings) -> str:
     """Name a workload for whose sake a pod goes unreplaced. One that its PDB keeps leaves sooner by a surge."""
-    return around.find_stranded(drainer) if eligibility.is_evictable(pod, context) else ""
+    return surroundings.find_stranded(drainer) if eligibility.is_evictable(pod, context) else ""
 
 
-def _identify(request: EvictionRequest, context: EvictionContext, around: Surroundings) -> Drainer:
-    node, settings = around.node(), context.policy.drains
+def _identify(request: EvictionRequest, context: EvictionContext, surroundings: Surroundings) -> Drainer:
+    node, settings = surroundings.node(), context.policy.drains
     return (
-        identify_drainer(request.caller, node, settings, cordoned_by=around.cordoned_by()) if node else Drainer.UNKNOWN
+        identify_drainer(request.caller, node, settings, cordoned_by=surroundings.cordoned_by())
+        if node
+        else Drainer.UNKNOWN
     )
 
 
@@ -110,27 +116,29 @@ def _is_over(hold: EvictionHold, context: EvictionContext) -> bool:
     return hold.ended or abandoned or (hold.observed and not context.observing)
 
 
-def _find_needless(request: EvictionRequest, pod: Pod, context: EvictionContext, around: Surroundings) -> Answer | None:
+def _find_needless(
+    request: EvictionRequest, pod: Pod, context: EvictionContext, surroundings: Surroundings
+) -> Answer | None:
     """Let a pod go if it cannot surge, is not being drained, or can be spared."""
     settings = context.policy.drains
     if why := eligibility.why_not_held(pod, context):
         return Answer("not-held", why)
-    node = around.node()
+    node = surroundings.node()
     add_on = add_ons.is_add_on(pod, context.policy)
     anywhere = not add_on and callers.is_listed(request.caller, settings.held_callers)
     if node is None or not (is_draining(node) or anywhere):
         return Answer("no-drain", f"node {pod.node} is neither cordoned nor marked for removal")
     if add_on and add_ons.is_drainer(pod, request.caller):
         return Answer("not-held", "the pod seems to be the drainer's own")
-    return _spare(pod, context, around)
+    return _spare(pod, context, surroundings)
 
 
 def _answer_first(
-    request: EvictionRequest, pod: Pod, last: EvictionHold | None, context: EvictionContext, around: Surroundings
+    request: EvictionRequest, pod: Pod, last: EvictionHold | None, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
     if last is not None and (last.observed or last.cause is PassCause.HALTED or last.caller != request.caller):
         last = None
-    drainer = _identify(request, context, around)
+    drainer = _identify(request, context, surroundings)
     hold = EvictionHold(
         pod_uid=pod.uid,
         pod=pod.name,
@@ -140,29 +148,31 @@ def _answer_first(
         caller=request.caller,
         requested_at=context.now,
         attempt=1 if last is None else last.attempt + 1,
-        release_by=_release_by(request, pod, drainer, around, now=context.now),
+        release_by=_release_by(request, pod, drainer, surroundings, now=context.now),
         observed=context.observing,
     )
     # If a PDB refuses the pod anyway, a hold costs a drain nothing. Another caller would get a vain surge in each run.
-    node = around.node()
+    node = surroundings.node()
     if eligibility.is_evictable(pod, context) or (node is not None and not is_draining(node)):
         if last is not None and _never_waits(last):
             return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
-        if harmful := _find_harm(hold, pod, drainer, context, around):
+        if harmful := _find_harm(hold, pod, drainer, context, surroundings):
             return harmful
-    if add_ons.preempts_others(pod) and around.is_short_of_room():  # the scheduler would wait for no new node
+    if add_ons.preempts_others(pod) and surroundings.is_short_of_room():  # the scheduler would wait for no new node
         return Answer("no-room", add_ons.NO_FREE_ROOM)
     why = why_room_stays_short(
-        drainer, context.policy.drains, noticed=bool(hold.release_by), is_growing=around.is_growing
+        drainer, context.policy.drains, noticed=bool(hold.release_by), is_growing=surroundings.is_growing
     )
-    if why and around.is_short_of_room():
+    if why and surroundings.is_short_of_room():
         return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
-    return _begin(hold, pod, drainer, context, around)
+    return _begin(hold, pod, drainer, context, surroundings)
 
 
-def _begin(hold: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings) -> Answer:
+def _begin(
+    hold: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, surroundings: Surroundings
+) -> Answer:
     """Note a new hold. Beside a stranded workload, that only tells the pod's owners why it was not held."""
-    if workload := _find_stranded(pod, drainer, context, around):
+    if workload := _find_stranded(pod, drainer, context, surroundings):
         note = None if context.observing else replace(hold, stranded=workload)
         return Answer("stranded", stranded.describe(workload), note=note)
     if context.observing:
@@ -171,24 +181,28 @@ def _begin(hold: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionCont
     return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
 
-def _spare(pod: Pod, context: EvictionContext, around: Surroundings, *, held_for: float = math.inf) -> Answer | None:
+def _spare(
+    pod: Pod, context: EvictionContext, surroundings: Surroundings, *, held_for: float = math.inf
+) -> Answer | None:
     """Let a pod go if there is no gap to prevent. A detached pod's sibling may be its own new replacement."""
     if context.policy.drains.full_capacity or not eligibility.is_evictable(pod, context):
         return None
     ready_for = min(context.policy.eviction.ready_for, held_for + 1)  # conditions have whole seconds
-    sibling = around.rely_on_sibling(ready_for=ready_for if pod.detached else 0.0)
+    sibling = surroundings.rely_on_sibling(ready_for=ready_for if pod.detached else 0.0)
     return None if sibling is None else Answer("not-needed", f"{sibling.name} keeps serving on {sibling.node}")
 
 
-def _release_by(request: EvictionRequest, pod: Pod, drainer: Drainer, around: Surroundings, *, now: float) -> float:
+def _release_by(
+    request: EvictionRequest, pod: Pod, drainer: Drainer, surroundings: Surroundings, *, now: float
+) -> float:
     """Return until when a notice leaves time to refuse a pod, or 0 if none can be running."""
-    node = around.node()
+    node = surroundings.node()
     notice = notice_of(node, drainer, request.caller)
     if node is None or not is_draining(node) or math.isinf(notice):
         return 0.0
     # A node that has outlived the notice was closed for another reason.
-    began = around.closed_at() if now - around.closed_at() < notice else now
-    shutdown = shutdown_time(max(pod.grace_seconds, request.grace_seconds), around.neighbours(), node, drainer)
+    began = surroundings.closed_at() if now - surroundings.closed_at() < notice else now
+    shutdown = shutdown_time(max(pod.grace_seconds, request.grace_seconds), surroundings.neighbours(), node, drainer)
     return min(began, now) + spare_time(node, drainer, request.caller, shutdown=shutdown)
 
 
@@ -198,26 +212,28 @@ def _never_waits(last: EvictionHold) -> bool:
 
 
 def _find_harm(
-    new: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings
+    new: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, surroundings: Surroundings
 ) -> Answer | None:
     """Let a pod go if its node or its caller will not wait, or if waiting cannot help."""
     if 0 < new.release_by <= context.now:
         return _NO_TIME
-    if why := callers.why_impatient(new, drainer, around, context.policy.drains):
+    if why := callers.why_impatient(new, drainer, surroundings, context.policy.drains):
         return Answer("no-retries", why)
-    return _find_no_room(pod, drainer, context, around)
+    return _find_no_room(pod, drainer, context, surroundings)
 
 
-def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings) -> Answer | None:
+def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, surroundings: Surroundings) -> Answer | None:
     """Let a pod of the last node go. That drain also takes the leader, who would see the replacement stay Pending."""
     settings = context.policy.drains
-    if not around.has_open_node() and (why := why_no_node_comes(pod, drainer, settings, is_growing=around.is_growing)):
+    if not surroundings.has_open_node() and (
+        why := why_no_node_comes(pod, drainer, settings, is_growing=surroundings.is_growing)
+    ):
         return Answer("no-room", f"no other node takes pods, and {why}")
     return None
 
 
 def _answer_retry(
-    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
     if context.observing:
         return Answer("observing", eligibility.why_observed(context.policy, pod.namespace))
@@ -233,7 +249,9 @@ def _answer_retry(
         return _UNDO_FIRST if hidden and not overdue else released
     if (why := _why_held(pod, hold, context)) is None:
         return Answer("replaced", "the replacement is Ready")
-    passed = None if hidden or hold.phase is HoldPhase.GIVING_BACK else _give_way(request, pod, hold, context, around)
+    passed = (
+        None if hidden or hold.phase is HoldPhase.GIVING_BACK else _give_way(request, pod, hold, context, surroundings)
+    )
     message = f"{why}; retry, for at most {format_duration(max(left, 1.0))} more"
     quiet = context.policy.drains.quiet and own.drainer is Drainer.KUBECTL
     return passed or Answer("waiting", message, held=True, quiet=quiet)
@@ -258,7 +276,7 @@ def _why_held(pod: Pod, hold: EvictionHold, context: EvictionContext) -> str | N
 
 
 def _give_way(
-    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> Answer | None:
     """Let a held pod go if the wait has turned out to be needless, harmful or in vain."""
     if not eligibility.is_evictable(pod, context):
@@ -266,14 +284,16 @@ def _give_way(
     if hold.stranded:
         return Answer("stranded", stranded.describe(hold.stranded))
     if request.caller == hold.caller:
-        scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(hold.caller, around, context.policy.drains)
-        impatient = hold.impatient or (scripted and _identify(request, context, around) is Drainer.UNKNOWN)
+        scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(
+            hold.caller, surroundings, context.policy.drains
+        )
+        impatient = hold.impatient or (scripted and _identify(request, context, surroundings) is Drainer.UNKNOWN)
     else:
-        impatient = around.is_known_impatient() and _identify(request, context, around) is Drainer.UNKNOWN
+        impatient = surroundings.is_known_impatient() and _identify(request, context, surroundings) is Drainer.UNKNOWN
     if impatient:
         return Answer("no-retries", f"{request.caller} stops at a refusal")
     new = context.cluster.pods.get(hold.replacement_uid or "")
-    spared = _spare(pod, context, around, held_for=context.now - hold.requested_at)
-    if spared or (new and new.node) or around.has_open_node():
+    spared = _spare(pod, context, surroundings, held_for=context.now - hold.requested_at)
+    if spared or (new and new.node) or surroundings.has_open_node():
         return spared
-    return _find_no_room(pod, _identify(request, context, around), context, around)
+    return _find_no_room(pod, _identify(request, context, surroundings), context, surroundings)

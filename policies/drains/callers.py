@@ -48,10 +48,10 @@ def advice_for(caller: str, drainer: Drainer) -> str:
     return f" (if you cannot, set drains.exemptCallers: {json.dumps([caller])} in Bayplan's policy)"
 
 
-def is_playbook(caller: str, around: Surroundings, settings: Drains) -> bool:
+def is_playbook(caller: str, surroundings: Surroundings, settings: Drains) -> bool:
     """Return whether an unknown caller is taken for Ansible, by its request and the node's cordon."""
-    suspect = around.asks_like_ansible() and not is_listed(caller, settings.held_callers)
-    return suspect and around.cordoned_by().startswith(_PYTHON_CLIENT)
+    suspect = surroundings.asks_like_ansible() and not is_listed(caller, settings.held_callers)
+    return suspect and surroundings.cordoned_by().startswith(_PYTHON_CLIENT)
 
 
 def has_kept_asking(hold: EvictionHold) -> bool:
@@ -66,7 +66,7 @@ def is_sign_of_impatience(hold: EvictionHold) -> bool:
     return suspect and not is_listed(hold.caller, _RETRYING)
 
 
-def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *, now: float) -> bool:
+def has_stopped_at(hold: EvictionHold, drainer: Drainer, surroundings: Surroundings, *, now: float) -> bool:
     """Return whether a caller has left the node's other pods alone since one was refused.
 
     It has then failed, or it waits for one pod after another, so that the holds would add up.
@@ -74,58 +74,58 @@ def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *
     if is_listed(hold.caller, _RETRYING):
         return False
     # kubectl also leaves pods alone, for --pod-selector, and a playbook may retry at its pace.
-    unknown = drainer is Drainer.UNKNOWN or (drainer is Drainer.KUBECTL and around.asks_like_ansible())
+    unknown = drainer is Drainer.UNKNOWN or (drainer is Drainer.KUBECTL and surroundings.asks_like_ansible())
     suspect = now - hold.requested_at >= _ROUND if unknown else _is_not_kubectl(hold, drainer, now)
-    return suspect and len(around.holds_on(hold.node)) == 1 and around.has_unasked_pod(hold)
+    return suspect and len(surroundings.holds_on(hold.node)) == 1 and surroundings.has_unasked_pod(hold)
 
 
-def gets_another_round(hold: EvictionHold, around: Surroundings, *, now: float) -> bool:
+def gets_another_round(hold: EvictionHold, surroundings: Surroundings, *, now: float) -> bool:
     """Return whether a caller that seems to have stopped at a hold is refused once more before it is judged.
 
     It asks in the form and at the pace of kubectl's library, and a replica may have died with its other holds.
     Noting a later round would make it look like a caller that has kept asking.
     """
     first_retry = not hold.retried_at or now - hold.retried_at < _ROUND
-    return first_retry and now - hold.requested_at < NOTE_EVERY and not around.asks_like_ansible()
+    return first_retry and now - hold.requested_at < NOTE_EVERY and not surroundings.asks_like_ansible()
 
 
-def why_impatient(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
+def why_impatient(new: EvictionHold, drainer: Drainer, surroundings: Surroundings, settings: Drains) -> str | None:
     """Return why a caller cannot be expected to wait for a new hold, or None."""
     caller = new.caller
     if drainer in {Drainer.KARPENTER, Drainer.CLUSTER_AUTOSCALER}:
         return None
     if drainer is Drainer.UNKNOWN:
-        if is_playbook(caller, around, settings):
+        if is_playbook(caller, surroundings, settings):
             return "Ansible or another Python client has cordoned the node, and may fail at a refusal"
-        if around.is_known_impatient() or _has_failed_elsewhere(new, around):
+        if surroundings.is_known_impatient() or _has_failed_elsewhere(new, surroundings):
             return f"{caller} did not wait for an earlier replacement"
-    return _why_in_turns(new, drainer, around, settings)
+    return _why_in_turns(new, drainer, surroundings, settings)
 
 
-def _why_in_turns(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
+def _why_in_turns(new: EvictionHold, drainer: Drainer, surroundings: Surroundings, settings: Drains) -> str | None:
     """Describe a caller that asks for a pod only after a held one has left."""
     caller, now = new.caller, new.requested_at
-    earlier = sorted(around.holds_on(new.node), key=lambda one: one.requested_at)
+    earlier = sorted(surroundings.holds_on(new.node), key=lambda one: one.requested_at)
     if not earlier:
         return None
     first = earlier[0]
     if drainer is Drainer.KUBECTL:
-        stopped = has_stopped_at(first, drainer, around, now=now)
-        failed = stopped and (first.pod_uid == new.pod_uid or around.has_left(first, fresh=True))
+        stopped = has_stopped_at(first, drainer, surroundings, now=now)
+        failed = stopped and (first.pod_uid == new.pod_uid or surroundings.has_left(first, fresh=True))
         return f"{caller} stopped at the first refusal" if failed else None
-    late = now >= _end_of_first_turn(earlier, drainer, around, settings)
+    late = now >= _end_of_first_turn(earlier, drainer, surroundings, settings)
     running = late and not all(one.is_silent(now) for one in earlier)
-    if running and any(around.has_left(one, fresh=one is first) for one in reversed(earlier)):
+    if running and any(surroundings.has_left(one, fresh=one is first) for one in reversed(earlier)):
         return f"{caller} evicts the node's pods in turns, so further holds would add up"
     return None
 
 
 def _end_of_first_turn(
-    earlier: Sequence[EvictionHold], drainer: Drainer, around: Surroundings, settings: Drains
+    earlier: Sequence[EvictionHold], drainer: Drainer, surroundings: Surroundings, settings: Drains
 ) -> float:
     """Return until when a hold may begin although a held pod has left. `earlier` has the oldest hold first."""
     began = earlier[0].requested_at
-    drain_began = max(began, around.seen_closing_at())  # holds may be left from a cancelled drain
+    drain_began = max(began, surroundings.seen_closing_at())  # holds may be left from a cancelled drain
     if drainer is Drainer.PATIENT:
         return drain_began + settings.longest
     waited_until = max(began + _ROUND, earlier[0].last_request_at - _ROUND)
@@ -135,12 +135,12 @@ def _end_of_first_turn(
     return drain_began + _SECOND_ROUND_BY
 
 
-def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:
+def _has_failed_elsewhere(new: EvictionHold, surroundings: Surroundings) -> bool:
     """Return whether the caller has gone on to this node after a refusal, as a playbook does with its next host."""
-    last = around.only_open_hold()
+    last = surroundings.only_open_hold()
     if last is None or last.node == new.node or has_kept_asking(last):
         return False
-    return has_stopped_at(last, last.drainer, around, now=new.requested_at)
+    return has_stopped_at(last, last.drainer, surroundings, now=new.requested_at)
 
 
 def _is_not_kubectl(hold: EvictionHold, drainer: Drainer, now: float) -> bool:

@@ -75,7 +75,7 @@ def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) 
 def turn_at(now: float, policy: Policy) -> int:
     """Return the number of a cycle's turn. It is drawn if stuck nodes skip cycles, or some would never have theirs."""
     steps = int(now // policy.signals.step)
-    return crc32(str(steps).encode()) if policy.signals.calm_step else steps
+    return crc32(str(steps).encode()) if policy.shuffles_swap_order else steps
 
 
 def find_swaps(stuck: Sequence[Proposal], forecast: ClusterForecast, measure: Measure) -> tuple[Swap, ...]:

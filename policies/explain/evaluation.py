@@ -33,7 +33,7 @@ from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 
 NOT_PROPOSED: Final = "not-proposed"
 _MAY_LAST, _MAY_LAST_IN_PLANS = (
-    tuple(rail for rail in rails if rail.lasts or rail.hold >= RefusalDuration.OPEN_ENDED)
+    tuple(rail for rail in rails if rail.lasts or rail.duration >= RefusalDuration.OPEN_ENDED)
     for rails in (RAILS, PLAN_RAILS)
 )
 
@@ -196,7 +196,7 @@ def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     asked = (
         one
         for one in rails
-        if one.hold is not RefusalDuration.PACE or one.hold_on(candidate, context) is RefusalDuration.LASTING
+        if one.duration is not RefusalDuration.PACE or one.duration_for(candidate, context) is RefusalDuration.LASTING
     )
     found = find_protections(candidate, context, asked, surge_first=True)
     return (one.refusal for one in found if one.hold is not None and one.hold >= RefusalDuration.OPEN_ENDED)

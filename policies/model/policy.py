@@ -159,6 +159,19 @@ class Policy(Section):
         return bool(self.signals.calm_step) and self.plan.trigger == "scheduling-failure"
 
     @property
+    def skips_stuck_nodes(self) -> bool:
+        """Whether a node whose pods are refused again and again is left out of most cycles."""
+        return bool(self.signals.calm_step)
+
+    @property
+    def shuffles_swap_order(self) -> bool:
+        """Whether nodes take their turns at swaps in a shuffled order.
+
+        In a fixed order, a stuck node's turn could always fall on a cycle that skips it.
+        """
+        return self.skips_stuck_nodes
+
+    @property
     def plans_on_demand(self) -> bool:
         """Whether load is measured for plans, and a solver is started, only when pods wait."""
         return self.paces_plans and self._plans_asked_for() == ["trigger"]

@@ -280,7 +280,10 @@ class Signals(Section):
         le=120,
         description="How often Prometheus is asked about nodes that are far from every threshold, the use of workloads "
         "and objectives that are met; at most 2m. Rising pressure and memory are still noticed within a `step`. "
-        "With it, plans for pending pods are prepared on demand and retried ever more rarely. "
+        "Any value above 0s also switches on three other things. "
+        "Plans for pending pods are prepared on demand and retried ever more rarely. "
+        "A node whose pods are refused again and again is left out of most cycles. "
+        "Nodes take their turns at swaps in a shuffled order. "
         "Default 0s: everything is asked at every step.",
         examples=["1m"],
     )

@@ -1,4 +1,4 @@
-"""Describe each node's filter verdict and score as JSON, with the smallest changes that would let more nodes pass.
+"""Explain each node's filter verdict and score as JSON, with the smallest changes that would let more nodes pass.
 
 This module is used by the extender's `/explain`, and by `bayplan explain` on a snapshot. The effect of each change is
 found by running the filter again.

@@ -162,7 +162,7 @@ def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: flo
     return max(0.0, max_hold - longest)
 
 
-def check_destination(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse every node except the one that the plan chose for the pod.
 
     If that node is not offered, the pod need not wait for it, unless kube-scheduler's sampling has merely skipped it.
@@ -171,140 +171,140 @@ def check_destination(pod: Pod, field: CandidateNodes, view: PlacementView) -> t
     plan = view.plan
     if plan is None or not plan.planned:
         return Reason.PLANNED, []
-    destination = plan.destination(field.left)
-    if destination is None and (plan.spare or view.hold_over or plan.left_out(len(field.left)) is None):
-        back, weighed = set(plan.no_way_back(field.left)), plan.is_replacement and not view.hold_over
-        return Reason.PLANNED, [name for name in field.left if name in back or (weighed and view.congests(pod, name))]
-    return Reason.PLANNED, [name for name in field.left if name != destination]
+    destination = plan.destination(nodes.left)
+    if destination is None and (plan.spare or view.hold_over or plan.left_out(len(nodes.left)) is None):
+        back, weighed = set(plan.no_way_back(nodes.left)), plan.is_replacement and not view.hold_over
+        return Reason.PLANNED, [name for name in nodes.left if name in back or (weighed and view.congests(pod, name))]
+    return Reason.PLANNED, [name for name in nodes.left if name != destination]
 
 
-def check_hold(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_hold(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse every node to a pod that is held until the plan has been computed or carried out."""
     held = view.plan is not None and view.plan.held
-    return Reason.HELD, [*field.left] if held else []
+    return Reason.HELD, [*nodes.left] if held else []
 
 
-def check_reservations(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_reservations(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would use capacity reserved for other pods."""
-    return Reason.RESERVED, [] if view.plan is None else view.plan.closed(field.left)
+    return Reason.RESERVED, [] if view.plan is None else view.plan.closed(nodes.left)
 
 
-def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_plan_anti_affinity(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would block a planned pod through required anti-affinity."""
-    return Reason.SHUTS_OUT, [] if view.plan is None else view.plan.barred(field.left)
+    return Reason.SHUTS_OUT, [] if view.plan is None else view.plan.barred(nodes.left)
 
 
-def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_placeholders(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Restrict a pod that should preempt placeholders to the destinations in its eviction record.
 
     This check may refuse every node in the request.
     """
     expected = view.preemption
-    return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
+    return Reason.PLACEHOLDERS, [] if expected is None else [name for name in nodes.left if name not in expected.nodes]
 
 
-def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_congestion(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`."""
     # Iterate over the smaller of the two; copy the congested nodes, as other threads change the mapping.
     below = view.ratings.below
-    few, many = (field.left, below) if len(field.left) < len(below) else (tuple(below), field.left)
+    few, many = (nodes.left, below) if len(nodes.left) < len(below) else (tuple(below), nodes.left)
     low = [*filter(many.__contains__, few)]
-    most = _refusal_limit(field, view)
+    most = _refusal_limit(nodes, view)
     if len(low) <= most:
         return Reason.BUOYANCY, low
     # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
     return Reason.BUOYANCY, sorted(sorted(low), key=lambda name: below.get(name, 0.0))[:most]
 
 
-def _refusal_limit(field: CandidateNodes, view: PlacementView) -> int:
+def _refusal_limit(nodes: CandidateNodes, view: PlacementView) -> int:
     if view.plan is not None and view.plan.is_replacement and not view.hold_over:
-        return len(field.left)  # its planned node is about to have room
+        return len(nodes.left)  # its planned node is about to have room
     share = view.buoyancy.max_refused_nodes
-    most = most_refusals(field.asked, share=share)
-    if field.safe or may_empty(share=share, hold_over=view.hold_over):
+    most = most_refusals(nodes.asked, share=share)
+    if nodes.safe or may_empty(share=share, hold_over=view.hold_over):
         return most
-    return max(0, min(most, len(field.left) - 1))
+    return max(0, min(most, len(nodes.left) - 1))
 
 
-def _check_platform(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def _check_platform(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Keep a replacement that misses its destination to the platforms checked for it, if such a node is left."""
     own = view.reserved.own
-    if own is None or (own.node in field.left and own.node not in view.ratings.below):
+    if own is None or (own.node in nodes.left and own.node not in view.ratings.below):
         return Reason.PLATFORM, []
-    others = other_platforms(field.left, view.nodes, checked=(own.record.node, own.node, *own.record.alternatives))
-    return Reason.PLATFORM, others if len(others) < len(field.left) else []
+    others = other_platforms(nodes.left, view.nodes, checked=(own.record.node, own.node, *own.record.alternatives))
+    return Reason.PLATFORM, others if len(others) < len(nodes.left) else []
 
 
-def check_steering(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_steering(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that the workload was evicted from, but never the last remaining node.
 
     If it was evicted from all of them, the node with the oldest eviction passes.
     """
-    shut = [name for name in view.steered if name in field.left]
-    if len(shut) == len(field.left) and shut and not field.safe:
-        shut.remove(min(shut, key=lambda name: (view.steered[name], name)))
-    return Reason.STEERING, shut
+    refused = [name for name in view.steered if name in nodes.left]
+    if len(refused) == len(nodes.left) and refused and not nodes.safe:
+        refused.remove(min(refused, key=lambda name: (view.steered[name], name)))
+    return Reason.STEERING, refused
 
 
-def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_surge(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Restrict a surge's replacement to the nodes that keep its topology spread, if any of them is left.
 
     kube-scheduler cannot check this itself, because it still counts the old pod.
     """
     inside = view.confined_to
-    if not inside or not any(name in field.left for name in inside):
+    if not inside or not any(name in nodes.left for name in inside):
         return Reason.SURGE, []
-    return Reason.SURGE, [name for name in field.left if name not in inside]
+    return Reason.SURGE, [name for name in nodes.left if name not in inside]
 
 
-def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
     left_out, below = view.ratings.left_out, view.ratings.below
-    if not (view.steered and left_out) or all(name in left_out or name in below for name in field.left):
+    if not (view.steered and left_out) or all(name in left_out or name in below for name in nodes.left):
         return Reason.LEFT_OUT, []
-    return Reason.LEFT_OUT, [name for name in field.left if name in left_out]
+    return Reason.LEFT_OUT, [name for name in nodes.left if name in left_out]
 
 
-def check_conditions(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
     sick, below = view.ratings.sick, view.ratings.below
-    if not sick or all(name in sick or name in below for name in field.left):
+    if not sick or all(name in sick or name in below for name in nodes.left):
         return Reason.CONDITION, []
-    return Reason.CONDITION, [name for name in sorted(sick) if name in field.left]
+    return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
 
 
-def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
 
     If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
     not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
     may be rejecting the remaining nodes. One also passes for a move that has ruled out all nodes without kept room.
     """
-    shut = [name for name in view.kept_room if name in field.left]
-    if not shut or (view.hold_over and pod.unschedulable_since is not None):
+    refused = [name for name in view.kept_room if name in nodes.left]
+    if not refused or (view.hold_over and pod.unschedulable_since is not None):
         return Reason.KEPT_ROOM, []
-    below, kept = view.ratings.below, set(shut)
+    below, kept = view.ratings.below, set(refused)
     checked = view.reserved.choices() if view.reserved.own and view.reserved.own.record.takes_kept_room else ()
-    if granted := next((name for name in reversed(shut) if name in checked and name not in below), None):
-        shut.remove(granted)
-    elif not field.safe and all(name in kept or name in below for name in field.left):
-        shut.remove(next((name for name in reversed(shut) if name not in below), shut[-1]))
-    return Reason.KEPT_ROOM, shut
+    if granted := next((name for name in reversed(refused) if name in checked and name not in below), None):
+        refused.remove(granted)
+    elif not nodes.safe and all(name in kept or name in below for name in nodes.left):
+        refused.remove(next((name for name in reversed(refused) if name not in below), refused[-1]))
+    return Reason.KEPT_ROOM, refused
 
 
-def check_checked_node(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_checked_node(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Send a single move's replacement to its destination or, failing that, to the next node that was checked for it.
 
     Nothing is refused if none of these nodes is left and uncongested, so the pod never waits for its reservation.
     """
-    if view.reserved.own is None or field.safe:
+    if view.reserved.own is None or nodes.safe:
         return Reason.DESTINATION, []
-    usable = (name for name in view.reserved.choices() if name in field.left and name not in view.ratings.below)
+    usable = (name for name in view.reserved.choices() if name in nodes.left and name not in view.ratings.below)
     chosen = next(usable, None)
-    return Reason.DESTINATION, [] if chosen is None else [name for name in field.left if name != chosen]
+    return Reason.DESTINATION, [] if chosen is None else [name for name in nodes.left if name != chosen]
 
 
-def check_awaiting(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
 
     The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
@@ -313,9 +313,9 @@ def check_awaiting(pod: Pod, field: CandidateNodes, view: PlacementView) -> tupl
     awaiting, below = view.reserved.others, view.ratings.below
     if not awaiting or pod.unschedulable_since is not None:
         return Reason.AWAITING, []
-    if all(name in awaiting or name in below for name in field.left):
+    if all(name in awaiting or name in below for name in nodes.left):
         return Reason.AWAITING, []
-    return Reason.AWAITING, [name for name in sorted(awaiting) if name in field.left]
+    return Reason.AWAITING, [name for name in sorted(awaiting) if name in nodes.left]
 
 
 # Order matters: a pod that is offered its planned node gets only the first check. `special_nodes` must cover them all.
@@ -398,10 +398,10 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
     refused: dict[Reason, Sequence[str]] = {}
     candidates = CandidateNodes(asked or len(names), left, safe)  # `left` shrinks from check to check
     for check in _checks(view, left):
-        reason, shut = check(pod, candidates, view)
-        if shut:
-            refused[reason] = shut
-            for name in shut:
+        reason, newly_refused = check(pod, candidates, view)
+        if newly_refused:
+            refused[reason] = newly_refused
+            for name in newly_refused:
                 del left[name]
     passed = [name for name in names if name in left or name == pod.nominated_node] if safe else [*left]
     return FilterDecision(passed=passed, refused=refused)

@@ -44,12 +44,12 @@ def choose_pinned_node(
     The node has ample headroom and no replica of the pod, and its zone has no more replicas than any other. The most
     pinned one wins, so that nodes with few such pods become free as those are replaced.
     """
-    shut = {*avoid, *gathering.replicas, *ratings.below.copy()}
+    refused = {*avoid, *gathering.replicas, *ratings.below.copy()}
     zones = emptiest_zones(names, gathering.zones, gathering.replicas)
     # If a signal is missing on every node, the pod gets a partly measured one wherever it goes.
     scores, ranked = ratings.scores or ratings.capped, []
     for name in filter(gathering.pinned.__contains__, names):
-        if (gathering.measured and scores.get(name, 0) < _AMPLE_SCORE) or name in shut or name in ratings.left_out:
+        if (gathering.measured and scores.get(name, 0) < _AMPLE_SCORE) or name in refused or name in ratings.left_out:
             continue
         if zones is None or gathering.zones.get(name) in zones:
             ranked.append((-gathering.pinned.get(name, 0), name))

@@ -1,6 +1,6 @@
 """Chooses the fullest node for a new pod, among those that keep their headroom with it at their expected peak.
 
-As in `gathering.py`, the choice is only a score.
+As in `immovable_pods.py`, the choice is only a score.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence

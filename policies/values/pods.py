@@ -40,7 +40,7 @@ VETOES: Final = (
 )
 # Set by the Deployment controller with each new template; scaling leaves it alone.
 REVISION: Final = "deployment.kubernetes.io/revision"
-# On the nodes that consolidation has closed or opened again; see `handover.py`.
+# On the nodes that consolidation has closed or opened again; see `closed_nodes.py`.
 CLOSED_BY: Final = "bayplan.dev/closed-by"
 CLOSED_UNTIL: Final = "bayplan.dev/closed-until"
 OPENED_AT: Final = "bayplan.dev/opened-at"

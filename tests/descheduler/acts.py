@@ -68,7 +68,7 @@ class Process:
             draft=lambda victim: evicting.draft_record(victim, policy_hash="hash"),
         )
         deps = EvictionDependencies(
-            keeper=self.keeper,
+            ledger_store=self.keeper,
             leads=self.elector.leads,
             stopping=lambda: self.stopping,
             outdated=lambda: self.outdated,

@@ -172,7 +172,7 @@ class Process:
                 api=api,
                 clusters=self.clusters or ListedClusters(api, site.clock),
                 signals=self._signals,
-                keeper=self.keeper,
+                ledger_store=self.keeper,
                 reporter=Reporter(api, namespace=OWN),
                 events=EventWriter(api, instance=self.name, clock=site.clock),
                 metrics=self.metrics,

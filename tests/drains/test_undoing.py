@@ -39,7 +39,7 @@ def lagging(site):
 def undoer(site):
     clock = site.cluster.clock
     keeper = LedgerStore(site.server, namespace=OWN, writer="", clock=clock)
-    return Undoer(site.server, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True)
+    return Undoer(site.server, ledger_store=keeper, clock=clock, namespace=OWN, leads=lambda: True)
 
 
 def give_back(site):

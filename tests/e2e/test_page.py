@@ -142,7 +142,7 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
     standings = {name: replace(make_standing(name, 0.5), scores=scores) for name, scores in measured.items()}
     standings["new"] = replace(make_standing("new", -0.2), scores={"cpu": 1.2}, assumed={"cpu": 0.9})
     memory.cache.nodes |= {name: make_node(name) for name in standings}
-    monkeypatch.setattr(memory.board, "standing", standings.get)
+    monkeypatch.setattr(memory.scores, "standing", standings.get)
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         for name, scores in (measured | {"new": {"cpu": 0.3}}).items():
@@ -160,7 +160,7 @@ def test_use_and_pressure_are_two_figures(page, monkeypatch):
     memory = ReplicaState.under(CompiledPolicy.of(load_preset("recommended").policy, digest="a", own_namespace="ours"))
     hot = replace(make_standing("hot", -0.11), scores={"cpu": 1.108}, pressure={"cpu": 0.184})
     memory.cache.nodes["hot"] = make_node("hot")
-    monkeypatch.setattr(memory.board, "standing", lambda _: hot)
+    monkeypatch.setattr(memory.scores, "standing", lambda _: hot)
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         expect(button(page, describe_load(hot.scores, pressure=hot.pressure))).to_contain_text("92% cpu + 19% pressure")
@@ -283,7 +283,7 @@ def test_stale_signals_give_no_headroom_and_a_silent_descheduler_is_named(page):
         cluster.run(30)
     memory = cluster.extender.service.memory
     cluster.clock.jump(900)
-    memory.board.age(now=cluster.clock.now())
+    memory.scores.age(now=cluster.clock.now())
     with served(live_app(memory, cluster.clock)) as url:
         page.goto(url)
         expect(panel(page, "Warnings")).to_contain_text(
@@ -433,7 +433,7 @@ def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
     site = DrainSite().add().start()
     site.cluster.install_extender(policy_file(dump(site.policy.current.policy)))
     service = ExtenderService(
-        replace(site.cluster.extender.service._around, page=True, admin_host="127.0.0.1", admin_port=0)
+        replace(site.cluster.extender.service._deps, page=True, admin_host="127.0.0.1", admin_port=0)
     )
 
     def look():

@@ -8,7 +8,7 @@ from extender.caches import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from extender.handler import ExtenderHandler, HandlerState
 from extender.http.codec import Victims, score_line
 from extender.http.packed_names import NodeTable
-from extender.waiting.pods import BuoyancyHolds
+from extender.waiting.pods import WaitingPods
 from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
@@ -77,7 +77,7 @@ def make_state(
         compiled_policies=CompiledPolicyCache(compiled),
         nodes=fleet,
         ledger=LedgerCache(),
-        holding=BuoyancyHolds(),
+        waiting_pods=WaitingPods(),
         clock=clock or ManualClock(),
     )
 

@@ -174,7 +174,7 @@ def test_a_sleeping_pod_wakes_when_its_hold_or_an_earlier_steering_ends(clock: M
 
     judge.filter(POD, ["n1", "n2"])
 
-    hold = state.holding.sleepers()[POD.uid]
+    hold = state.waiting_pods.sleepers()[POD.uid]
     assert (hold.until, hold.wakes) == (300.0, 100.0)
 
 
@@ -192,7 +192,7 @@ def test_a_pod_without_a_uid_is_known_by_its_name() -> None:
 
     ExtenderHandler(state).filter(make_pod(node=None, uid=""), ["n1"])
 
-    assert state.holding.sleepers().keys() == {"default/web-0"}
+    assert state.waiting_pods.sleepers().keys() == {"default/web-0"}
 
 
 def test_fc_058_at_debug_level_each_filter_call_is_logged_with_its_refusals(caplog: pytest.LogCaptureFixture) -> None:
@@ -292,7 +292,7 @@ def test_a_pod_that_a_plan_places_is_refused_elsewhere_and_preempts_nobody(clock
     assert state.plans.figures().claims == 1
     assert judge.filter(pod, ["n2"]).refused == {Reason.PLANNED: ["n2"]}
     assert state.plans.figures().waiting == 1
-    assert state.holding.sleepers() == {}
+    assert state.waiting_pods.sleepers() == {}
 
 
 def test_a_preemption_that_goes_on_claims_its_node_until_it_is_seen_nominated(clock: ManualClock) -> None:
@@ -309,9 +309,9 @@ def test_a_preemption_that_goes_on_claims_its_node_until_it_is_seen_nominated(cl
 def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
     state = HandlerState(
         compiled_policies=memory.compiled_policies,
-        nodes=memory.board,
+        nodes=memory.scores,
         ledger=memory.ledger,
-        holding=memory.holding,
+        waiting_pods=memory.waiting_pods,
         plans=memory.plans,
         clock=clock,
     )
@@ -321,7 +321,7 @@ def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
 def read(memory: ReplicaState, **cpu: float) -> None:
     memory.cache.nodes.update({name: make_node(name) for name in cpu})
     history = make_history({name: {"cpu": use} for name, use in cpu.items()})
-    memory.board.take(Readings(history=history), now=NOW)
+    memory.scores.take(Readings(history=history), now=NOW)
 
 
 def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(clock: ManualClock) -> None:
@@ -329,9 +329,9 @@ def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(cl
     read(memory, n1=0.7, n2=0.2, n3=0.4)
     memory.ledger.put(make_record(node="n3", at=NOW - 60))
     pod = make_pod("p", node="n1", bound_at=NOW, requests=make_resources(cpu=1500))
-    memory.board.turn(memory.cache.put(pod, now=NOW) or "")
+    memory.scores.turn(memory.cache.put(pod, now=NOW) or "")
 
-    told = explain(POD, ["n3", "n1", "n2"], handler=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n3", "n1", "n2"], handler=make_judge(memory, clock), nodes=memory.scores)
 
     congested, fine, steered = told["nodes"]
     assert congested["verdict"] == "refused"
@@ -367,7 +367,7 @@ def test_neutral_is_relative_to_the_nodes_that_the_filter_passes(clock: ManualCl
     read(memory, n1=0.97, n2=0.95, n3=0.3)
     memory.cache.nodes["n4"] = make_node("n4")
 
-    told = explain(POD, ["n1", "n2", "n3", "n4"], handler=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n1", "n2", "n3", "n4"], handler=make_judge(memory, clock), nodes=memory.scores)
 
     assert [node["verdict"] for node in told["nodes"]] == ["refused", "refused", "feasible", "feasible"]
     assert [node["score"] for node in told["nodes"]][2:] == [3, 3]
@@ -377,14 +377,14 @@ def test_a_congested_node_that_the_limit_saves_is_said_to_be_spared(clock: Manua
     memory = make_memory()
     read(memory, n1=0.95)
 
-    (node,) = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.board)["nodes"]
+    (node,) = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.scores)["nodes"]
 
     assert node["verdict"] == "feasible"
     assert node["spared"]
 
 
 def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
-    told = explain(POD, ["nX"], handler=make_judge(make_memory(), clock), nodes=make_memory().board)
+    told = explain(POD, ["nX"], handler=make_judge(make_memory(), clock), nodes=make_memory().scores)
 
     assert told["nodes"][0]["confidence"] == "unknown"
     assert told["nodes"][0]["resources"] == {}
@@ -392,7 +392,7 @@ def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
 
 def test_why_a_pod_is_none_of_our_business_is_said(clock: ManualClock) -> None:
     told = explain(
-        make_pod(scheduler_name="other"), [], handler=make_judge(make_memory(), clock), nodes=make_memory().board
+        make_pod(scheduler_name="other"), [], handler=make_judge(make_memory(), clock), nodes=make_memory().scores
     )
 
     assert told["exempt"] == "out of scope: scheduler other"
@@ -406,10 +406,10 @@ def test_an_explanation_is_not_remembered_as_a_refusal(clock: ManualClock) -> No
     memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     read(memory, n1=0.95)
 
-    told = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.scores)
 
     assert told["emptied"]
-    assert memory.holding.sleepers() == {}
+    assert memory.waiting_pods.sleepers() == {}
 
 
 def test_what_the_plan_means_to_the_pod_and_promises_on_each_node_is_said(clock: ManualClock) -> None:
@@ -421,8 +421,8 @@ def test_what_the_plan_means_to_the_pod_and_promises_on_each_node_is_said(clock:
     judge = make_judge(memory, clock)
     judge.filter(pending("web-0"), ["n1", "n2"])
 
-    planned = explain(pending("web-0"), ["n1", "n2"], handler=judge, nodes=memory.board)
-    other = explain(pending("api-0", "api"), ["n1", "n2"], handler=judge, nodes=memory.board)
+    planned = explain(pending("web-0"), ["n1", "n2"], handler=judge, nodes=memory.scores)
+    other = explain(pending("api-0", "api"), ["n1", "n2"], handler=judge, nodes=memory.scores)
 
     assert planned["plan"] == {
         "name": "p",

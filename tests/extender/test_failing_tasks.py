@@ -87,7 +87,7 @@ def test_liveness_fails_while_polls_keep_crashing_and_scheduling_goes_on(start):
     assert service.app.test_client().post("/v1/filter", json=call).get_json()["NodeNames"] == ["n1"]
 
     signals.broken = False
-    eventually(lambda: service.memory.board.readings.history.resources)
+    eventually(lambda: service.memory.scores.readings.history.resources)
     service.health.clock.advance(120)
 
     assert probe(port) == (200, {"ok": True})

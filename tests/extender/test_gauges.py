@@ -71,7 +71,7 @@ def test_signals_are_counted_by_state_and_grow_old_between_polls(memory: Replica
         verified=True,
     )
     history = SignalHistory(times=np.array([NOW]), step=15.0, resources={"cpu": ResourceReadings(node=node)})
-    memory.board.take(Readings(history=history), now=NOW)
+    memory.scores.take(Readings(history=history), now=NOW)
 
     fresh = [*states(memory)]
     clock.advance(55.0)
@@ -81,10 +81,10 @@ def test_signals_are_counted_by_state_and_grow_old_between_polls(memory: Replica
 
 
 def test_nodes_loads_pods_and_sleepers_are_counted(memory: ReplicaState) -> None:
-    memory.board.take(Readings(history=make_history({"n1": {"cpu": 0.95}})), now=NOW)
+    memory.scores.take(Readings(history=make_history({"n1": {"cpu": 0.95}})), now=NOW)
     pod = make_pod(bound_at=NOW, requests=make_resources(cpu=400))
-    memory.board.turn(memory.cache.put(pod, now=NOW) or "")
-    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
+    memory.scores.turn(memory.cache.put(pod, now=NOW) or "")
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
 
     assert value(memory, "extender_nodes", confidence="full") == 1
     assert value(memory, "extender_refusable_nodes") == 1
@@ -99,13 +99,13 @@ def test_nodes_tell_what_the_product_is_named_after(memory: ReplicaState) -> Non
     memory.cache.nodes["n2"] = make_node("n2")
     history = make_history({"n1": {"cpu": 0.75}})
     slacks = NodeSlacks(any={"n1": 0.1}, objectives={"p99": SloCompliance(slack=-0.5, compliance=0.75)})
-    memory.board.take(Readings(history=history, slacks=slacks), now=NOW)
+    memory.scores.take(Readings(history=history, slacks=slacks), now=NOW)
 
     assert value(memory, "extender_node_buoyancy", node="n1", verb="filter") == pytest.approx(0.25)
     assert value(memory, "extender_node_buoyancy", node="n1", verb="prioritize") == pytest.approx(0.1)
     assert value(memory, "extender_node_headroom", node="n1") == pytest.approx(0.25)
     assert value(memory, "extender_node_contention", node="n1", resource="cpu") == pytest.approx(0.75)
-    assert value(memory, "extender_node_score", node="n1") == memory.board.ratings.scores["n1"]
+    assert value(memory, "extender_node_score", node="n1") == memory.scores.ratings.scores["n1"]
     assert value(memory, "extender_node_headroom", node="n2") is None
     assert value(memory, "extender_slo_slack", slo="p99") == -0.5
     assert value(memory, "extender_slo_compliance", slo="p99") == 0.75
@@ -116,7 +116,7 @@ def test_of_many_nodes_the_least_buoyant_are_told(memory: ReplicaState) -> None:
     names = [f"n{at}" for at in range(MOST_NODES + 20)]
     memory.cache.nodes.update({name: make_node(name) for name in names})
     loads = {name: {"cpu": at / 1000} for at, name in enumerate(names)}
-    memory.board.take(Readings(history=make_history(loads)), now=NOW)
+    memory.scores.take(Readings(history=make_history(loads)), now=NOW)
 
     told = [name for name in names if value(memory, "extender_node_headroom", node=name) is not None]
 

@@ -32,18 +32,18 @@ def test_fc_087_pods_nodes_workloads_and_records_that_are_gone_are_forgotten(
         for kind, value in ((cluster.NODES, node), (cluster.PODS, pod), (cluster.RECORDS, record)):
             follow(ObjectChange(kind, None, value))
         if number % 500 == 0:
-            memory.board.age(now=clock.now())
+            memory.scores.age(now=clock.now())
         for kind, value in ((cluster.RECORDS, record), (cluster.PODS, pod), (cluster.NODES, node)):
             follow(ObjectChange(kind, value, None))
         clock.advance(1.0)
     clock.advance(900.0)
-    memory.board.age(now=clock.now())
+    memory.scores.age(now=clock.now())
 
     cache, ledger = memory.cache, memory.ledger
     assert (list(cache.nodes), len(cache), cache.requested()) == (["n1"], 0, {})
     assert cache._turns == {}
     assert (ledger._by_name, ledger._by_owner) == ({}, {})
-    computed = memory.board._computed
+    computed = memory.scores._computed
     assert computed is not None
     assert computed.standings.nodes == ("n1",)
 
@@ -53,12 +53,12 @@ def test_fc_087_pods_that_were_held_and_deleted_unseen_are_forgotten(clock: Manu
     judge = ExtenderHandler(state)
     for number in range(500):
         assert judge.filter(make_pod(f"p{number}", node=None), ["n1"]).passed == []
-    assert len(state.holding.sleepers()) == 500
+    assert len(state.waiting_pods.sleepers()) == 500
 
     clock.advance(300.0 + 361.0)
-    state.holding.sweep(clock.monotonic())
-    assert state.holding.sleepers() == {}
+    state.waiting_pods.sweep(clock.monotonic())
+    assert state.waiting_pods.sleepers() == {}
 
     clock.advance(3600.0)
-    state.holding.sweep(clock.monotonic())
-    assert state.holding._holds == {}
+    state.waiting_pods.sweep(clock.monotonic())
+    assert state.waiting_pods._pods == {}

@@ -1,10 +1,10 @@
 """Buoyancy holds, pods waiting for a plan, and the times of first preempt calls."""
 
-from extender.waiting.pods import BuoyancyHolds, FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod
+from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod, WaitingPods
 
 
 def test_the_first_refusal_counts() -> None:
-    holding = BuoyancyHolds()
+    holding = WaitingPods()
 
     holding.refuse("u", now=10.0, until=310.0, asleep=True, wakes=310.0)
     holding.refuse("u", now=50.0, until=310.0, asleep=True, wakes=60.0)
@@ -13,7 +13,7 @@ def test_the_first_refusal_counts() -> None:
 
 
 def test_a_pod_that_gets_a_node_is_awake_but_its_hold_goes_on() -> None:
-    holding = BuoyancyHolds()
+    holding = WaitingPods()
     holding.refuse("u", now=10.0, until=310.0, asleep=True, wakes=310.0)
 
     holding.awaken("u")
@@ -25,7 +25,7 @@ def test_a_pod_that_gets_a_node_is_awake_but_its_hold_goes_on() -> None:
 
 
 def test_a_bound_pod_is_forgotten() -> None:
-    holding = BuoyancyHolds()
+    holding = WaitingPods()
     holding.refuse("u", now=10.0, until=310.0, asleep=True, wakes=310.0)
 
     holding.forget("u")
@@ -35,7 +35,7 @@ def test_a_bound_pod_is_forgotten() -> None:
 
 
 def test_a_hold_whose_end_was_missed_is_dropped_after_an_hour() -> None:
-    holding = BuoyancyHolds()
+    holding = WaitingPods()
     holding.refuse("u", now=10.0, until=310.0, asleep=True, wakes=310.0)
 
     holding.sweep(310.0 + 3600.0)
@@ -46,7 +46,7 @@ def test_a_hold_whose_end_was_missed_is_dropped_after_an_hour() -> None:
 
 
 def test_a_sleeper_that_never_asked_again_sleeps_no_more() -> None:
-    holding = BuoyancyHolds()
+    holding = WaitingPods()
     holding.refuse("deleted", now=10.0, until=310.0, asleep=True, wakes=310.0)
 
     holding.sweep(310.0 + 360.0)

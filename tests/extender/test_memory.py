@@ -26,13 +26,13 @@ def follower(memory: ReplicaState, clock: ManualClock) -> WatchDispatcher:
 
 
 def test_a_bound_pod_changes_its_nodes_standing(memory: ReplicaState, follower: WatchDispatcher) -> None:
-    memory.board.take(Readings(history=make_history({"n1": {"cpu": 0.5}})), now=NOW)
+    memory.scores.take(Readings(history=make_history({"n1": {"cpu": 0.5}})), now=NOW)
     pending, bound = make_pod(node=None), make_pod(bound_at=NOW, requests=make_resources(cpu=2000))
 
     follower(ObjectChange(cluster.PODS, None, pending))
     follower(ObjectChange(cluster.PODS, pending, bound))
 
-    assert memory.board.ratings.below == {"n1": 0.0}
+    assert memory.scores.ratings.below == {"n1": 0.0}
 
 
 def test_a_deleted_pod_leaves(memory: ReplicaState, follower: WatchDispatcher) -> None:
@@ -74,13 +74,13 @@ def test_a_pod_that_is_bound_or_gone_is_held_no_longer(
     memory: ReplicaState, follower: WatchDispatcher, *, bound: bool
 ) -> None:
     pending = make_pod(node=None)
-    memory.holding.refuse(pending.uid, now=0.0, until=300.0, asleep=True, wakes=300.0)
+    memory.waiting_pods.refuse(pending.uid, now=0.0, until=300.0, asleep=True, wakes=300.0)
     follower(ObjectChange(cluster.PODS, None, pending))
-    assert memory.holding.sleepers()
+    assert memory.waiting_pods.sleepers()
 
     follower(ObjectChange(cluster.PODS, pending, make_pod() if bound else None))
 
-    assert memory.holding.of(pending.uid) is None
+    assert memory.waiting_pods.of(pending.uid) is None
 
 
 def test_nodes_come_and_go(memory: ReplicaState, follower: WatchDispatcher) -> None:

@@ -91,7 +91,7 @@ def test_signals_are_read_every_step(clock: ManualClock) -> None:
     poller.run(SteppingEvent(clock, stop_at=40.0))
 
     assert source.asked == [0.0, 15.0, 30.0]
-    assert memory.board.ratings.below.keys() == {"n1"}
+    assert memory.scores.ratings.below.keys() == {"n1"}
 
 
 def test_sources_are_asked_about_a_moment_of_their_own_clock(clock: ManualClock) -> None:
@@ -100,7 +100,7 @@ def test_sources_are_asked_about_a_moment_of_their_own_clock(clock: ManualClock)
 
     Poller(memory, sources, clock=clock, asks_at=lambda: clock.now() + 0.7).poll()
 
-    assert memory.board.readings.history.times[-1] == clock.now() + 0.7
+    assert memory.scores.readings.history.times[-1] == clock.now() + 0.7
 
 
 def test_what_was_read_for_a_policy_that_was_replaced_meanwhile_is_dropped(clock: ManualClock) -> None:
@@ -115,17 +115,17 @@ def test_what_was_read_for_a_policy_that_was_replaced_meanwhile_is_dropped(clock
 
     old.latest = replaced  # type: ignore[method-assign]  # the policy changes while this answer is waited for
     poller.poll()
-    assert not memory.board.ratings.below
+    assert not memory.scores.ratings.below
 
     poller.run(SteppingEvent(clock, stop_at=0.5))
 
     assert new.asked == [0.0]
-    assert memory.board.ratings.scores == {"n1": 4}
+    assert memory.scores.ratings.scores == {"n1": 4}
 
 
 def test_while_a_pod_sleeps_signals_are_read_every_second(clock: ManualClock) -> None:
     poller, memory, source = make_poller(clock)
-    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
 
     poller.run(SteppingEvent(clock, stop_at=3.5))
 
@@ -134,7 +134,7 @@ def test_while_a_pod_sleeps_signals_are_read_every_second(clock: ManualClock) ->
 
 def test_a_replacement_that_is_sent_to_its_node_hurries_no_poll(clock: ManualClock) -> None:
     poller, memory, source = make_poller(clock)
-    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0, congested=False)
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0, congested=False)
 
     poller.run(SteppingEvent(clock, stop_at=20.0))
 
@@ -143,7 +143,7 @@ def test_a_replacement_that_is_sent_to_its_node_hurries_no_poll(clock: ManualClo
 
 def test_stepping_reads_as_often_as_the_thread_while_a_pod_sleeps(clock: ManualClock) -> None:
     poller, memory, source = make_poller(clock)
-    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
 
     for _ in range(7):
         poller.step()
@@ -157,7 +157,7 @@ def test_a_slow_source_is_asked_for_half_of_the_time_at_most(
     clock: ManualClock, takes: float, asked: list[float]
 ) -> None:
     poller, memory, source = make_poller(clock)
-    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
     source.takes = takes
 
     poller.run(SteppingEvent(clock, stop_at=10.0))
@@ -170,7 +170,7 @@ def test_one_slow_poll_does_not_delay_the_next_while_pods_sleep(clock: ManualClo
     source.takes = 3.0  # the first one starts the child that reads
     poller.poll()
     source.takes = 0.1
-    memory.holding.refuse("u", now=clock.monotonic(), until=300.0, asleep=True, wakes=300.0)
+    memory.waiting_pods.refuse("u", now=clock.monotonic(), until=300.0, asleep=True, wakes=300.0)
 
     poller.run(SteppingEvent(clock, stop_at=9.5))
 
@@ -183,10 +183,10 @@ def test_values_become_stale_in_time_although_a_poll_hangs(clock: ManualClock) -
     ager = SignalExpirer(memory, clock=clock)
 
     ager.run(SteppingEvent(clock, stop_at=49.9))
-    assert memory.board.ratings.below.keys() == {"n1"}
+    assert memory.scores.ratings.below.keys() == {"n1"}
 
     ager.run(SteppingEvent(clock, stop_at=50.2))
-    standing = memory.board.standing("n1")
+    standing = memory.scores.standing("n1")
     assert standing is not None
     assert standing.confidence is Confidence.UNKNOWN
 
@@ -198,7 +198,7 @@ def test_what_has_become_stale_is_not_computed_again_and_again(clock: ManualCloc
 
     SignalExpirer(memory, clock=clock).step()
 
-    assert memory.board.expires() == math.inf
+    assert memory.scores.expires() == math.inf
     assert SignalExpirer(memory, clock=clock).pause() == 1.0
 
 
@@ -216,8 +216,8 @@ def test_slack_comes_from_whoever_folds_it(clock: ManualClock) -> None:
 
     poller.poll()
 
-    assert memory.board.ratings.scores == {"n1": 0}
-    assert memory.board.ratings.below == {}
+    assert memory.scores.ratings.scores == {"n1": 0}
+    assert memory.scores.ratings.below == {}
 
 
 def test_a_changed_policy_is_polled_for_at_once(clock: ManualClock) -> None:

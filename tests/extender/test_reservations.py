@@ -81,7 +81,7 @@ def test_replacement_that_was_not_bound_is_woken_and_may_go_anywhere():
     replica = Replica()
     replica.passed()
 
-    assert replica.state.holding.sleepers()["uid-web-new"].wakes == replica.clock.monotonic() + 5
+    assert replica.state.waiting_pods.sleepers()["uid-web-new"].wakes == replica.clock.monotonic() + 5
     assert replica.passed() == NODES
 
 

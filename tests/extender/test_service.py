@@ -104,7 +104,7 @@ def replica(clock: ManualClock, tmp_path: Path) -> Iterator[Replica]:
 
 @pytest.mark.slow
 def test_a_congested_node_is_refused_and_a_pod_waits_where_the_policy_says_so(replica: Replica) -> None:
-    eventually(lambda: replica.service.memory.board.ratings.below)
+    eventually(lambda: replica.service.memory.scores.ratings.below)
 
     assert replica.filter("n1", "n2") == ["n2"]
     assert replica.filter("n1") == []
@@ -132,7 +132,7 @@ def test_signals_are_read_once_the_nodes_are_known(clock: ManualClock, tmp_path:
     api.faults.add(faults.Before(list_late), method="GET", path="/api/v1/nodes")
 
     replica = Replica(clock, tmp_path, api=api)
-    eventually(lambda: replica.service.memory.board.ratings.below)
+    eventually(lambda: replica.service.memory.scores.ratings.below)
     replica.service.stop()
 
     assert replica.source.asked[0] >= began + 5.0
@@ -162,7 +162,7 @@ def test_findings_about_queries_are_remarks_of_a_ready_replica(clock: ManualCloc
 def test_a_replica_that_starts_wakes_whom_its_predecessor_left_asleep(replica: Replica) -> None:
     eventually(lambda: replica.api.calls.of("patch", "pods"))
 
-    assert replica.service.memory.board.ratings.below  # whoever asks now is answered from what was measured
+    assert replica.service.memory.scores.ratings.below  # whoever asks now is answered from what was measured
 
 
 def test_a_sleeping_pod_is_woken_when_its_node_becomes_free(replica: Replica, clock: ManualClock) -> None:
@@ -187,7 +187,7 @@ def test_pods_nodes_and_records_are_followed(replica: Replica) -> None:
 
 
 def test_a_pod_is_explained_as_it_is_in_the_cluster(replica: Replica) -> None:
-    eventually(lambda: replica.service.memory.board.ratings.below)
+    eventually(lambda: replica.service.memory.scores.ratings.below)
 
     told = replica.admin.get("/explain?pod=default/web-0").get_json()
 
@@ -198,7 +198,7 @@ def test_a_pod_is_explained_as_it_is_in_the_cluster(replica: Replica) -> None:
 
 
 def test_a_valid_change_of_the_policy_takes_effect_without_a_restart(replica: Replica) -> None:
-    eventually(lambda: replica.service.memory.board.ratings.below)
+    eventually(lambda: replica.service.memory.scores.ratings.below)
     replica.policy.write_text(POLICY.replace("100%", "0%"))
 
     replica.policy_file.poll()

@@ -90,12 +90,12 @@ WAKERS = {
 @pytest.mark.parametrize("cause", WAKERS)
 def test_a_standby_measures_as_soon_as_it_may_be_needed(clock, cause):
     replica = Sidecar(clock, "other_1")
-    assert not replica.service.memory.board.ratings.below
+    assert not replica.service.memory.scores.ratings.below
 
     WAKERS[cause](replica)
 
     assert replica.polls_in(5) == 1
-    assert replica.service.memory.board.ratings.below.keys() == {"n1"}
+    assert replica.service.memory.scores.ratings.below.keys() == {"n1"}
     assert replica.admin.get("/readyz").json["resources"] == {"cpu": {"fresh": 1, "nodes": 1}}
 
 
@@ -115,7 +115,7 @@ def test_the_pages_pod_measures_when_someone_looks(clock):
     polling.start()
     try:
         assert listener.app.test_client().get("/page/frame").status_code == 200
-        eventually(lambda: replica.service.memory.board.ratings.below)
+        eventually(lambda: replica.service.memory.scores.ratings.below)
     finally:
         stop.set()
         polling.join()

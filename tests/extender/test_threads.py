@@ -50,9 +50,9 @@ class Storm:
         self.judge = ExtenderHandler(
             HandlerState(
                 compiled_policies=memory.compiled_policies,
-                nodes=memory.board,
+                nodes=memory.scores,
                 ledger=memory.ledger,
-                holding=memory.holding,
+                waiting_pods=memory.waiting_pods,
                 clock=CLOCK,
                 nudged=memory.nudged,
             )
@@ -62,13 +62,13 @@ class Storm:
         """Take in measurements."""
         scores = {name: {"cpu": chance.random() * 1.3, "llc": chance.random()} for name in NODES}
         now = CLOCK.now()
-        self.memory.board.take(Readings(history=make_history(scores, at=now)), now=now)
+        self.memory.scores.take(Readings(history=make_history(scores, at=now)), now=now)
 
     def change_policy(self, chance: random.Random) -> None:
         """Put another policy in force."""
         old = self.memory.compiled_policies.current.policy.signals
         self.memory.compiled_policies.current = make_ruling(chance.randrange(6))
-        self.memory.board.follow(old, now=CLOCK.now())
+        self.memory.scores.follow(old, now=CLOCK.now())
 
     def watch(self, chance: random.Random) -> None:
         """Let a pod come and go, and a node and a record change."""
@@ -92,11 +92,11 @@ class Storm:
         assert all(type(score) is int and 0 <= score <= 4 for score in self.judge.prioritize(pod, names))
         candidates = {node: Victims(("u",), 0, {}) for node in names}
         assert len(self.judge.preempt(pod, candidates).kept) <= 1
-        self.memory.holding.sweep(CLOCK.monotonic())
+        self.memory.waiting_pods.sweep(CLOCK.monotonic())
 
     def explain(self, _chance: random.Random) -> None:
         """Ask why."""
-        explained = explain(make_pod("q1", node=None), NODES, handler=self.judge, nodes=self.memory.board)
+        explained = explain(make_pod("q1", node=None), NODES, handler=self.judge, nodes=self.memory.scores)
         assert len(explained["nodes"]) == len(NODES)
 
 

@@ -39,7 +39,7 @@ def make_waker(api: ApiServer, memory: ReplicaState, clock: ManualClock) -> Wake
 
 
 def put_to_sleep(memory: ReplicaState, *, wakes: float = 300.0, uid: str = "u") -> None:
-    memory.holding.refuse(uid, now=0.0, until=300.0, asleep=True, wakes=wakes)
+    memory.waiting_pods.refuse(uid, now=0.0, until=300.0, asleep=True, wakes=wakes)
 
 
 def woken(api: ApiServer) -> int:
@@ -135,7 +135,7 @@ def test_a_pod_that_goes_to_sleep_while_the_waker_looks_is_not_overlooked(
     api: ApiServer, memory: ReplicaState, clock: ManualClock
 ) -> None:
     waker = make_waker(api, memory, clock)
-    look = memory.holding.sleepers
+    look = memory.waiting_pods.sleepers
 
     def look_too_early() -> dict[str, WaitingPod]:
         seen = look()
@@ -143,10 +143,10 @@ def test_a_pod_that_goes_to_sleep_while_the_waker_looks_is_not_overlooked(
         memory.nudged.set()  # its node came free meanwhile
         return seen
 
-    memory.holding.sleepers = look_too_early  # type: ignore[method-assign]  # a moment that no thread can be made to hit
+    memory.waiting_pods.sleepers = look_too_early  # type: ignore[method-assign]  # a moment that no thread can be made to hit
     assert not waker.step()
 
-    memory.holding.sleepers = look  # type: ignore[method-assign]
+    memory.waiting_pods.sleepers = look  # type: ignore[method-assign]
     assert waker.step()
 
 
@@ -225,4 +225,4 @@ def test_holds_that_were_over_long_ago_are_swept(api: ApiServer, memory: Replica
 
     make_waker(api, memory, clock).step()
 
-    assert memory.holding.of("u") is None
+    assert memory.waiting_pods.of("u") is None

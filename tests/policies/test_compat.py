@@ -188,8 +188,8 @@ def test_a_planner_still_takes_a_handover_by_place_or_keyword():
         by_keyword = Planner(None, None, handover=keeper)
     by_place = Planner(None, None, keeper)
 
-    assert by_keyword.controllers[CONSOLIDATION].__self__.keeper is keeper
-    assert by_place.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert by_keyword.controllers[CONSOLIDATION].__self__.closed_nodes is keeper
+    assert by_place.controllers[CONSOLIDATION].__self__.closed_nodes is keeper
     assert Planner(None, None, None).controllers == {}
     with pytest.warns(DeprecationWarning, match="handover"):
         assert by_place.handover is keeper
@@ -203,7 +203,7 @@ def test_a_plan_service_still_connects_the_handover_of_its_settings():
         settings = PlanServiceSettings(**unused, **given, clock=ManualClock(), handover=keeper)
     service = PlanService(settings, EvictionGate())
 
-    assert service.planner.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert service.planner.controllers[CONSOLIDATION].__self__.closed_nodes is keeper
     assert keeper.on_work == service.continue_consolidation
 
 
@@ -212,7 +212,7 @@ def test_a_planners_handover_can_still_be_assigned():
 
     planner.handover = keeper
 
-    assert planner.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert planner.controllers[CONSOLIDATION].__self__.closed_nodes is keeper
 
 
 def test_a_module_that_is_installed_without_its_source_is_imported(tmp_path, monkeypatch):

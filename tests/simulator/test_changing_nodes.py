@@ -34,4 +34,4 @@ def test_a_node_is_measured_and_takes_a_pod(before):
         shop.wait(420)
 
         assert shop.places("web") == {"n2": 1}
-        assert shop.cluster.extender.service.memory.board.standing("n2").confidence == "full"
+        assert shop.cluster.extender.service.memory.scores.standing("n2").confidence == "full"

@@ -26,7 +26,7 @@ def seconds_until_relief(monkeypatch, *, source, resolution, lost_after=None):
 
         shop.uses("base", 4)
         for seconds in range(0, 600, 3):
-            assert shop.cluster.extender.service.memory.board.standing("n1").confidence is Confidence.FULL, seconds
+            assert shop.cluster.extender.service.memory.scores.standing("n1").confidence is Confidence.FULL, seconds
             assert State.BLIND not in states, seconds
             if shop.records():
                 return seconds

@@ -20,7 +20,7 @@ def nodes_under_recommended():
         cluster.clock.advance(120)
         cluster.install(preset_text("recommended"))
         cluster.run(1)
-        board = cluster.extender.service.memory.board
+        board = cluster.extender.service.memory.scores
         assert not board.readings.history.failures
         return [board.standing(name) for name in ("busy", "idle")]
 

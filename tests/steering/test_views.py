@@ -43,7 +43,7 @@ def start_page(site, **changes):
     rights = rights_of(documents(DEPLOY / "components/page-deployment/rbac.yaml"), "bayplan-extender", namespace=OWN)
     usual = SimulatedExtender(site.server, site.cluster.scraper, policy_file(policy_text(**changes)), name="page")
     api = NonBlockingApi(site.server, "page", rights)
-    service = ExtenderService(replace(usual.service._around, api=api, page=True, admin_port=0))
+    service = ExtenderService(replace(usual.service._deps, api=api, page=True, admin_port=0))
     for _ in range(4):
         site.run(15)
         service.step()

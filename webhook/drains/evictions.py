@@ -124,8 +124,8 @@ class EvictionReviewer:
         hold = self._notes.find(pod.uid)
         context = self.caches.context_of(pod, hold)
         pod = context.cluster.pods[pod.uid]
-        around = WatchedSurroundings(self._replica, request, pod, context, may_read=may_read)
-        return answer_eviction(request, pod, hold, context, around)
+        surroundings = WatchedSurroundings(self._replica, request, pod, context, may_read=may_read)
+        return answer_eviction(request, pod, hold, context, surroundings)
 
 
 def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:

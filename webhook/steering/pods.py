@@ -62,7 +62,7 @@ class PodReviewer:
         return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
 
     def tasks(self) -> Mapping[str, Task]:
-        """Return the heartbeat, and the keeper of gates."""
+        """Return the heartbeat, and the gate controller."""
         return {"lease": self._lease.run, "gates": self._gates.run}
 
     def step(self) -> None:

@@ -80,13 +80,17 @@ class ObstacleFinder:
         Raises:
             ApiError, MalformedObject: something could not be read.
         """
-        around = read_surroundings(self._api, raw)
-        why = why_selection_changes(pod, around.selectors) or why_adopted(pod, around.controllers) or around.full_quota
+        surroundings = read_surroundings(self._api, raw)
+        why = (
+            why_selection_changes(pod, surroundings.selectors)
+            or why_adopted(pod, surroundings.controllers)
+            or surroundings.full_quota
+        )
         if why is None and not kind_by_hash(pod.labels).native:
             why = self._check_foreign_kind(pod, patching=patching)
         if why is not None or not patching:
             return why
-        if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
+        if surroundings.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
             return _NEW_IDENTITY
         return None
 

@@ -57,14 +57,14 @@ class SurgeRunner(Undoer):
         self,
         api: KubeApi,
         *,
-        keeper: LedgerStore,
+        ledger_store: LedgerStore,
         clock: Clock,
         controls: ControlsReader,
         policy: Callable[[], LoadedPolicy],
         leads: Callable[[], bool],
         stopping: Callable[[], bool],
     ) -> None:
-        super().__init__(api, keeper=keeper, clock=clock, namespace=controls.namespace, leads=leads)
+        super().__init__(api, ledger_store=ledger_store, clock=clock, namespace=controls.namespace, leads=leads)
         self._controls = controls
         self._policy = policy
         self._stopping = stopping
@@ -128,7 +128,7 @@ class SurgeRunner(Undoer):
         if record.surge is None:
             text = "the CRD evictionrecords.bayplan.dev has no field status.surge; apply the current CRDs"
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
-            return self._keeper.conclude(record, answer), answer
+            return self._ledger_store.conclude(record, answer), answer
         try:
             why, cause = self._detach(record, candidate, barred)
         except ApiError as error:
@@ -212,14 +212,14 @@ class SurgeRunner(Undoer):
         pods = state.context.cluster.pods
         candidate = state_machine.candidate_of(step, pods[step.pod_uid])
         try:
-            refusal = recheck(candidate, self._keeper.read_again().without(step.name))
+            refusal = recheck(candidate, self._ledger_store.read_again().without(step.name))
         except LedgerUnreadable as error:
             refusal = Refusal(READABLE, str(error))
         if refusal is not None:
             return record, state_machine.after_refusal(step, refusal, state)
         try:
             # Always written: that it succeeds proves that no other leader has touched the move.
-            record = self._keeper.update(
+            record = self._ledger_store.update(
                 state_machine.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now())
             )
         except ApiError as error:
@@ -259,7 +259,7 @@ class SurgeRunner(Undoer):
             hold = HoldStore(self._api, self._namespace).find(pod.uid)
         except (ApiError, MalformedObject) as error:
             return self._may_be_held(pod, move, error)
-        # A hold that is long overdue has no keeper, as in a single run.
+        # A hold that is long overdue has no controller, as in a single run.
         if hold is None or hold.ended or now >= end_of_surge(hold, pod, policy) + 2 * hold.retries_within:
             return False
         return hold.holding or move == mark_of(pod.uid, namespace=self._namespace)

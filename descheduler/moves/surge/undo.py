@@ -147,11 +147,11 @@ class Undoer:
     """
 
     def __init__(
-        self, api: KubeApi, *, keeper: LedgerStore, clock: Clock, namespace: str, leads: Callable[[], bool]
+        self, api: KubeApi, *, ledger_store: LedgerStore, clock: Clock, namespace: str, leads: Callable[[], bool]
     ) -> None:
         self._server_time = ServerTime(clock)
         self._api = TimedApi(api, self._server_time)
-        self._keeper = keeper
+        self._ledger_store = ledger_store
         self._namespace = namespace
         self._leads = leads
         self.stalled: dict[str, str] = {}
@@ -236,7 +236,7 @@ class Undoer:
     def _read_records(self) -> dict[str, EvictionRecord] | None:
         """Return the records by the mark that their pods get, or None if they cannot be read."""
         try:
-            return {self._mark(record): record for record in self._keeper.read().records}
+            return {self._mark(record): record for record in self._ledger_store.read().records}
         except LedgerUnreadable:
             return None
 
@@ -271,7 +271,7 @@ class Undoer:
         if step == record:
             return record
         try:
-            return self._keeper.update(step)
+            return self._ledger_store.update(step)
         except NotFound:
             # Its pod, if still marked, is found by `sweep`.
             gone = state_machine.giving_back(record, Cause.HALTED, "the record was deleted")
@@ -279,7 +279,7 @@ class Undoer:
         except ApiError as error:
             _LOG.warning("failed to update record %s: %s", record.name, error)
         try:
-            return next((one for one in self._keeper.read().records if one.name == record.name), record)
+            return next((one for one in self._ledger_store.read().records if one.name == record.name), record)
         except LedgerUnreadable:
             return record
 

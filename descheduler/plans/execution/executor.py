@@ -1,6 +1,6 @@
 """Run a plan: install it, validate it, evict, then wait for the victims to terminate and the planned pods to bind.
 
-The checks come from `policies.plans` and `PlanGuard`. The `installation` module installs the plan, and `disruptions`
+The checks come from `policies.plans` and `PlanGuard`. The `installation` module installs the plan, and `evictions`
 evicts. Whatever the outcome, the plan is closed and the slot is freed.
 """
 
@@ -174,7 +174,7 @@ class PlanExecutor:
     def _invalid(self) -> StopReason | None:
         try:
             cluster = self._deps.reader.consistent()
-            ledger = self._deps.keeper.read()
+            ledger = self._deps.ledger_store.read()
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster

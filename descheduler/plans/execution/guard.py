@@ -317,11 +317,11 @@ class PlanEvictions:
             good_for=float("inf"),
             draft=self._draft,
             announce=ReservationWaiter(api=deps.api, namespace=deps.namespace, clock=deps.clock, pause=deps.pause).wait,
-            mover=deps.mover() if step.surge else None,
+            surge_runner=deps.surge_runner() if step.surge else None,
             plan=self.plan.name,
         )
         eviction_deps = EvictionDependencies(
-            keeper=deps.keeper,
+            ledger_store=deps.ledger_store,
             leads=deps.leads,
             stopping=deps.stopping,
             outdated=lambda: deps.policy().hash != self._loaded.hash,

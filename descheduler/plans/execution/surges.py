@@ -43,7 +43,7 @@ class PlanSurges:
         self._deps = guard.deps
         self._evicted = evicted
         self._failed = failed
-        self._mover = guard.deps.mover()
+        self._surge_runner = guard.deps.surge_runner()
         self._stepped_at = -math.inf
         self.open: dict[PlanEntry, EvictionRecord] = {}
         self.begun = False
@@ -86,12 +86,12 @@ class PlanSurges:
         for step in [one for one in reversed(self.open) if one not in keep]:
             record = self.open.pop(step)
             cause = cause_of_ending(record, self._deps.policy().policy, now=self._deps.reader.now())
-            undone &= not self._mover.give_back(record, cause, text).surging
+            undone &= not self._surge_runner.give_back(record, cause, text).surging
         return undone
 
     def _advance(self, step: PlanEntry) -> StopReason | None:
         self._cleared.discard(step.uid)
-        record = self.open[step] = self._mover.advance(
+        record = self.open[step] = self._surge_runner.advance(
             self.open[step], recheck=self._recheck, records=self.open.values()
         )
         surge = surge_of(record)
@@ -107,7 +107,7 @@ class PlanSurges:
     def spare(self, steps: tuple[PlanEntry, ...]) -> None:
         """Undo the surges that the plan no longer needs."""
         for step in filter(self.open.__contains__, steps):
-            self._mover.give_back(self.open.pop(step), Cause.PLAN_ENDED, "no pod needs its room any more")
+            self._surge_runner.give_back(self.open.pop(step), Cause.PLAN_ENDED, "no pod needs its room any more")
 
     def _companions(self, node: str) -> list[PlanEntry]:
         return [step for step in self._guard.purpose.leaving_together(self._guard.plan, node) if step in self.open]

@@ -158,7 +158,7 @@ class BuiltProblem:
     limits: ServiceLimits | None = None
     tied: Mapping[str, Pod] = field(default_factory=dict)  # as in `PodPartition`
     shortlist: frozenset[str] = frozenset()  # likewise
-    admission: HeadroomExceptions | None = None
+    headroom_exceptions: HeadroomExceptions | None = None
     outright: OutrightBudgets = field(default_factory=OutrightBudgets)
 
 
@@ -242,7 +242,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
         tied=partition.tied,
         shortlist=partition.shortlist,
         outright=outright,
-        admission=HeadroomExceptions(layout=layout, measured=measured, columns=columns) if admits else None,
+        headroom_exceptions=HeadroomExceptions(layout=layout, measured=measured, columns=columns) if admits else None,
         limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
     )
 

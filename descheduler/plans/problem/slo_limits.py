@@ -30,7 +30,7 @@ _ROUNDING: Final = 1e-6
 class ServiceLimits:
     """The ceilings on a problem's `resource` of CPU use.
 
-    By site, `load` and `ceilings` are shares of `capacity`, and `keepers` names the service that sets the ceiling.
+    By site, `load` and `ceilings` are shares of `capacity`, and `limited_by` names the service that sets the ceiling.
     The load of an unmeasured site is NaN. `brought` has the limit and the workload of each item that has a limit.
     """
 
@@ -39,7 +39,7 @@ class ServiceLimits:
     capacity: Floats
     load: Floats
     ceilings: Floats
-    keepers: Sequence[str]
+    limited_by: Sequence[str]
     brought: Mapping[int, tuple[float, str]]
     original: "ServiceLimits | None" = None  # before any ceiling was lowered
     final: bool = False
@@ -72,7 +72,7 @@ class ServiceLimits:
             capacity=capacity,
             load=load,
             ceilings=np.array([ceiling for ceiling, _ in strictest]),
-            keepers=[name for _, name in strictest],
+            limited_by=[name for _, name in strictest],
             brought={
                 number: (_limit_of(problem.items[number], limits[name], load), name)
                 for number, name in enumerate(service_of(pod, known) for pod in layout.pods)
@@ -144,19 +144,18 @@ class ServiceLimits:
             load[site] += item.requests[self.resource] / self.capacity[site]
             load[item.node] -= item.requests[self.resource] / self.capacity[item.node]
         for site in moves.values():
-            if limits.keepers[site] and load[site] > limits.ceilings[site] + _ROUNDING:
-                return (
-                    f"{problem.sites[site].name} would reach {load[site]:.0%} CPU, too much for {limits.keepers[site]}"
-                )
+            if limits.limited_by[site] and load[site] > limits.ceilings[site] + _ROUNDING:
+                service = limits.limited_by[site]
+                return f"{problem.sites[site].name} would reach {load[site]:.0%} CPU, too much for {service}"
         return None
 
     def hosting(self, arrivals: Mapping[int, int]) -> "ServiceLimits":
         """Return the limits once some items have come to these sites."""
-        ceilings, keepers = self.ceilings.copy(), [*self.keepers]
+        ceilings, limited_by = self.ceilings.copy(), [*self.limited_by]
         for number, site in arrivals.items():
             if number in self.brought and self.brought[number][0] < ceilings[site]:
-                ceilings[site], keepers[site] = self.brought[number]
-        return replace(self, ceilings=ceilings, keepers=keepers)
+                ceilings[site], limited_by[site] = self.brought[number]
+        return replace(self, ceilings=ceilings, limited_by=limited_by)
 
 
 def limit_steps(known: Tolerances) -> dict[str, int]:

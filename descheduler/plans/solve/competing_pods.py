@@ -1,4 +1,7 @@
-"""Narrows a problem whose solution would free a node for a rival. Only a solution shows how much room it frees."""
+"""Narrows a problem whose solution would free a node for a competing pod.
+
+Only a solution shows how much room it frees.
+"""
 
 from collections.abc import Iterable
 from dataclasses import replace

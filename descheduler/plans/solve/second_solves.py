@@ -43,16 +43,18 @@ def _is_slow(pod: Pod, timeout: float) -> bool:
 
 
 def _admitting(built: BuiltProblem, solve: _Solve) -> Solved:
-    first, admission = solve(built), built.admission
-    if admission is None or not (admitted := admission.kept_out(built.problem, first[1].assignment)):
+    first, headroom_exceptions = solve(built), built.headroom_exceptions
+    if headroom_exceptions is None or not (
+        admitted := headroom_exceptions.kept_out(built.problem, first[1].assignment)
+    ):
         return first
-    problem = admission.admitting(built.problem, admitted)
+    problem = headroom_exceptions.admitting(built.problem, admitted)
     for _ in range(_MOST_SOLVES):
         second = solve(replace(built, problem=problem))
         if _placed(second) <= _placed(first):
             unsure = (first[1].proof, second[1].proof) == (Proof.NOTHING_BETTER, Proof.NOTHING_FOUND)
             return second if unsure or (second[0].contested and not _has_entries(first)) else first
-        if not (sites := admission.overfilled(built.problem, second[1].assignment, admitted)):
+        if not (sites := headroom_exceptions.overfilled(built.problem, second[1].assignment, admitted)):
             return second
         problem = closed_to_moves(problem, sites)
     return first

@@ -235,16 +235,16 @@ def _outages(
     return context.view.memo((unstarted, most, times), find)
 
 
-def _stop_of(namespace: str, outages: FailureScope, context: EvictionContext) -> Refusal | None:
+def _stop_of(namespace: str, failure_scope: FailureScope, context: EvictionContext) -> Refusal | None:
     """Return the stop that holds in a namespace. Without a name, return the one that holds for every pod in scope."""
-    if outages.cluster:
-        return _refusal(outages.cluster, context)
-    if outages.leaves_nothing:
-        namespace = namespace or min(outages.namespaces)
-    if namespace not in outages.namespaces:
+    if failure_scope.cluster:
+        return _refusal(failure_scope.cluster, context)
+    if failure_scope.leaves_nothing:
+        namespace = namespace or min(failure_scope.namespaces)
+    if namespace not in failure_scope.namespaces:
         return None
-    refusal = _refusal(outages.namespaces[namespace], context, namespace=namespace)
-    return replace(refusal, scope=Scope.CLUSTER) if outages.leaves_nothing else refusal
+    refusal = _refusal(failure_scope.namespaces[namespace], context, namespace=namespace)
+    return replace(refusal, scope=Scope.CLUSTER) if failure_scope.leaves_nothing else refusal
 
 
 def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespace: str = "") -> Refusal:

@@ -15,7 +15,7 @@ _ANY_NODE: Final = (NodeSelectorTerm(),)
 
 
 def find_lost_constraint(old: Pod, new: Pod) -> str | None:
-    """Name the first constraint of `old` that `new` lacks. A gated pod lacks none yet: its keeper may add some."""
+    """Name the first constraint of `old` that `new` lacks. A gated pod lacks none yet: it may still get some."""
     if new.gated or old.constraints == new.constraints:
         return None
     # `matchLabelKeys` puts a pod's own values into its selectors, and detaching takes the hash off.

@@ -104,7 +104,7 @@ class Rail:
     check: Callable[[Candidate, EvictionContext], Refusal | None]
     prose: str = ""
     _: KW_ONLY
-    hold: RefusalDuration = RefusalDuration.LASTING
+    duration: RefusalDuration = RefusalDuration.LASTING
     lasts: Callable[[Candidate, EvictionContext], bool] | None = None
     reads: Reads = Reads.OTHER
     traits: Trait = Trait.NONE
@@ -118,9 +118,9 @@ class Rail:
         # Checks run for every pod of a plan, by position, so they skip the wrapper that accepts old keywords.
         object.__setattr__(self, "check", inspect.unwrap(self.check))
 
-    def hold_on(self, candidate: Candidate, context: EvictionContext) -> RefusalDuration:
+    def duration_for(self, candidate: Candidate, context: EvictionContext) -> RefusalDuration:
         """Return for how long this rail's refusal of a candidate holds."""
-        return RefusalDuration.LASTING if self.lasts is not None and self.lasts(candidate, context) else self.hold
+        return RefusalDuration.LASTING if self.lasts is not None and self.lasts(candidate, context) else self.duration
 
 
 def _veto_never_expires(candidate: Candidate, context: EvictionContext) -> bool:
@@ -140,25 +140,25 @@ _WAITED_FOR: Final = Trait.SURGE_WAITS | Trait.PLAN_WAITS
 
 # Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
 CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
-    Rail(cluster.PAUSED, cluster.check_paused, hold=_PACE, state=State.PAUSED),
-    Rail(cluster.POLICY_REJECTED, cluster.check_policy_rejected, hold=_PACE, state=State.POLICY_REJECTED),
+    Rail(cluster.PAUSED, cluster.check_paused, duration=_PACE, state=State.PAUSED),
+    Rail(cluster.POLICY_REJECTED, cluster.check_policy_rejected, duration=_PACE, state=State.POLICY_REJECTED),
     Rail(
         cluster.READABLE,
         cluster.check_readable,
-        hold=RefusalDuration.OPEN_ENDED,
+        duration=RefusalDuration.OPEN_ENDED,
         traits=_WAITED_FOR,
         state=State.BLIND,
         protects="objects that could not be read",
     ),
-    Rail(cluster.LEDGER, cluster.check_ledger, hold=_PACE, traits=Trait.PLAN_WAITS),
-    Rail(cluster.UNUSABLE_NODES, cluster.check_unusable_nodes, hold=_PACE, traits=Trait.OUTAGE),
+    Rail(cluster.LEDGER, cluster.check_ledger, duration=_PACE, traits=Trait.PLAN_WAITS),
+    Rail(cluster.UNUSABLE_NODES, cluster.check_unusable_nodes, duration=_PACE, traits=Trait.OUTAGE),
     Rail(
         failed_starts.PODS_NOT_STARTING,
         failed_starts.check_pods_not_starting,
-        hold=_PACE,
+        duration=_PACE,
         traits=_NO_CLEAN_UP | Trait.OUTAGE,
     ),
-    Rail(cluster.NO_EXTENDER, cluster.check_extender, hold=_PACE, traits=Trait.PLAN_WAITS),
+    Rail(cluster.NO_EXTENDER, cluster.check_extender, duration=_PACE, traits=Trait.PLAN_WAITS),
 )
 
 RAILS: Final[tuple[Rail, ...]] = (
@@ -171,16 +171,16 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(pod.SCOPE, pod.check_scope, protects="excluded namespaces", remedy="widen `scope.namespaces`"),
     Rail(pod.BARE, pod.check_bare, protects="having no controller"),
     Rail(pod.POD_GROUP, pod.check_pod_group, protects="groups that must run together"),
-    Rail(pod.JOB, pod.check_job, hold=RefusalDuration.OPEN_ENDED, reads=Reads.POD, protects="running Jobs"),
+    Rail(pod.JOB, pod.check_job, duration=RefusalDuration.OPEN_ENDED, reads=Reads.POD, protects="running Jobs"),
     Rail(pod.COMPLETED, pod.check_completed, traits=_NO_CLEAN_UP),
     Rail(pod.TERMINATING, pod.check_terminating, traits=Trait.AFTER_EVICTION),
-    Rail(pod.PENDING, pod.check_pending, hold=_BRIEF, traits=_ONLY_MOVES),
-    Rail(pod.DETACHED, pod.check_detached, hold=_BRIEF, traits=_AT_START | Trait.AFTER_EVICTION),
+    Rail(pod.PENDING, pod.check_pending, duration=_BRIEF, traits=_ONLY_MOVES),
+    Rail(pod.DETACHED, pod.check_detached, duration=_BRIEF, traits=_AT_START | Trait.AFTER_EVICTION),
     # Annotations.
     Rail(
         pod.VETOES,
         pod.check_vetoes,
-        hold=RefusalDuration.LONG,
+        duration=RefusalDuration.LONG,
         lasts=_veto_never_expires,
         reads=Reads.POD,
         protects="annotations that forbid eviction",
@@ -233,7 +233,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         work.WORK_IN_PROGRESS,
         work.check_work_in_progress,
-        hold=RefusalDuration.OPEN_ENDED,
+        duration=RefusalDuration.OPEN_ENDED,
         lasts=work.never_seen_idle,
         traits=_NO_CLEAN_UP | Trait.NOT_FOR_UNREADY_RESTARTS,
         protects="signs of work in progress (they move only while idle)",
@@ -243,7 +243,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         workload.SOURCE_NODE,
         workload.check_source_node,
-        hold=_PACE,
+        duration=_PACE,
         # A drain ends, and series may appear.
         lasts=lambda candidate, context: context.view.left_out.get(candidate.node) == EXCLUDED,
         traits=_AT_START,
@@ -252,7 +252,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         workload.ROLLOUT,
         workload.check_rollout,
-        hold=_BRIEF,
+        duration=_BRIEF,
         lasts=lambda candidate, context: context.workload(candidate) is None,  # an unknown kind stays unknown
         reads=Reads.WORKLOAD,
         # A controller briefly reports that it is scaling, until it has replaced the previous victim.
@@ -260,17 +260,17 @@ RAILS: Final[tuple[Rail, ...]] = (
     ),
     Rail(workload.REVISION, workload.check_revision, traits=_NO_CLEAN_UP),
     Rail(workload.TEMPLATE, workload.check_template, traits=_NO_CLEAN_UP),
-    Rail(workload.STATEFUL_SET_ORDER, workload.check_stateful_set_order, hold=_BRIEF, traits=_NO_CLEAN_UP),
+    Rail(workload.STATEFUL_SET_ORDER, workload.check_stateful_set_order, duration=_BRIEF, traits=_NO_CLEAN_UP),
     Rail(
         surge.NO_SURGE,
         surge.check_no_surge,
-        hold=_PACE,
+        duration=_PACE,
         traits=Trait.ONLY_FOR_SURGES | Trait.PLAN_WAITS | Trait.BEHIND_A_SURGE,
     ),
     Rail(
         workload.READY_FLOOR,
         workload.check_ready_floor,
-        hold=_BRIEF,
+        duration=_BRIEF,
         lasts=_has_too_few_replicas,
         reads=Reads.SIBLINGS,
         traits=_NO_CLEAN_UP | _AT_START | Trait.LIFTED_BY_SURGE | Trait.BEHIND_A_SURGE,
@@ -279,54 +279,60 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         workload.MIN_AGE,
         workload.check_min_age,
-        hold=_BRIEF,
+        duration=_BRIEF,
         lasts=lambda _, context: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
         traits=_NO_CLEAN_UP | _AT_START,
         remedy="lower `{section}.minPodAge`",
     ),
-    Rail(workload.JUST_MISPLACED, workload.check_just_misplaced, hold=_BRIEF, traits=_ONLY_MOVES | _AT_START),
+    Rail(workload.JUST_MISPLACED, workload.check_just_misplaced, duration=_BRIEF, traits=_ONLY_MOVES | _AT_START),
     # Recent evictions.
-    Rail(history.RECORDED, history.check_recorded, hold=_BRIEF, traits=Trait.AFTER_EVICTION),
+    Rail(history.RECORDED, history.check_recorded, duration=_BRIEF, traits=Trait.AFTER_EVICTION),
     Rail(
         failed_starts.FAILED_SURGE,
         failed_starts.check_failed_surge,
-        hold=_BRIEF,
+        duration=_BRIEF,
         lasts=lambda candidate, context: bool(why_constraint_is_at_risk(candidate.pod, context.view, surging=False)),
         traits=_NO_CLEAN_UP | _AT_START | Trait.FAILURE,
     ),
-    Rail(history.REFUSED_LATELY, history.check_refused_lately, hold=_BRIEF, traits=_AT_START),
+    Rail(history.REFUSED_LATELY, history.check_refused_lately, duration=_BRIEF, traits=_AT_START),
     Rail(
         history.IN_FLIGHT,
         history.check_in_flight,
-        hold=_PACE,
+        duration=_PACE,
         reads=Reads.WORKLOAD,
         traits=_NO_CLEAN_UP | _AT_START | Trait.BEHIND_A_SURGE,
     ),
     Rail(
         failed_starts.FAILED_REPLACEMENT,
         failed_starts.check_failed_replacement,
-        hold=_BRIEF,
+        duration=_BRIEF,
         reads=Reads.SIBLINGS,
         traits=_AWAITS_RECOVERY | Trait.FAILURE,
     ),
     Rail(
         history.STARTING,
         history.check_starting,
-        hold=_PACE,
+        duration=_PACE,
         reads=Reads.SIBLINGS,
         traits=_AWAITS_RECOVERY | Trait.BEHIND_A_SURGE,
     ),
-    Rail(history.COOL_DOWN, history.check_cool_down, hold=_BRIEF, reads=Reads.WORKLOAD, traits=_ONLY_MOVES | _AT_START),
-    Rail(history.JUST_MOVED, history.check_just_moved, hold=_BRIEF, traits=_ONLY_MOVES | _AT_START),
-    Rail(history.BACK_OFF, history.check_back_off, hold=_PACE),
-    Rail(history.RESTING, history.check_resting, hold=_PACE, traits=_AT_START),
+    Rail(
+        history.COOL_DOWN,
+        history.check_cool_down,
+        duration=_BRIEF,
+        reads=Reads.WORKLOAD,
+        traits=_ONLY_MOVES | _AT_START,
+    ),
+    Rail(history.JUST_MOVED, history.check_just_moved, duration=_BRIEF, traits=_ONLY_MOVES | _AT_START),
+    Rail(history.BACK_OFF, history.check_back_off, duration=_PACE),
+    Rail(history.RESTING, history.check_resting, duration=_PACE, traits=_AT_START),
     # Budgets.
-    Rail(limits.WINDOW, limits.check_window, hold=_PACE, traits=_AT_START),
-    Rail(limits.PER_CYCLE, limits.check_per_cycle, hold=_PACE, traits=_NO_CLEAN_UP | _AT_START),
+    Rail(limits.WINDOW, limits.check_window, duration=_PACE, traits=_AT_START),
+    Rail(limits.PER_CYCLE, limits.check_per_cycle, duration=_PACE, traits=_NO_CLEAN_UP | _AT_START),
     Rail(
         limits.LIMITS,
         limits.check_limits,
-        hold=_PACE,
+        duration=_PACE,
         lasts=limits.limits_never_allow,
         traits=Trait.SURGE_WAITS,
         remedy="set each `max` in `{section}.limits` to 1 or more",
@@ -334,7 +340,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     Rail(
         limits.PDB,
         limits.check_pdb,
-        hold=_BRIEF,
+        duration=_BRIEF,
         lasts=limits.pdb_never_allows,
         traits=_NO_CLEAN_UP | _WAITED_FOR | Trait.EVICTION_WAITS | Trait.LIFTED_BY_SURGE,
         protects="PodDisruptionBudgets",

@@ -137,4 +137,4 @@ def _protection(
     if isinstance(answer, Victim):
         return Protection(refusal, None)
     busy = answer.no_surge is not None and answer.no_surge.kind is ObstacleKind.BUSY
-    return Protection(answer, RefusalDuration.BRIEF if busy else rail.hold_on(candidate, context))
+    return Protection(answer, RefusalDuration.BRIEF if busy else rail.duration_for(candidate, context))

@@ -46,7 +46,7 @@ _MOST_REFUSED: Final = 2  # of the fullest nodes; what holds all their pods is t
 # Workers are measured only once a rule has proposed a move.
 _LEFT_TO_VERDICT: Final = frozenset({SCOPE, READABLE, WORK_IN_PROGRESS})
 _PROTECTING: Final = tuple(
-    rail for rail in RAILS if rail.hold > RefusalDuration.BRIEF and rail.name not in _LEFT_TO_VERDICT
+    rail for rail in RAILS if rail.duration > RefusalDuration.BRIEF and rail.name not in _LEFT_TO_VERDICT
 )
 
 
@@ -63,8 +63,8 @@ def build(_settings: RuleSettings) -> Rule:
 
 def _propose(given: RuleInput) -> Iterator[Proposal]:
     for workload, pod in _in_turn(given):
-        pile = ReplicaSkew(workload, pod, context=given.context, occupancy=given.occupancy)
-        if pile.lacking.any() and (proposal := _proposal_for(pile, given)):
+        skew = ReplicaSkew(workload, pod, context=given.context, occupancy=given.occupancy)
+        if skew.lacking.any() and (proposal := _proposal_for(skew, given)):
             yield proposal
 
 
@@ -87,53 +87,53 @@ def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
                     break
 
 
-def _proposal_for(pile: ReplicaSkew, given: RuleInput) -> Proposal | None:
+def _proposal_for(skew: ReplicaSkew, given: RuleInput) -> Proposal | None:
     """Return the surplus pods, from the fullest nodes in turn, or why none moves. None if nothing is amiss."""
-    proposal = Proposal(rule="", trouble=_TROUBLE, workload=pile.workload.ref)
-    fullest_first = sorted(pile.staying, key=lambda node: (-pile.count_on(node), node))
+    proposal = Proposal(rule="", trouble=_TROUBLE, workload=skew.workload.ref)
+    fullest_first = sorted(skew.staying, key=lambda node: (-skew.count_on(node), node))
     ranked: list[tuple[int, Candidate]] = []
     refusals: list[Refusal] = []
-    for node in islice(filter(pile.surplus_on, fullest_first), _MOST_CANDIDATES):
-        found = _surplus_on(node, pile, given)
+    for node in islice(filter(skew.surplus_on, fullest_first), _MOST_CANDIDATES):
+        found = _surplus_on(node, skew, given)
         if isinstance(found, Refusal):
             refusals.append(found)
         else:
-            ranked += enumerate(found, start=-pile.count_on(node))
+            ranked += enumerate(found, start=-skew.count_on(node))
         if len(refusals) == _MOST_REFUSED and not ranked:
             break
-    refusal = _check_calm(pile, given.context) if ranked else next(iter(refusals), None)
+    refusal = _check_calm(skew, given.context) if ranked else next(iter(refusals), None)
     if refusal is not None:
         return replace(proposal, refusal=replace(refusal, scope=Scope.WORKLOAD))
     candidates = tuple(one for _, one in sorted(ranked, key=lambda pair: pair[0])[:_MOST_CANDIDATES])
     return replace(proposal, candidates=candidates, max_victims=len(candidates)) if candidates else None
 
 
-def _surplus_on(node: str, pile: ReplicaSkew, given: RuleInput) -> list[Candidate] | Refusal:
+def _surplus_on(node: str, skew: ReplicaSkew, given: RuleInput) -> list[Candidate] | Refusal:
     """Return the pods that should leave a node. The oldest go first, since a drain's may be too young."""
     context = given.context
-    takers = _without(pile.lacking, pile.no_evener(node)).open
-    pods = [pod for pod in pile.staying[node] if may_propose(pod, given)] if takers.any() else []
+    takers = _without(skew.lacking, skew.no_evener(node)).open
+    pods = [pod for pod in skew.staying[node] if may_propose(pod, given)] if takers.any() else []
     pods.sort(key=lambda pod: (context.view.origin_of(pod.uid) is not None, pod.created_at, pod.name))
-    if not pods or not (takers := _without(takers, _unwanted(pods[0], pile, given)).open).any():
+    if not pods or not (takers := _without(takers, _unwanted(pods[0], skew, given)).open).any():
         return []
-    reason = _describe(node, pile, given)
+    reason = _describe(node, skew, given)
     candidates = [
-        optional_candidate(pod, reason, given).noting(evens_out=True, adds_redundancy=pile.is_concentrated)
+        optional_candidate(pod, reason, given).noting(evens_out=True, adds_redundancy=skew.is_concentrated)
         for pod in pods
     ]
-    if not (left := _without(takers, _ruled_out(candidates[0], pile, given))).open.any():
+    if not (left := _without(takers, _ruled_out(candidates[0], skew, given))).open.any():
         whys = ", ".join(f"{nodes} {why}" for why, nodes in left.reasons.items())
         return Refusal(NO_USEFUL_MOVE, f"{reason}, but the emptier nodes are left alone: {whys}")
     movable = (one for one in candidates if _find_protection(one, context) is None)
-    surplus = [*islice(movable, min(pile.surplus_on(node), _MOST_CANDIDATES))]
+    surplus = [*islice(movable, min(skew.surplus_on(node), _MOST_CANDIDATES))]
     return surplus or _find_protection(candidates[0], context) or []
 
 
-def _describe(node: str, pile: ReplicaSkew, given: RuleInput) -> str:
-    pods = f"of the {pile.total} pods of {pile.workload.ref}"
-    if pile.count_on(node) > pile.share:
-        return f"{node} runs {pile.count_on(node)} {pods}; an even share is {pile.share}"
-    return f"zone {given.cluster.nodes[node].labels[ZONE]} runs {pile.count_in_zone(node)} {pods}"
+def _describe(node: str, skew: ReplicaSkew, given: RuleInput) -> str:
+    pods = f"of the {skew.total} pods of {skew.workload.ref}"
+    if skew.count_on(node) > skew.share:
+        return f"{node} runs {skew.count_on(node)} {pods}; an even share is {skew.share}"
+    return f"zone {given.cluster.nodes[node].labels[ZONE]} runs {skew.count_in_zone(node)} {pods}"
 
 
 def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes:
@@ -145,14 +145,14 @@ def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes
     return left
 
 
-def _unwanted(pod: Pod, pile: ReplicaSkew, given: RuleInput) -> Iterator[RejectedNodes]:
+def _unwanted(pod: Pod, skew: ReplicaSkew, given: RuleInput) -> Iterator[RejectedNodes]:
     """Yield the nodes that a pod has good reason to avoid, so that there is nothing to report."""
     view, occupancy, replacement = given.context.view, given.occupancy, given.context.replacements.of(pod)
     if given.analysis is not None and (own := given.analysis.contention.headroom_of(pod.node or "")) is not None:
         seen = given.analysis.contention
         places = view.memo((_unwanted, id(seen)), lambda: (seen, occupancy.rows.places_in(seen.saturation.row)))[1]
         headroom = np.append(seen.headroom, np.nan)[places]
-        if pile.is_concentrated:
+        if skew.is_concentrated:
             yield RejectedNodes(AT_RISK, headroom < given.policy.buoyancy.filter_below + NOISE)
         else:
             yield RejectedNodes(BUSIER, headroom < own - NOISE)
@@ -165,9 +165,9 @@ def _unwanted(pod: Pod, pile: ReplicaSkew, given: RuleInput) -> Iterator[Rejecte
     yield RejectedNodes("infeasible", ~view.memo((_unwanted, pod.owner), fit).open)
 
 
-def _ruled_out(candidate: Candidate, pile: ReplicaSkew, given: RuleInput) -> Iterator[RejectedNodes]:
+def _ruled_out(candidate: Candidate, skew: ReplicaSkew, given: RuleInput) -> Iterator[RejectedNodes]:
     yield from nodes_kept_empty(candidate.pod, given.context, given.occupancy)
-    yield from nodes_passed_over_again(pile, candidate.node, given.context)
+    yield from nodes_passed_over_again(skew, candidate.node, given.context)
     for reason, names in ruled_out_by_history(candidate, given.context):
         yield RejectedNodes(reason, given.occupancy.rows.named(names))
 
@@ -180,12 +180,12 @@ def _find_protection(candidate: Candidate, context: EvictionContext) -> Refusal 
     return next(filter(None, (rail.check(candidate, context) for rail in _PROTECTING)), None)
 
 
-def _check_calm(pile: ReplicaSkew, context: EvictionContext) -> Refusal | None:
+def _check_calm(skew: ReplicaSkew, context: EvictionContext) -> Refusal | None:
     """Wait while a drain or an outage is about to move the workload's pods anyway."""
     view = context.view
-    for node in pile.staying:
+    for node in skew.staying:
         if node in view.unusable and node not in view.left_out:
-            why = f"{node} is {view.unusable[node]}, and its pods of {pile.workload.ref} may yet fill the emptier nodes"
+            why = f"{node} is {view.unusable[node]}, and its pods of {skew.workload.ref} may yet fill the emptier nodes"
             return Refusal(NO_USEFUL_MOVE, why)
     return None
 
@@ -215,24 +215,24 @@ def _pile_of(candidate: Candidate, forecast: ClusterForecast) -> ReplicaSkew | N
 
 
 def _is_needed(candidate: Candidate, forecast: ClusterForecast) -> bool:
-    pile = _pile_of(candidate, forecast)
-    return pile is not None and pile.surplus_on(candidate.node) > 0
+    skew = _pile_of(candidate, forecast)
+    return skew is not None and skew.surplus_on(candidate.node) > 0
 
 
 def _useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     yield from _lastingly_useless(candidate, forecast)
     yield RejectedNodes("where a first pod has yet to start", forecast.occupancy.rows.named(_on_trial(forecast)))
-    pile = _pile_of(candidate, forecast)
-    if pile is not None and _has_taker_in_another_zone(candidate, pile, forecast):
+    skew = _pile_of(candidate, forecast)
+    if skew is not None and _has_taker_in_another_zone(candidate, skew, forecast):
         # If that taker has to wait for a moment, a move within the zone would only be followed by a second one.
-        yield RejectedNodes("in the pod's zone, while another zone can take it", pile.zone_of(candidate.node))
+        yield RejectedNodes("in the pod's zone, while another zone can take it", skew.zone_of(candidate.node))
 
 
 def _lastingly_useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    pile = _pile_of(candidate, forecast)
-    if pile is not None:
-        yield from pile.no_evener(candidate.node)
-        yield from nodes_passed_over_again(pile, candidate.node, forecast.context)
+    skew = _pile_of(candidate, forecast)
+    if skew is not None:
+        yield from skew.no_evener(candidate.node)
+        yield from nodes_passed_over_again(skew, candidate.node, forecast.context)
     yield from nodes_kept_empty(candidate.pod, forecast.context, forecast.occupancy)
     # Placement by load has often put a concentrated workload on the idlest node, so any safe node must do.
     yield from (nodes_at_risk if candidate.adds_redundancy else busier_nodes)(candidate, forecast)
@@ -240,7 +240,7 @@ def _lastingly_useless(candidate: Candidate, forecast: ClusterForecast) -> Itera
         # The move has passed kube-scheduler's scores, and bound replacements would now count twice.
         return
     no_better = worse_to_scheduler(candidate, forecast)
-    if pile is None or not _is_piled_by_load(candidate, pile, forecast, preferred=~no_better.rows):
+    if skew is None or not _is_piled_by_load(candidate, skew, forecast, preferred=~no_better.rows):
         yield no_better
 
 
@@ -249,22 +249,22 @@ def _is_steered_apart(candidate: Candidate, forecast: ClusterForecast) -> bool:
     return candidate.adds_redundancy and forecast.context.is_reserved(candidate.pod)
 
 
-def _is_piled_by_load(candidate: Candidate, pile: ReplicaSkew, forecast: ClusterForecast, *, preferred: Mask) -> bool:
+def _is_piled_by_load(candidate: Candidate, skew: ReplicaSkew, forecast: ClusterForecast, *, preferred: Mask) -> bool:
     """Return whether kube-scheduler alone would spread the workload, but onto a node that is at risk.
 
     Any safe node may then stand in for that one. `preferred` are the nodes that it scores above the pod's own.
     """
     if not _is_steered_apart(candidate, forecast):
         return False
-    spreading = _without(preferred, pile.no_evener(candidate.node)).open
+    spreading = _without(preferred, skew.no_evener(candidate.node)).open
     return any((spreading & at_risk.rows).any() for at_risk in nodes_at_risk(candidate, forecast))
 
 
-def _has_taker_in_another_zone(candidate: Candidate, pile: ReplicaSkew, forecast: ClusterForecast) -> bool:
+def _has_taker_in_another_zone(candidate: Candidate, skew: ReplicaSkew, forecast: ClusterForecast) -> bool:
     """Return whether a node of an emptier zone can take the pod, now or once its first pod has started."""
     if not _is_steered_apart(candidate, forecast) or _has_open_wave(candidate, forecast.context):
         return False
-    elsewhere = pile.in_emptier_zones(candidate.node)
+    elsewhere = skew.in_emptier_zones(candidate.node)
     if not elsewhere.any():
         return False
     # It takes the whole verdict to tell: waiting for a node that never qualifies would keep the pile on one node.

@@ -41,18 +41,18 @@ def nodes_kept_empty(pod: Pod, context: EvictionContext, occupancy: Occupancy) -
     yield RejectedNodes("that lost the pods of an earlier evening", rows.named(lost))
 
 
-def nodes_passed_over_again(pile: ReplicaSkew, source: str, context: EvictionContext) -> Iterator[RejectedNodes]:
+def nodes_passed_over_again(skew: ReplicaSkew, source: str, context: EvictionContext) -> Iterator[RejectedNodes]:
     """Yield the nodes that the scheduler left out although an earlier evening had spread the workload.
 
     A rollout or a scale-down has then piled it up again, as under a scheduler that packs, and would do so once more.
     """
-    if not pile.is_concentrated:
+    if not skew.is_concentrated:
         return
-    records = context.view.workload_records(pile.workload.ref)
+    records = context.view.workload_records(skew.workload.ref)
     spread = (record.verification.replacement_uid for record in records if record.evens_out and record.counts)
     if any(uid is not None and uid not in context.cluster.pods for uid in spread):
         yield RejectedNodes(
-            "that the scheduler has passed over again since an evening", ~pile.away_while_piling(source)
+            "that the scheduler has passed over again since an evening", ~skew.away_while_piling(source)
         )
 
 

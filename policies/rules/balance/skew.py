@@ -1,4 +1,4 @@
-"""Finds the Deployments that are piled up, and the nodes that lack their pods. See docs/design/optional-moves.md.
+"""Finds the Deployments with skewed replicas, and the nodes that lack them. See docs/design/optional-moves.md.
 
 A Deployment is piled up if it is concentrated on one node or in one zone, or if a returned node lacks its pods.
 Kubernetes keeps no time for an uncordoning, so a returned node is known by how empty it is and how new its pods are.

@@ -1,4 +1,4 @@
-"""Trouble that a pod's own limits cause, which it would have on any node.
+"""Throttling and other trouble that a pod's own limits cause, which it would have on any node.
 
 The kernel counts throttled time as pressure, which stays in the debounce after the pod has calmed down. So the rules
 judge a pod by its recent use as well as by its newest.

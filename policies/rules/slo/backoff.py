@@ -1,4 +1,4 @@
-"""What earlier moves for a service allow: one trial at a time, a wait after one in vain, and few neighbours a day."""
+"""Backs off from moves for a service: one trial at a time, a wait after one in vain, and few neighbours a day."""
 
 import hashlib
 import math

@@ -1,4 +1,4 @@
-"""Stores the sightings of misplaced pods in an annotation of the DeschedulerReport.
+"""Stores since when pods are misplaced, in an annotation of the DeschedulerReport.
 
 An older CRD would silently drop a field of the status, and a CronJob would then wait for ever.
 """

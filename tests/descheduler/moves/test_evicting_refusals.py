@@ -39,7 +39,7 @@ def evict(server, clock, put_pod):
             draft=lambda one: draft_record(one, policy_hash=""),
         )
         deps = EvictionDependencies(
-            keeper=LedgerStore(server, namespace="bayplan-system", writer="a", clock=clock),
+            ledger_store=LedgerStore(server, namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,
@@ -73,7 +73,7 @@ def test_retry_may_outlast_the_decision(server, evict):
 @pytest.mark.parametrize("observing", [False, True])
 @pytest.mark.parametrize("mover", [None, SimpleNamespace(prepare=lambda *_, **__: Refusal("no-surge", "no quota"))])
 def test_surge_that_cannot_start_does_not_become_an_eviction(server, evict, mover, observing):
-    assert evict("web-0", surge=True, mover=mover, observing=observing) == ["no-surge"]
+    assert evict("web-0", surge=True, surge_runner=mover, observing=observing) == ["no-surge"]
     assert (states(server), calls(server)) == ({}, 0)
 
 

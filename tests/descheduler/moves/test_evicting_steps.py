@@ -44,13 +44,13 @@ class Run:
         usual_options = EvictionOptions(
             observing=False,
             evictor=self,
-            mover=self,
+            surge_runner=self,
             retry_for=1.5,
             good_for=0,
             draft=lambda victim: draft_record(victim, policy_hash=""),
         )
         usual_deps = EvictionDependencies(
-            keeper=LedgerStore(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
+            ledger_store=LedgerStore(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,

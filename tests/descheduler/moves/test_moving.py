@@ -249,7 +249,7 @@ def test_eviction_without_a_response_is_found_to_have_happened():
 
 
 def undoer(site, process):
-    return Undoer(site.server, keeper=process.keeper, clock=site.clock, namespace=OWN, leads=lambda: True)
+    return Undoer(site.server, ledger_store=process.keeper, clock=site.clock, namespace=OWN, leads=lambda: True)
 
 
 def test_eviction_that_arrives_after_a_give_back_fails():

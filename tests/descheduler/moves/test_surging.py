@@ -30,7 +30,7 @@ class Move:
         self.site = site = single(replicas=replicas)
         site.rights = None
         self.process = site.process()
-        self.mover = self.process.cycle.moves.mover
+        self.mover = self.process.cycle.moves.surge_runner
         chosen = victim(decode_lean_pod(pods(site)[0]))
         self.candidate, self.draft = chosen.candidate, draft_record(chosen, policy_hash="")
         prepared = self.mover.prepare(self.draft, self.candidate)

@@ -212,7 +212,7 @@ class Process:
             store=PlanStore(api, namespace=OWN, clock=site.clock),
             slot=self.slot,
             replicas=self.replicas,
-            keeper=LedgerStore(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
+            ledger_store=LedgerStore(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
             events=EventWriter(api, instance=name, clock=site.clock),
             reporter=Reporter(api, namespace=OWN),
             metrics=PlanMetrics(self.metrics.registry),

@@ -137,7 +137,7 @@ def test_only_an_enforced_step_needs_the_lock(site, guard):
 
 def test_step_that_the_extender_steers_reserves_nothing(site, guard):
     assert evict(site, guard) is None
-    assert [one.reserved_for for one in guard.deps.keeper.read().records] == [None]
+    assert [one.reserved_for for one in guard.deps.ledger_store.read().records] == [None]
 
 
 def test_retry_reports_its_own_refusal(site, guard):
@@ -186,7 +186,7 @@ class Followed:
     """A plan's surges of the pods `a` and `b`, and their mover, which takes each to its phase in `phases`."""
 
     def __init__(self, guard, monkeypatch, **phases):
-        monkeypatch.setattr(PlanDependencies, "mover", lambda _: self)
+        monkeypatch.setattr(PlanDependencies, "surge_runner", lambda _: self)
         self.phases, self.calls, self.recheck = phases, [], None
         self.surges = PlanSurges(
             guard,
@@ -262,7 +262,7 @@ def test_pods_of_a_swap_go_in_order_once_all_are_replaced(site, guard, monkeypat
     def refusal(purpose, pod, **phases):
         run = Followed(replace(guard, requested_for=purpose_of(purpose)), monkeypatch, **phases)
         run.surges.advance()
-        return run.recheck(make_candidate(make_pod(pod)), guard.deps.keeper.read()).message
+        return run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()).message
 
     by_the_rails = "the cluster does not show default/a as detached"
     assert refusal("plan", "a") == refusal("swap", "a", b="Landed") == by_the_rails
@@ -311,7 +311,7 @@ def test_companions_go_once_all_are_replaced_and_have_passed_the_rails(guard, mo
         )
         run = follow_together(guard, monkeypatch, **{"a": "Landed", "b": "Landed"} | phases)
         run.surges.advance()
-        found = (run.recheck(make_candidate(make_pod(pod)), guard.deps.keeper.read()) for pod in "aba")
+        found = (run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()) for pod in "aba")
         return [one and one.message for one in found]
 
     waits = "default/b leaves with it, and may not go yet"
@@ -342,7 +342,7 @@ def test_other_half_of_a_swap_is_judged_by_new_load_and_with_this_surge(guard, m
     run = Followed(replace(guard, requested_for=purpose_of(purpose)), monkeypatch, b="Landed")
     run.surges.advance(guard.deps.reader.consistent())
 
-    assert run.recheck(make_candidate(make_pod("a")), guard.deps.keeper.read()) is None
+    assert run.recheck(make_candidate(make_pod("a")), guard.deps.ledger_store.read()) is None
     assert tuple(seen) == expected
 
 
@@ -358,6 +358,6 @@ def test_overloaded_target_is_no_objection_while_a_pod_is_yet_to_leave_it(guard,
     run = Followed(replace(guard, plan=make_plan(context.cluster, move=move)), monkeypatch)
     run.surges.advance()
 
-    refusal = run.recheck(make_candidate(pod), guard.deps.keeper.read())
+    refusal = run.recheck(make_candidate(pod), guard.deps.ledger_store.read())
 
     assert refusal == (None if waived else Refusal("no-headroom", "n2 is overloaded"))

@@ -118,7 +118,7 @@ def test_every_move_of_a_relief_counts_against_its_rules_limit(most: int, evicti
     leader.planner.attempt(request, site.loaded, leader.queue)
 
     assert site.solver.asked[0].max_disruptions == most
-    assert [one.is_for_rule("buoyancy") for one in leader.deps.keeper.read().records] == [True] * evictions
+    assert [one.is_for_rule("buoyancy") for one in leader.deps.ledger_store.read().records] == [True] * evictions
 
 
 @pytest.mark.slow

@@ -431,7 +431,9 @@ def test_a_step_waits_for_the_cycles_claim_and_then_sees_its_record():
     lock, began = ExitStack(), []
 
     def claim():
-        site.leader.deps.keeper.write(make_record("other", workload="other"), name="other", state=RecordState.INTENT)
+        site.leader.deps.ledger_store.write(
+            make_record("other", workload="other"), name="other", state=RecordState.INTENT
+        )
         lock.close()
 
     def begin_to_claim():

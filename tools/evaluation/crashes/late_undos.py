@@ -82,8 +82,8 @@ class LateUndos:
     def _give_back(self, _key: Key) -> None:
         """Do as the command does, beside a descheduler that goes on working."""
         api, clock = self._server.connect(GIVE_BACK), self._server.clock
-        keeper = LedgerStore(api, namespace=OWN, writer="", clock=clock)
-        Undoer(api, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True).give_back_all("by hand")
+        ledger_store = LedgerStore(api, namespace=OWN, writer="", clock=clock)
+        Undoer(api, ledger_store=ledger_store, clock=clock, namespace=OWN, leads=lambda: True).give_back_all("by hand")
 
     def _annotate(self, key: Key, annotations: Raw) -> None:
         with self._server.writing() as writer:

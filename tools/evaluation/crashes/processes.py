@@ -72,18 +72,18 @@ class RequestLog:
         return answer
 
 
-class _KeeperThread:
-    """Gives the hold keeper a thread, as in production, so that the cluster goes on while one of its calls hangs."""
+class _DrainThread:
+    """Gives drains a thread, as in production, so that the cluster goes on while one of its calls hangs."""
 
     def __init__(self, process: SimulatedDescheduler, clock: ManualClock) -> None:
         self.turns = CooperativeThreads(clock)
         self._busy = False
-        if (keeper := process.process.holds) is not None:
-            self._keeper, self._look = keeper, keeper.look
-            keeper.look = self._start  # type: ignore[method-assign]  # the simulator would call it in its own thread
+        if (controller := process.process.holds) is not None:
+            self._controller, self._look = controller, controller.look
+            controller.look = self._start  # type: ignore[method-assign]  # the simulator would call it in its own thread
 
     def _start(self) -> None:
-        if not self._busy and self._keeper.reflector.values():
+        if not self._busy and self._controller.reflector.values():
             self._busy = True
             self.turns.start(_KEEPER, self._run)
 
@@ -95,7 +95,7 @@ class _KeeperThread:
 @dataclass(kw_only=True)
 class _Life:
     process: SimulatedDescheduler
-    keeper: _KeeperThread
+    drains: _DrainThread
     writes_left: int
     dead: bool = False
     frozen: bool = False
@@ -137,7 +137,7 @@ class Deschedulers:
         """End all processes; nothing that they do on their way out reaches the cluster."""
         for life in self.lives.values():
             life.dead = True
-            life.keeper.turns.close()
+            life.drains.turns.close()
             life.process.close()
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:
@@ -156,7 +156,7 @@ class Deschedulers:
         self.counts[fate] += 1
         if threading.current_thread().name == _KEEPER:
             self.counts["failures that hit the hold keeper"] += 1
-            wait = life.keeper.turns.stop.wait
+            wait = life.drains.turns.stop.wait
         life.writes_left = self._dice.randint(1, self._most_writes)
         if fate == "frozen":
             life.frozen, life.writes_left = True, 0
@@ -190,5 +190,5 @@ class Deschedulers:
             cluster.server, cluster.scraper, policy, seed=cluster.seed, pace=cluster.solve_pace, name=name
         )
         self.on_policy(policy)
-        keeper = _KeeperThread(process, cluster.clock)
-        self.lives[name] = _Life(process=process, keeper=keeper, writes_left=self._dice.randint(1, self._most_writes))
+        drains = _DrainThread(process, cluster.clock)
+        self.lives[name] = _Life(process=process, drains=drains, writes_left=self._dice.randint(1, self._most_writes))

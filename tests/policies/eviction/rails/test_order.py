@@ -138,7 +138,7 @@ def test_floor_holds_for_good_only_without_a_spare_replica(wanted, lasts):
     (rail,) = (one for one in RAILS if one.name == "ready-floor")
     context = make_situation(make_cluster([], [make_pod()], [make_workload(wanted=wanted)]))
 
-    assert (rail.hold_on(make_candidate(), context) is RefusalDuration.LASTING) is lasts
+    assert (rail.duration_for(make_candidate(), context) is RefusalDuration.LASTING) is lasts
 
 
 @pytest.mark.parametrize(("disruptions", "victims"), [(0, 1), (1, 1), (7, 7)])

@@ -40,7 +40,7 @@ def test_rails_that_apply(given, expected):
 
 @pytest.mark.parametrize("given", [UNREAD, {"workload": {"wanted": None}, "eviction": {"minReadyReplicas": 0}}])
 def test_floor_lasts_for_a_workload_of_unknown_size(given):
-    assert order.RAIL_NAMED["ready-floor"].hold_on(*scene(given)) is RefusalDuration.LASTING
+    assert order.RAIL_NAMED["ready-floor"].duration_for(*scene(given)) is RefusalDuration.LASTING
 
 
 def test_plan_remembers_the_limits_of_single_moves():
