@@ -38,7 +38,7 @@ def test_chart_grants_only_what_the_page_lists():
         ({"enforce": ["shop"], "layout": "webhook"}, set()),
         ({"enforce": ["shop"], "layout": "base"}, set()),
     ],
-    ids=str,
+    ids=lambda value: str(sorted(value) if isinstance(value, set) else value),  # the same in every worker
 )
 def test_extender_may_nominate_only_by_its_value_and_where_pods_move(values, places):
     rights = granted([*render(**NOMINATE | values).values()])["bayplan-extender"]

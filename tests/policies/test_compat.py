@@ -34,8 +34,6 @@ from tests.policies.eviction.scenes import SURGES, assert_says, scene, surged
 from tests.policies.feasibility.places import apart, limited, occupied
 from tests.released.code import shipped
 
-NAMESPACES = "cluster_autoscaler_namespaces"
-
 
 def python(code):
     return subprocess.run(
@@ -57,7 +55,7 @@ def test_every_old_name_is_the_new_object():
     [
         ("policies.rails.situation", "Situation", "policies.eviction.context.EvictionContext"),
         ("policies.scoring.slack", "slack_at_most", "policies.slo.slack.slack_at_most"),
-        ("policies.plans.autoscalers", NAMESPACES, f"policies.values.scale_ups.{NAMESPACES}"),
+        ("bayplan.assess.advice", "write_policy_text", "bayplan.assess.policy_text.write_policy_text"),
         ("extender.plans", "PlanTracker", "extender.plans.tracker.PlanTracker"),
     ],
     ids=["name has changed", "module has moved", "module has stayed", "module is a package now"],
