@@ -1,4 +1,17 @@
-"""The `bayplan` command line. Its subcommands parse options, wire the other packages together and print results."""
+"""The `bayplan` command line. Its commands parse options, wire the other packages together and print results.
+
+Scheduling and eviction decisions do not belong here, but in `policies/`. Read `cli.py` first: it lists the commands.
+
+* `assess/`, `doctor/`, `explain/`, `report/` and `status/` are the commands that look at a cluster and change nothing.
+* `controls/` pauses Bayplan and undoes what it has started. `services/` starts the long-running processes.
+* `plan/` and `policy/` are the commands of those names, and `importing/` translates a descheduler's policy.
+* `trials/`, `trace.py` and `demo.py` try a policy on the simulated cluster.
+* `cluster/` and `slo/` hold what several commands read from a live cluster.
+
+To add a command, give it a line in `cli.py` and in `docs/reference/`. Print through `terminal.py`, which escapes
+control characters. Read files with `sources/input_files.py`, and write them with `sources/output_files.py`. Choose the
+policy with `policy/choice.py`, and reach its signals with `cluster/signals.py`.
+"""
 
 from policies import _compat
 

@@ -1,6 +1,11 @@
 """The admission webhooks: each is a process of its own that answers the API server from caches.
 
-They fail open. The only I/O during a request is the claim that a replacement makes on its move.
+They fail open, and never evict. A request calls the API server only to claim a move for its replacement, or to read
+what a cache may not show yet. Read `routes.py` first: it lists the webhooks, which are in `drains/` and `steering/`.
+`server.py` listens, and `rotation.py` keeps the certificate valid.
+
+To add a webhook, write a `Reviewer` (see `reviewer.py`), and give it a row in `routes.py` and a command in
+`bayplan/services/webhook.py`.
 """
 
 from policies import _compat

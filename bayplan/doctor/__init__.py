@@ -1,4 +1,6 @@
-"""`bayplan doctor`: diagnose problems with an installation. The checks are listed in `command.py`.
+"""`bayplan doctor`: finds the problems of an installation.
 
-The command stores nothing in the cluster. It only sends GET requests and SubjectAccessReviews.
+The command must store nothing in the cluster. Read `command.py` first: it lists the checks in their order.
+`installation.py` reads what they look at, and `findings.py` reports what they find. Most other files check one subject
+each.
 """

@@ -1,5 +1,5 @@
 """`bayplan policy import`: translates a policy of kubernetes-sigs/descheduler, and reports on each setting.
 
-`finding.py` locates the policy in a file, `profiles.py` reads either version of it, and `translation.py` assembles the
-result from `plugins.py`, `evictor.py` and `schedule.py`.
+Read `translation.py` first: it assembles the result from `plugins.py`, `evictor.py` and `schedule.py`. Before that,
+`finding.py` locates the policy in a file, and `profiles.py` reads either version of it.
 """

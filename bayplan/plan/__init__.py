@@ -1,1 +1,4 @@
-"""The package `bayplan/plan`."""
+"""The commands under `bayplan plan`, which solve, show and abort placement plans.
+
+Only `abort.py` changes the cluster. Read `solve.py` first.
+"""

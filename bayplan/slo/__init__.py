@@ -1,1 +1,4 @@
-"""The package `bayplan/slo`."""
+"""Finds out whether objectives can be measured and have an effect, for `doctor` and `policy check --live`.
+
+It only reads. Read `probes.py` first. `findings.py` puts its results into words.
+"""

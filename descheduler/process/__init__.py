@@ -1,1 +1,4 @@
-"""The descheduler as a process: wiring, threads, leader election, probes, and the output of a single run."""
+"""The descheduler as a process: wiring, threads, leader election, probes, and the output of a single run.
+
+Read `service.py` first.
+"""

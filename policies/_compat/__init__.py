@@ -2,6 +2,8 @@
 
 `moved.txt` has one line for a module that has moved, and one for each name that went elsewhere or was renamed.
 It is read only when an import would fail. This is in the lowest package so that all others can install it.
+
+Read `moved.txt` first. `renamed.txt` lists the old keywords, attributes and methods.
 """
 
 import importlib

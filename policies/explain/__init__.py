@@ -1,1 +1,5 @@
-"""The package `policies/explain`."""
+"""Says why a pod is not moved, and which changes would let it move.
+
+It runs the real rules and safety checks, and decides nothing itself. Read `evaluation.py` first. `rule_reasons.py` says
+why no rule proposes the pod, and `what_if.py` finds the smallest changes.
+"""

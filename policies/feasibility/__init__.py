@@ -4,4 +4,7 @@
 
 They return masks, because a candidate without a destination is told how many nodes each reason closes. For 1,000
 candidates on 1,000 nodes, masks take 0.6 s where a call per pod and node takes 18 s.
+
+Read `node_filters.py` first. `violations/` finds the running pods that break a constraint, and `devices/` counts DRA
+devices.
 """

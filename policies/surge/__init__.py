@@ -1,1 +1,5 @@
-"""The package `policies/surge`."""
+"""Decides each step of a surge, which is a move that starts the replacement before it evicts the old pod.
+
+Read `state_machine.py` first. A surge ends when the old pod is evicted or given back, and `undo.py` decides how to give
+it back safely. `descheduler/moves/surge/` carries out the steps. See docs/design/moves.md.
+"""

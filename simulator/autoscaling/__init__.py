@@ -1,1 +1,4 @@
-"""Models of Cluster Autoscaler and the HorizontalPodAutoscaler. They restate the upstream algorithms."""
+"""Models of Cluster Autoscaler and the HorizontalPodAutoscaler. They restate the upstream algorithms.
+
+Read `nodes.py` first.
+"""

@@ -1,4 +1,6 @@
 """Simulated Kubernetes controllers, kubelets and a minimal scheduler.
 
 A change triggers a controller, which then reconciles against the current state. A delayed reaction is therefore safe.
+
+Read `standard.py` first.
 """

@@ -1,1 +1,4 @@
-"""Replay of a recording on the simulated cluster: its objects, their changes, and its signals."""
+"""Replay of a recording on the simulated cluster: its objects, their changes, and its signals.
+
+Read `trial.py` first.
+"""

@@ -1,4 +1,4 @@
 """A model of kube-scheduler 1.37 on virtual time that reproduces its placements, waiting times and preemptions.
 
-`scheduler.KubeScheduler` is the entry point, and docstrings name the upstream functions that the code follows.
+Read `scheduler.py` first. The docstrings name the upstream functions that the code follows.
 """

@@ -1,1 +1,4 @@
-"""Read the kubelets' Summary API, and turn its counters into rates."""
+"""Read the kubelets' Summary API, and turn its counters into rates.
+
+Read `client.py` first.
+"""

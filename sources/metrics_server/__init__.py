@@ -1,1 +1,4 @@
-"""Reads the Metrics API, and keeps the past that it lacks."""
+"""Reads the Metrics API, and keeps the past that it lacks.
+
+Read `past.py` first.
+"""

@@ -1,1 +1,4 @@
-"""Recordings of a cluster and its signals over time: the file format, the recorder and the reader."""
+"""Recordings of a cluster and its signals over time: the file format, the recorder and the reader.
+
+Read `format.py` first.
+"""

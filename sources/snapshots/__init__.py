@@ -1,4 +1,6 @@
 """Snapshot files: a cluster with its ledger and measurements, for trying plans offline.
 
 This package reads, writes and anonymises them.
+
+Read `snapshot.py` first.
 """

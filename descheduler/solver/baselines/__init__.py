@@ -2,4 +2,6 @@
 
 They share no search code with Bayplan's solver, and Algorithm 8 never moves or places a pod that has a host port,
 affinity or spread constraint.
+
+Read `default_scheduler.py` first.
 """

@@ -6,4 +6,6 @@ constraint while the heuristic moves pods.
 Like kube-scheduler they restrict only pods that arrive on a node, and they share no code with the checker.
 
 Only the domains that contain members are tracked, because a cluster has thousands of small constraints.
+
+Read `common.py` first.
 """

@@ -2,4 +2,14 @@
 
 Rules, swaps, the solver's problems, consolidation, `assess` and `explain` all ask here. What differs between them on
 purpose is in the table of `intents.py`.
+
+Read `judging.py` first. docs/design/verdict.md gives the reasons.
+
+* `surge_or_evict.py` decides whether the pod leaves by a surge or by an eviction.
+* `nodes.py` says which nodes it must keep off.
+* `slo_limits.py` says whether it would make a service miss its objective.
+* `destinations.py` finds the nodes where it fits and gains, and the best of them.
+
+A new check of destinations is a member of `Nodes` in `intents.py`, and a row in `nodes.py`. It applies to every move
+whose intent does not name it.
 """

@@ -1,1 +1,5 @@
-"""What the rule `evenOut` knows: which Deployments are piled up, and which nodes are left empty on purpose."""
+"""The rules for optional moves, which spread replicas, even out requests or meet soft constraints better.
+
+Read `even_out.py` first. `low_utilization.py` and `soft_placement.py` have the other rules, and `destinations.py`
+decides where such a move may go. See docs/design/optional-moves.md.
+"""

@@ -1,1 +1,5 @@
-"""The package `policies/rules/load`."""
+"""The rules that move a pod off a node whose measured load is too high.
+
+Read `overloaded_nodes.py` first: it is the rule `buoyancy`. `expected_overload.py` also looks at the recent past, and
+`memory.py` acts before a node runs out of memory.
+"""

@@ -1,1 +1,12 @@
-"""Services with an objective: what they tolerate, why they miss, and what a move does to them."""
+"""The rules for services with an objective: what they tolerate, why they miss it, and which move would help.
+
+Read `missed_objectives.py` first: it is the rule `objectives`. `soft_slo.py` is the rule for soft SLOs. See
+docs/design/objectives.md.
+
+* `learning.py` learns how much load each service tolerates, and `gain.py` weighs a move by that.
+* `recent_latency.py` spots a pod that is only warming up.
+* `trials.py` decides on a move for which there is no evidence yet.
+* `slow_nodes.py` finds the nodes that are slow although they are not busy.
+
+Workloads of different kinds can share a name, so look up a pod's service with `service_of` in `policies/scope.py`.
+"""
