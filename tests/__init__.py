@@ -1,1 +1,1 @@
-"""Tests of Bayplan; the tree mirrors the source, and nothing outside imports it."""
+"""Tests of Bayplan. The folders mirror the source, and `scenarios/` tests the whole product by feature."""

@@ -10,8 +10,8 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from tests.bayplan.explain.test_command import Api
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.bayplan.test_explain import Api
 from tests.descheduler.cycle.test_stuck_pods import add, alone, crash, fail
 
 POLICY = """

@@ -44,7 +44,7 @@ from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.overload import OverloadStrategy
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
-from tests.descheduler.plans.problems import paper
+from tests.descheduler.plans.problem import paper
 from tests.policies.situations import (
     make_candidate,
     make_policy,

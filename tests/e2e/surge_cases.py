@@ -341,7 +341,7 @@ def _quota(case):
     case.wait(lambda: case.api.get(path)["status"].get("used"), "the quota's status")
 
 
-# What the workload's own manifests rule out is in tests/descheduler/moves/test_no_surge.py.
+# What the workload's own manifests rule out is in tests/descheduler/moves/surge/test_no_surge.py.
 REFUSALS = {
     "rolling_out": (lambda case: case.deploy().edit(template={"metadata": {"labels": {"release": "2"}}}), "rollout"),
     "claim": (_claim, "cannot be used on two nodes"),

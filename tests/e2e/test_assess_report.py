@@ -8,7 +8,7 @@ from bayplan.report.period import period_in
 from bayplan.report.printing import report_html
 from demo.example_shop import assess_shop
 from launching.browser import chromium
-from tests.bayplan.test_assess import Recorded, assessed
+from tests.bayplan.assess.test_command import Recorded, assessed
 from tests.builders import NOW
 from tests.e2e.test_page import assert_accessible
 from tests.pages import MARKUP

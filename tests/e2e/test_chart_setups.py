@@ -4,7 +4,7 @@ import pytest
 
 from policies.model.loading import load
 from tests.e2e.charts import installed_policy, render
-from tests.simulator.combinations.rows import ROWS
+from tests.scenarios.combinations.rows import ROWS
 
 
 @pytest.mark.parametrize("setup", ROWS, ids=str)

@@ -23,7 +23,7 @@ from tests.e2e.landings import RARE_HEARTBEATS
 from tests.e2e.scenes import Scene, is_ready, node_of
 from tests.e2e.surging import name_of
 from tests.e2e.webhook_steering import SteeredScene, steered_to, steering
-from tests.steering.site import SHIPPED
+from tests.scenarios.steering.site import SHIPPED
 
 pytestmark = [pytest.mark.landings, pytest.mark.timeout(900)]
 

@@ -45,7 +45,7 @@ def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
 
 @pytest.mark.usefixtures("consolidation_rights")
 def test_a_successor_opens_the_node_of_a_killed_descheduler(plans):
-    """A pod is detached by then. tests/simulator/test_handover_deaths.py kills it after the other steps."""
+    """A pod is detached by then. tests/scenarios/consolidation kills the descheduler after the other steps."""
     pool, spare, first = start(plans, consolidation_policy(plans), moment="stop-after:detach")
     pool.wait(lambda: stopped(first.program.pid), "a pod to be detached")
     first.program.kill()

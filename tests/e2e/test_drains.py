@@ -10,7 +10,7 @@ from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
 from launching.webhook import HOLDS
 from sources.kube.report.totals import decode_daily_totals
-from tests.bayplan.test_explain import explain
+from tests.bayplan.explain.test_command import explain
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, draining
 from tests.e2e.scenes import is_ready
@@ -89,7 +89,7 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
 
 
 def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case):
-    """Bayplan cannot foresee this gap. tests/drains/test_stranded.py has those that it can."""
+    """Bayplan cannot foresee this gap. tests/scenarios/drains/test_stranded.py has those that it can."""
     scene, card = case.scene, {"example.com/card": "1"}  # only the scheduler counts those
     scene.plane.kubectl("cordon", case.source)
     (case.source,) = scene.nodes(1, NodeShape(extended=card))

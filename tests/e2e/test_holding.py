@@ -1,7 +1,7 @@
 """Pods that wait because buoyancy refuses every node (maxRefusedNodes 100%), on a real cluster.
 
 Unless the extender wakes them, kube-scheduler tries such pods again only after five minutes, which no wait here lasts.
-How soon it wakes them is tested on a virtual clock, in tests/extender/test_polling.py and test_waking.py.
+How soon it wakes them is tested on a virtual clock, in tests/extender/scores and tests/extender/waiting.
 """
 
 import time

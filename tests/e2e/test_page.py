@@ -34,13 +34,13 @@ from simulator.kube.objects import Failure
 from simulator.page import PageRecorder
 from simulator.services import policy_file
 from tests.builders import make_node, make_pod
-from tests.drains.site import DrainSite
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 from tests.policies.placement.cases import make_standing
 from tests.reported_services import EVIDENCE, WEB, WEB_TEXT
 from tests.reported_totals import month, report_with
-from tests.steering.site import SteeredSite
-from tests.steering.test_views import start_page
+from tests.scenarios.drains.site import DrainSite
+from tests.scenarios.steering.site import SteeredSite
+from tests.scenarios.steering.test_views import start_page
 
 pytestmark = pytest.mark.together
 expect.set_options(timeout=90_000)

@@ -1,6 +1,6 @@
 """A blocking run lets nobody be scheduled while it computes, and a solver that hangs cannot prolong that.
 
-That the hold lasts two seconds by default is tested on a virtual clock, in tests/extender/test_plan_holds.py.
+That the hold lasts two seconds by default is tested on a virtual clock, in tests/extender/plans/test_holds.py.
 """
 
 from pathlib import Path

@@ -22,7 +22,7 @@ from tests.e2e.hosting.troubles import RESERVED, Workload, place
 from tests.e2e.hosting.usage import SERVICE
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
-from tests.simulator.combinations import manual
+from tests.scenarios.combinations import manual
 
 pytestmark = [pytest.mark.long_installation, pytest.mark.alone, pytest.mark.timeout(2700)]
 

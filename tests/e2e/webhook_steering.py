@@ -15,7 +15,7 @@ from tests.e2e.placing import granted, resource, use_of
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services, installed
 from tests.e2e.surging import name_of
-from tests.steering.site import SHIPPED
+from tests.scenarios.steering.site import SHIPPED
 
 _PODS = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
 _CPU = resource("cpu", **_PODS) | dict.fromkeys(("pressure", "gate", "workload", "history"))

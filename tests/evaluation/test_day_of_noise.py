@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.simulator.requests.without_cause import assert_that_hardly_anything_moves
+from tests.scenarios.slo.requests.without_cause import assert_that_hardly_anything_moves
 
 
 @pytest.mark.promtool

@@ -21,7 +21,7 @@ from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector
 from sources.runtime import Health
 from tests.builders import NOW, make_node, make_pod, make_resources
-from tests.extender.test_polling import make_memory
+from tests.extender.scores.test_polling import make_memory
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_plan, make_quota
 from tests.policies.test_scope import make_record

@@ -23,7 +23,7 @@ from sources.policy_file import PolicyFile
 from sources.signals.prober import NOT_YET
 from sources.signals.probing import Report
 from tests.builders import make_resources
-from tests.extender.test_polling import FakeSource
+from tests.extender.scores.test_polling import FakeSource
 from tests.manifests import rights
 from tests.policies.plans.making import make_plan, make_quota
 from tests.policies.test_scope import make_record

@@ -27,33 +27,39 @@ source:
   - policies/plans/validation.py
 # The tests that may kill a mutant, except for property tests. Each runs once without a mutant, so long ones are left out.
 tests:
-  - tests/bayplan/test_signs_of_state.py
+  - tests/bayplan/assess/test_signs_of_state.py
   - tests/descheduler/cycle/test_scalable_owners.py
   - tests/descheduler/cycle/test_stuck_pods.py
   - tests/descheduler/drains
   - tests/descheduler/moves
-  - tests/descheduler/plans/problems/test_layout.py
-  - tests/descheduler/plans/problems/test_problem.py
-  - tests/descheduler/plans/test_guard.py
-  - tests/descheduler/plans/test_guard_of_surges.py
-  - tests/descheduler/plans/test_guard_steps.py
+  - tests/descheduler/plans/execution/test_guard.py
+  - tests/descheduler/plans/execution/test_guard_of_surges.py
+  - tests/descheduler/plans/execution/test_guard_steps.py
+  - tests/descheduler/plans/execution/test_repair.py
+  - tests/descheduler/plans/execution/test_surges.py
+  - tests/descheduler/plans/problem/test_builder.py
+  - tests/descheduler/plans/problem/test_items.py
+  - tests/descheduler/plans/problem/test_node_bound_pods.py
   - tests/descheduler/plans/test_planner.py
-  - tests/descheduler/plans/test_repair.py
-  - tests/descheduler/plans/test_surges.py
-  - tests/descheduler/plans/test_tied_pods.py
   - tests/descheduler/test_evictor.py
   - tests/descheduler/test_evictor_detached.py
   - tests/descheduler/test_evictor_edges.py
   - tests/descheduler/test_one_verdict.py
-  - tests/drains/test_lists.py
-  - tests/drains/test_misjudging.py
-  - tests/drains/test_needless.py
-  - tests/drains/test_stranded.py
-  - tests/drains/test_undoing.py
+  - tests/policies/buoyancy/test_departed_load.py
+  - tests/policies/buoyancy/test_headroom.py
+  - tests/policies/buoyancy/test_move_effects.py
   - tests/policies/drains
   - tests/policies/eviction
+  - tests/policies/explain
   - tests/policies/feasibility/test_devices.py
   - tests/policies/field_cases
   - tests/policies/plans
-  - tests/policies/scoring/test_moves.py
-  - tests/steering/test_overruling.py
+  - tests/policies/rules
+  - tests/policies/slo/test_evaluation.py
+  - tests/policies/surge
+  - tests/scenarios/drains/test_lists.py
+  - tests/scenarios/drains/test_misjudging.py
+  - tests/scenarios/drains/test_needless.py
+  - tests/scenarios/drains/test_stranded.py
+  - tests/scenarios/drains/test_undoing.py
+  - tests/scenarios/steering/test_overruling.py

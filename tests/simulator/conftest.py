@@ -2,9 +2,11 @@
 
 import pytest
 
-from descheduler.solver.opening import open_solver
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
+from tests.simulator.quick_solver import solver_in_process
+
+__all__ = ["solver_in_process"]
 
 
 @pytest.fixture
@@ -15,9 +17,3 @@ def clock() -> ManualClock:
 @pytest.fixture
 def api(clock: ManualClock) -> ApiServer:
     return ApiServer(clock)
-
-
-@pytest.fixture(autouse=True)
-def _solver_in_process(monkeypatch):
-    """Save the second that a worker process needs to import OR-Tools. The demo's test uses a real one."""
-    monkeypatch.setattr("simulator.services.open_solver", lambda plan, **_: open_solver(plan, resident=False))

@@ -5,8 +5,8 @@ from contextlib import closing
 import pytest
 
 from simulator.services import OWN
-from tests.drains.site import DrainSite
 from tests.manifests import DEPLOY, documents
+from tests.scenarios.drains.site import DrainSite
 from webhook.drains.budget import OwnBudget
 
 (PDB,) = documents(DEPLOY / "components/drains/budget.yaml")

@@ -26,7 +26,7 @@ from simulator.services import OWN
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
 from tests.crashing import PRIVATE_POD, probe
-from tests.drains.site import POLICY, DrainSite
+from tests.scenarios.drains.site import POLICY, DrainSite
 from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
 from webhook.callers import RecentCallers
 from webhook.certificates import issue_identity

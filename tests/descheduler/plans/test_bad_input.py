@@ -17,7 +17,7 @@ from simulator.clock import ManualClock
 from sources.snapshots.snapshot import Snapshot
 from tests import strategies
 from tests.builders import make_cluster, make_node, make_pod
-from tests.descheduler.plans.problems.paper import make_policy
+from tests.descheduler.plans.problem.paper import make_policy
 
 
 def attempt(cluster: Cluster) -> ComputedPlan:

@@ -13,7 +13,7 @@ from simulator.clock import ManualClock
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod
 from tests.descheduler.builders import make_record
-from tests.descheduler.plans.problems.paper import make_policy, paper_cluster
+from tests.descheduler.plans.problem.paper import make_policy, paper_cluster
 
 
 @dataclass

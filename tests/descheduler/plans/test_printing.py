@@ -16,7 +16,7 @@ from descheduler.plans.problem.by_purpose import NOTHING_PENDING, ComputedPlan
 from descheduler.solver.solution import Proof, Solution, doing_nothing
 from policies.values.evictions import Refusal
 from tests.builders import make_cluster, make_node, make_pod
-from tests.descheduler.plans.problems.paper import make_policy, make_situation
+from tests.descheduler.plans.problem.paper import make_policy, make_situation
 
 
 def built() -> BuiltProblem:

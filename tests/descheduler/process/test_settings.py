@@ -261,7 +261,7 @@ OF_THE_EXTENDER: Final = {
     "steering.reserveDestination",
     "steering.sampleNodes",
 }
-# They need further rights: test_scalable_owners.py and tests/steering run clusters with them.
+# They need further rights: test_scalable_owners.py and tests/scenarios/steering run clusters with them.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners", "steering.by", "steering.gates"}
 # No rule for load reads it; tests/cases/rails/just-misplaced.yaml varies it.
 OF_PLACEMENT_RULES: Final = {"eviction.misplacedFor"}

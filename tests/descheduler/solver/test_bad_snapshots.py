@@ -13,7 +13,7 @@ from policies.values.plans import Plan
 from policies.values.pods import Constraints, PodTerm
 from policies.values.resources import NOTHING, PODS, LabelSelector, Operator, Requirement
 from tests.builders import make_cluster, make_node, make_pod, make_resources
-from tests.descheduler.plans.problems.paper import TEMPLATE, make_situation
+from tests.descheduler.plans.problem.paper import TEMPLATE, make_situation
 
 QUICK = Options(deterministic=0.2, workers=1)
 HUGE = 2**63 - 1

@@ -11,7 +11,7 @@ from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from sources.kube.decode.fields import pod_constraints
 from tests.builders import NOW, make_node, make_pod
-from tests.extender.test_ranking import Extender
+from tests.extender.scores.test_ranking import Extender
 
 NODES = ["n1", "n2", "n3", "n4", "unknown"]
 OWN = {"matchLabels": {"app": "shop"}}

@@ -15,10 +15,10 @@ from policies.values.evictions import RecordState, Victim
 from policies.values.surges import Surge, SurgePhase
 from policies.values.tolerances import Service, Tolerances
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.policies.eviction.rules.repairs import policy_with
 from tests.policies.eviction.scenes import cases
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.plans.validity import BOTH, situation_of, two_moves
+from tests.policies.rules.repair.repairs import policy_with
 from tests.policies.situations import (
     CPU,
     make_candidate,

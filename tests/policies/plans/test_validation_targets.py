@@ -7,9 +7,9 @@ import pytest
 from policies.plans.purposes.registry import purpose_of
 from policies.plans.validation import check_awaited_room, validate_later_steps, validate_plan, validate_step
 from policies.values.cluster import NodeCondition
-from tests.policies.eviction.rules.repairs import policy_with
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node
 from tests.policies.plans.validity import BOTH, situation_of, two_moves
+from tests.policies.rules.repair.repairs import policy_with
 from tests.policies.situations import make_standings
 
 

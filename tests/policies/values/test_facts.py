@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from policies.values.evictions import Action, as_evidence
-from tests.policies.eviction.rules.worlds import make_record
+from tests.policies.rules.worlds import make_record
 from tests.released.code import ROOT, shipped
 
 READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evidence\b")

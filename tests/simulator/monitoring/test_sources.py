@@ -9,9 +9,9 @@ from policies.values.signals import Freshness
 from sources.kube.decode.objects import decode_node
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
+from tests.scenarios.recommended import RecommendedShop
 from tests.simulator.monitoring.prometheus import Prometheus
 from tests.simulator.monitoring.sources import Sources
-from tests.simulator.recommended import RecommendedShop
 
 pytestmark = pytest.mark.slow
 

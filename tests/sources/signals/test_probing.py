@@ -17,8 +17,8 @@ from sources.signals.prober import NOT_YET, Prober, probe_in_child
 from sources.signals.probing import Report, Targets, probe_prometheus
 from tests.builders import make_node, make_pod
 from tests.sources.http_fake import HttpFake, Reply, serve
+from tests.sources.signals.prometheus.test_scrape_intervals import MOMENTS, QUICK, SLOW, TOP, told
 from tests.sources.signals.source_fake import AT, FakeSource, policy_of
-from tests.sources.signals.test_scrape_intervals import MOMENTS, QUICK, SLOW, TOP, told
 
 POLICY = policy_of(cpu={"node": "use", "age": "age", "pod": "sum(pods)", "workload": "workloads"})
 NODES = {f"n{at}": make_node(f"n{at}") for at in range(1, 6)}

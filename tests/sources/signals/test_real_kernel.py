@@ -20,8 +20,8 @@ from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.queries import all_queries, newest_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
-from tests.policies.eviction.rules.worlds import make_policy, rails, steady
-from tests.policies.scoring.histories import make_grid, make_history, make_times
+from tests.policies.buoyancy.histories import make_grid, make_history, make_times
+from tests.policies.rules.worlds import make_policy, rails, steady
 from tests.policies.test_presets import policy, run_promtool
 from tests.sources.kubelet.fake import POLICY
 

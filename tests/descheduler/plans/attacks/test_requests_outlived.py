@@ -7,7 +7,7 @@ import pytest
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest, relief_request
 from simulator.kube.faults import After
-from tests.descheduler.plans.problems.loaded import standing
+from tests.descheduler.plans.problem.loaded import standing
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import attempts, started, two_victims
 

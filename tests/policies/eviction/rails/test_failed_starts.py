@@ -16,7 +16,7 @@ from policies.values.evictions import Landing, RecordState, Scope
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import Phase
 from tests.builders import NOW, make_cluster, make_pod, make_workload
-from tests.policies.eviction.rules.repairs import policy_with
+from tests.policies.rules.repair.repairs import policy_with
 from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
 
 FAILED = make_record("api-0", workload="api", ago=7200)

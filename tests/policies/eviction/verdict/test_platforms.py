@@ -15,7 +15,7 @@ from policies.values.pods import Constraints, Preferences, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Surge, SurgePhase
 from tests.builders import NOW, make_node, make_pod
-from tests.descheduler.plans.problems import paper
+from tests.descheduler.plans.problem import paper
 from tests.descheduler.test_one_verdict import SETTINGS, SINGLE_MOVES, Scene
 from tests.policies.situations import make_candidate, make_record
 

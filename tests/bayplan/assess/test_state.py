@@ -1,0 +1,163 @@
+"""`assess`, `explain` and consolidation agree on workloads with state or injected volumes, under `recommended`."""
+
+import json
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from policies.model.loading import load
+from policies.values.pods import MOVE_FOR_LOAD
+from policies.values.surges import SURGE
+from simulator.cluster import deployment
+from simulator.kube.objects import merged
+from tests.raw import raw_claim, raw_dump, raw_volume
+from tests.scenarios.shop import Shop
+
+MAIN = {"name": "main", "image": "shop", "readinessProbe": {"tcpSocket": {"port": 80}}}
+REDIS = {"name": "cache", "image": "redis:7"}
+CLAIM = {"name": "data", "persistentVolumeClaim": {"claimName": "data"}}
+WRITES = {"volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+READS = {"volumeMounts": [{"name": "data", "mountPath": "/data", "readOnly": True}]}
+AGENT, KEYS = {"name": "agent", "emptyDir": {}}, {"name": "keys", "emptyDir": {"medium": "Memory"}}
+SAVED = "nodes pods deployments replicasets statefulsets persistentvolumeclaims persistentvolumes"
+
+
+@pytest.fixture(autouse=True)
+def _in_own_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, **more):
+    """Save a cluster with one workload, and return the name of one of its pods."""
+    spec = {"containers": [MAIN], **(spec or {})}
+    raw = deployment("app", namespace="shop", replicas=1 if kind == "Deployment" else 3, cores=1, spec=spec)
+    raw["metadata"]["annotations"] = {opt_in: "true"} if opt_in else {}
+    claim = raw_claim(metadata={"namespace": "shop"}, spec={"accessModes": ["ReadWriteMany"]})
+    with Shop() as shop:
+        shop.server.put(claim, raw_volume(), merged(raw, {"kind": kind, "spec": more}))
+        shop.run(20)
+        objects = [one for plural in kinds.split() for one in shop.server.all(plural)]
+    pods = [one for one in objects if one["kind"] == "Pod"]
+    for pod in pods:
+        pod["spec"]["volumes"] = [*pod["spec"].get("volumes", ()), *injected]
+        pod["metadata"]["labels"] |= labels or {}
+    Path("saved.json").write_text(json.dumps(raw_dump(objects)))
+    return f"shop/{pods[0]['metadata']['name']}"
+
+
+def run(*arguments):
+    return CliRunner().invoke(main, arguments, catch_exceptions=False).stdout
+
+
+def mobility(*options):
+    return json.loads(run("assess", "saved.json", "-ojson", *options))["mobility"]
+
+
+def explain(pod):
+    return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json", "--policy", "recommended").split())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("given", "rail", "annotation"),
+    [
+        ({"spec": {"containers": [MAIN | REDIS]}}, "data-store", MOVE_FOR_LOAD),
+        ({"spec": {"containers": [MAIN | WRITES], "volumes": [CLAIM]}}, "ready-floor", SURGE),
+        ({"kind": "StatefulSet"}, "stateful-set", MOVE_FOR_LOAD),
+    ],
+)
+def test_every_command_holds_it_until_it_opts_in(given, rail, annotation):
+    pod = save(**given)
+    (hold,) = mobility()["holds"]
+    assert (hold["rail"], annotation in hold["remedy"]) == (rail, True)
+    assert f"pinned by the rail {rail}" in run("assess", "saved.json")
+    assert f'not annotated {annotation}: "true"' in explain(pod)
+
+    pod = save(**given, opt_in=annotation)
+    assert mobility()["holds"] == []
+    assert rail not in run("assess", "saved.json")
+    assert "not annotated" not in explain(pod)
+
+
+@pytest.mark.slow
+def test_every_command_holds_an_unmeasured_worker_until_it_opts_in():
+    worker = {"containers": [MAIN | {"args": ["celery", "worker"]}]}
+    pod = save(worker)
+    (hold,) = mobility()["holds"]
+    assert (hold["rail"], MOVE_FOR_LOAD in hold["remedy"]) == ("work-in-progress", True)
+    assert f"annotate deployment app {MOVE_FOR_LOAD}=true" in run("assess", "saved.json", "-ocsv")
+    assert '"celery" in its name, image or command suggests work in progress' in explain(pod)
+
+    pod = save(worker, opt_in=MOVE_FOR_LOAD)
+    assert mobility()["holds"] == []
+    assert "work in progress" not in explain(pod)
+
+
+@pytest.mark.parametrize(
+    ("spec", "movable"),
+    [
+        ({"initContainers": [REDIS]}, 1),
+        ({"initContainers": [REDIS | {"restartPolicy": "Always"}]}, 0),
+        ({"containers": [MAIN, REDIS]}, 0),
+        ({"containers": [MAIN | READS], "volumes": [CLAIM]}, 1),
+        ({"containers": [MAIN | WRITES], "volumes": [merged(CLAIM, {"persistentVolumeClaim": {"readOnly": True}})]}, 1),
+        ({"containers": [MAIN | READS], "initContainers": [{"name": "fill"} | WRITES], "volumes": [CLAIM]}, 0),
+        ({"containers": [MAIN | READS], "volumes": [CLAIM, CLAIM | {"name": "device"}]}, 0),
+        ({"containers": [MAIN | WRITES], "volumes": [{"name": "data", "nfs": {"path": "/"}}]}, 0),
+        ({"containers": [MAIN | READS], "volumes": [{"name": "data", "nfs": {"path": "/"}}]}, 1),
+    ],
+)
+def test_every_container_and_mount_counts(spec, movable):
+    save(spec)
+
+    found = mobility()
+
+    assert (found["pods"], found["movable"]) == (1, movable)
+
+
+def test_more_replicas_are_not_advised_for_what_must_run_alone():
+    save(strategy={"type": "Recreate"})
+
+    assert [(one["reason"], one["remedy"]) for one in mobility()["holds"]] == [("running alone by design", None)]
+
+
+STATEFUL = {"injected": [AGENT], "kind": "StatefulSet", "opt_in": MOVE_FOR_LOAD}
+PROPOSALS = {
+    "injected": ({"injected": [AGENT]}, [["injected"]]),
+    "either": ({"injected": [KEYS]}, [["injected"], ["memory"]]),
+    "only both": ({"injected": [AGENT], "spec": {"volumes": [KEYS]}}, [["injected", "memory"]]),
+    "the author's volume": ({"injected": [KEYS], "spec": {"volumes": [AGENT]}}, []),
+    "a host path": ({"injected": [{"name": "agent", "hostPath": {"path": "/"}}]}, []),
+    "held by another rail": ({"injected": [KEYS], "spec": {"containers": [MAIN | REDIS]}}, []),
+    "no template": ({"injected": [AGENT], "kinds": "nodes pods"}, []),
+    "a standalone ReplicaSet": ({"injected": [AGENT], "kind": "ReplicaSet"}, []),
+    "a StatefulSet": (STATEFUL, [["injected"]]),
+    "another revision": (STATEFUL | {"labels": {"controller-revision-hash": "old"}}, []),
+}
+
+
+@pytest.mark.parametrize(("given", "proposed"), PROPOSALS.values(), ids=PROPOSALS)
+def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
+    save(**given)
+
+    found = mobility("--policy=recommended")
+
+    assert [one["rail"] for one in found["holds"]] == ["local-storage"]
+    assert [one["settings"] for one in found["releases"]] == proposed
+
+
+@pytest.mark.slow
+def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
+    pod, file = save(injected=[AGENT]), Path("policy.yaml")
+
+    assert "{injected: true} frees 1 pod, and discards agent" in run(
+        "assess", "saved.json", "--policy=recommended", "--write-policy", str(file)
+    )
+    assert "eviction.discardEmptyDirs.injected is true" in explain(pod)
+    assert mobility("--policy", str(file))["movable"] == 0
+
+    file.write_text(file.read_text().replace("# injected", "injected"))
+    assert mobility("--policy", str(file)) == {"pods": 1, "movable": 1, "holds": [], "releases": []}
+    assert load(file.read_text(), file="policy").policy.eviction.discard_empty_dirs.matching

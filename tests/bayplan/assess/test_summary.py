@@ -1,0 +1,142 @@
+"""What an assessment says first: what is missing, what is down, and three sentences on the gain."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.bayplan.assess import test_command as test_assess
+from tests.bayplan.assess.test_command import HEALTHY, NODES, TROUBLED, pod_metrics
+from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_workload
+
+assess = test_assess.assess
+
+TAINTED = {"spec": {"taints": [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]}}
+DOWN = {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
+UNSEEN = raw_workload("dns", nodes=["n1", "n2", "n3"] * 4, namespace="kube-system")[:2]  # without their pods
+
+
+def test_an_outage_comes_first(assess):
+    failed = raw_workload("job", patch={"status": {"phase": "Failed", "reason": "Evicted", "conditions": []}})
+    objects = [*NODES[:2], raw_node("n3", patch=DOWN), *HEALTHY[3:], *failed, *raw_workload("new", nodes=[None])]
+
+    text = assess(objects, "--html=report.html")
+
+    assert text.splitlines()[2:4] == [
+        "1 node is NotReady: n3",
+        "1 pod is Pending, 1 pod has failed, 1 pod is not Ready",
+    ]
+    assert "default/job-0: Failed (Evicted)" in text
+    assert "1 node is down" in text
+    assert "No pod is" not in text
+    report = Path("report.html").read_text()
+    assert report.index("default/web-2: not Ready (its node n3 is NotReady)") < report.index('id="summary"')
+
+
+def test_static_pods_are_not_misplaced_and_share_a_row(assess):
+    static = [raw_pod(f"etcd-{one}", node=one, namespace="kube-system", static=True) for one in ("c1", "c2")]
+
+    found = assess([*HEALTHY, raw_node("c1", patch=TAINTED), raw_node("c2", patch=TAINTED), *static], "-ojson")
+
+    assert found["misplaced"] == []
+    assert [(one["name"], one["pods"]) for one in found["workloads"] if one["drain"] == "stays"] == [("etcd", 2)]
+
+
+@pytest.mark.parametrize("metrics", [[], pod_metrics(web_0=3.9)], ids=["requests", "the use of some pods"])
+def test_with_some_pods_missing_no_node_is_judged(assess, metrics):
+    found = assess([*TROUBLED, *UNSEEN, *metrics], "-ojson", "--html=report.html")
+
+    assert [found[one] for one in ("consolidation", "estimate", "overloaded", "waiting")] == [None, None, [], []]
+    assert [one["kind"] for one in found["misplaced"]] == ["taint"]
+    assert found["summary"]["overload"].startswith("Overload is not known")
+    assert found["summary"]["cost"] == "Savings are not known, because the input lacks some of the pods."
+    assert 'id="nodes"' not in Path("report.html").read_text()
+    assert all(found["partial"] in assess([*TROUBLED, *UNSEEN, *metrics], one) for one in ("-otable", "-ocsv"))
+
+
+def test_with_some_pods_missing_a_measured_node_is_overloaded_but_nobody_is_blamed(assess):
+    usage = raw_object("metrics.k8s.io/v1beta1", "NodeMetrics", "n1", usage={"cpu": "3900m", "memory": "1Gi"})
+
+    found = assess([*HEALTHY, *UNSEEN, usage, *pod_metrics(web_0=0.1)], "-ojson")
+
+    assert [(one["node"], one["causes"]) for one in found["overloaded"]] == [("n1", [])]
+    assert found["estimate"] is None
+
+
+def test_it_says_when_there_is_nothing_to_gain(assess):
+    web = raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)
+
+    found = assess([*NODES, *web, raw_pdb(), *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson")
+
+    assert found["summary"] == {
+        "overload": "No node is overloaded now, so there is nothing to gain from moves for load.",
+        "cost": "There is nothing to save, because no node could be emptied.",
+        "upgrades": "The next node upgrade would interrupt no workload, even without Bayplan.",
+    }
+
+
+def test_files_without_budgets_do_not_rule_out_a_stuck_drain(assess):
+    text = assess(HEALTHY)
+
+    assert "upgrade (if no disruption budget applies) would interrupt no workload" in text
+    assert "none hanging (if there is no PDB)" in text
+
+
+def test_a_node_is_not_idle_because_its_pods_are_unmeasured(assess):
+    overload = assess([*HEALTHY, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "-ojson")["summary"]["overload"]
+
+    assert overload == "No measured node is overloaded now, but the use of 2 of 3 nodes is not known."
+
+
+def test_a_replica_on_a_lost_node_does_not_serve(assess):
+    objects = [*NODES[:2], raw_node("n3", patch=DOWN), *raw_workload("web", nodes=("n1", "n3"))]
+
+    assert [(one["ready"], one["drain"]) for one in assess(objects, "-ojson")["workloads"]] == [(1, "gap")]
+
+
+def test_a_job_is_interrupted_wherever_its_other_pods_run(assess):
+    owned = {"metadata": {"ownerReferences": [owner_reference(raw_object("batch/v1", "Job", "run"))]}}
+    pods = [raw_pod(f"run-{one}", node=one, patch=owned) for one in ("n1", "n2")]
+
+    assert [one["drain"] for one in assess([*NODES, *pods], "-ojson")["workloads"]] == ["gap"]
+
+
+def test_missing_pods_do_not_make_room_in_a_cluster_of_one_node(assess):
+    found = assess([NODES[0], test_assess.single_replica("wiki", probe=True), *UNSEEN], "-ojson")
+
+    assert found["partial"]
+    assert "fits on no other node" in found["workloads"][0]["drainWhy"]
+
+
+def test_a_saving_says_what_it_leaves_out(assess):
+    cordoned = [*NODES, raw_node("n4", cordoned=True), *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)]
+
+    assert "that leaves out 1 cordoned node." in assess(cordoned)
+    assert "of the cores), but not with the descheduler alone" in assess(HEALTHY, "--layout=descheduler")
+
+
+def test_no_prometheus_is_named_where_none_was_found(assess):
+    assert "signals.prometheus.url" not in assess([*HEALTHY, *raw_workload("ui", namespace="monitoring")], "-ocsv")
+
+
+@pytest.mark.parametrize("patch", [{"status": {"phase": {}}}, {"spec": {"nodeName": []}}])
+def test_an_emptied_field_counts_as_absent(assess, patch):
+    (part, fields), pod = *patch.items(), raw_pod("web-0", node="n1", workload="web")
+
+    assert assess([*NODES, pod | {part: pod[part] | fields}], "-ojson")["pods"] == 1
+
+
+def test_the_screen_admits_a_guess_about_the_kubelets(assess):
+    assert "if they are self-signed, say kubelets=unverified" in assess(HEALTHY)
+
+
+def test_with_prices_the_saving_is_money(assess):
+    Path("prices.yaml").write_text("{preset: recommended, plan: {consolidation: {prices: {large: 140}}}}")
+
+    cost = assess(HEALTHY, "-ojson", "--policy=prices.yaml")["summary"]["cost"]
+
+    assert cost == "1 of 3 nodes could be given up (33% of the cost: 140 of 420 by your node costs), going by requests."
+
+
+def test_output_files_are_never_mixed_up(assess):
+    assert "expected the name of a file, got -" in assess(HEALTHY, "--write-policy=-", code=2)
+    assert "expected different files" in assess(HEALTHY, "--write-policy=out", "--html=./out", code=2)

@@ -1,0 +1,132 @@
+"""`bayplan assess --write-values`: the file, the three commands, and where the chart is."""
+
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+import yaml
+from click.testing import CliRunner
+
+from bayplan import helm
+from bayplan.assess.own_scheduler import CONFIGURATION
+from bayplan.cli import main
+from tests.bayplan.assess.test_command import pod_metrics
+from tests.bayplan.assess.test_fitting import URL, WEB, nodes, prometheus
+from tests.bayplan.assess.test_layout import STATIC, workload
+from tests.builders import NOW
+from tests.manifests import DEPLOY
+from tests.raw import raw_dump
+
+FILE, REGISTRY = Path("values.yaml"), "--registry=r.example:5000/team"
+EKS = nodes("v1.32.1-eks-1")
+
+
+@pytest.fixture
+def write(tmp_path, monkeypatch):
+    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
+    monkeypatch.chdir(tmp_path)
+
+    def run(objects, *options, code=0):
+        Path("saved.json").write_text(json.dumps(raw_dump(objects)))
+        result = CliRunner().invoke(main, ["assess", "saved.json", f"--write-values={FILE}", *options])
+        assert result.exit_code == code, result.output
+        return result
+
+    return run
+
+
+def written():
+    return yaml.safe_load(FILE.read_text())
+
+
+def test_five_lines_with_their_reasons_and_the_two_commands_that_follow(write):
+    result = write(EKS, REGISTRY)
+
+    usual = {"preset": "recommended-v2", "layout": "webhook", "kubelets": "verified", "enforce": []}
+    assert written() == usual | {"image": {"registry": "r.example:5000/team"}}
+    assert ["  # " in line for line in FILE.read_text().splitlines()[1:]] == [True] * 5
+    install, _, upgrade = result.output.splitlines()[-3:]
+    where = f"bayplan {shlex.quote(str(DEPLOY / 'chart'))} -n bayplan-system"
+    assert install == f"  helm install {where} --create-namespace -f values.yaml"
+    assert upgrade == f"  helm upgrade {where} -f values.yaml --set 'enforce={{NAMESPACE}}'"
+
+
+def test_a_missing_registry_is_said_everywhere_and_a_second_run_adds_it(write):
+    result = write(EKS)
+
+    assert "FIRST fill in image.registry" in result.stdout
+    assert "lacks image.registry" in result.stderr
+    assert "FILL THIS IN" in FILE.read_text()
+    assert not write(EKS, REGISTRY).stderr
+    assert written()["image"]["registry"]
+
+
+@pytest.mark.parametrize("registry", ["REGISTRY", "https://r.example", "a b", "r.example/x:1", "r\nenforce: ['*']"])
+def test_what_is_no_registry_is_refused(write, registry):
+    assert "expected where you pushed" in write(EKS, f"--registry={registry}", code=2).stderr
+
+
+@pytest.mark.parametrize(("old", "new"), [(b"[]", b"[shop]"), (b"# From", b"# Mine, from"), (b"\n", b"\xff")])
+def test_an_edited_file_stays(write, old, new):
+    write(EKS)
+    FILE.write_bytes(edited := FILE.read_bytes().replace(old, new))
+
+    assert "may hold your changes" in write(EKS, code=2).stderr
+    assert FILE.read_bytes() == edited
+
+
+def test_no_file_is_written_that_cannot_be_installed_or_would_be_replaced(write):
+    assert "was not written: the chart does not install" in write(nodes("v1.31.0"), code=2).stderr
+    assert "expected different files" in write(EKS, f"--html={FILE}", code=2).stderr
+    assert not FILE.exists()
+
+
+def test_a_prometheus_that_gives_no_load_is_kept_for_objectives(write):
+    write([*EKS, *prometheus("web")])
+
+    assert (written()["kubelets"], written()["policy"]) == ("verified", {"signals": {"prometheus": {"url": URL}}})
+    assert written()["networkPolicy"] == {"extraEgressPorts": [{"port": 10902, "protocol": "TCP"}]}
+
+
+def test_metrics_server_is_preferred_to_kubelets_of_which_nothing_is_known(write):
+    write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)])
+
+    assert (written().get("kubelets"), written()["policy"]) == (None, {"signals": {"source": "metrics-server"}})
+
+
+def test_a_policy_says_where_the_values_override_its_source(write):
+    write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "--write-policy=both.yaml")
+    CliRunner().invoke(main, ["assess", "saved.json", "--write-policy=alone.yaml"])
+
+    assert "source: metrics-server" in Path("both.yaml").read_text()
+    assert "overrides this with metrics-server.\n  source: kubelet" in Path("alone.yaml").read_text()
+
+
+def test_a_name_from_the_cluster_cannot_add_a_value(write):
+    write([*nodes(), *workload(scheduler="x\nfixedUser: false #\u2028podLabels: 1")])
+
+    assert written().keys() == {"preset", "layout", "kubelets", "policy", "enforce", "image"}
+
+
+def test_the_schedulers_lines_are_printed_and_are_the_shipped_ones(write):
+    screen = write([*nodes(), STATIC], "--html=report.html").stdout
+
+    assert all(line in screen for line in CONFIGURATION.splitlines())
+    assert "KubeSchedulerConfiguration" in Path("report.html").read_text()
+    shipped = yaml.safe_load((DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml").read_text())
+    printed = yaml.safe_load(CONFIGURATION)
+    assert printed.pop("clientConnection").items() <= shipped["clientConnection"].items()
+    assert printed.items() <= shipped.items()
+
+
+def test_a_wheel_names_its_own_chart_and_a_release_the_published_one(write, tmp_path, monkeypatch):
+    monkeypatch.setattr(helm, "_PACKAGE", package := tmp_path / "my env")
+    (package / "chart").mkdir(parents=True)
+    (package / "chart/Chart.yaml").touch()
+    assert "helm install bayplan 'my env/chart' -n " in write(EKS).stdout
+
+    (package / "published-chart.txt").write_text("oci://r.example/charts/bayplan --version 1.0.0\n")
+    output = write(EKS).output
+    assert "helm install bayplan oci://r.example/charts/bayplan --version 1.0.0 -n " in output
+    assert "registry" not in output + FILE.read_text()

@@ -1,0 +1,267 @@
+"""What `doctor` says about the layout `webhook`."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bayplan.doctor.command import CHECKS
+from policies.values.enrolment import ENROLL
+from policies.values.evictions import Landing, RecordState, Verification
+from policies.values.steering import GATE, PROBE_ANSWERED, STEERED_TO
+from simulator.cluster import deployment
+from simulator.kube.objects import merged
+from sources.kube.api import ApiResponse, Forbidden, NotFound
+from sources.kube.custom_resources import encode_record
+from sources.kube.decode.fields import rfc3339
+from sources.kube.extender_proxy import AdminPage
+from tests.bayplan.assess.test_layout import workload
+from tests.bayplan.fake_installation import FakeInstallation
+from tests.builders import NOW
+from tests.manifests import NAMESPACE, find, rendered
+from tests.policies.rules.worlds import make_record
+from tests.raw import raw_lease, raw_namespace, raw_node, raw_pod
+from tests.scenarios.steering.site import GATES, SHIPPED
+from tests.scenarios.steering.test_views import service_pod
+
+CONFIGURATION = ("MutatingWebhookConfiguration", "zzz-bayplan-steering")
+POLICY = SHIPPED | {"signals": {"source": "kubelet"}}
+
+
+class Steered(FakeInstallation):
+    """The layout with `more` components and `objects`, and `without` one object by kind and name."""
+
+    def __init__(self, *, without=None, more=(), objects=(), entry=(), probe=PROBE_ANSWERED, **policy):
+        super().__init__("overlays/webhook", **merged(POLICY, policy))
+        self.probe, self.fresh = probe, 1
+        self.admit, self.may_create = lambda pod: pod, True
+        found = [
+            *rendered("overlays/webhook", "kubelet-stats", *more),
+            *(raw for raw in self.objects if raw is not self.pod),
+            *workload(nodes=["n1"] * 3),
+            *map(service_pod, ("steering", "descheduler", "page")),
+            raw_namespace("default", {ENROLL: "true"}),
+            raw_lease("bayplan-steering-a", renewTime=rfc3339(NOW)),
+            *objects,
+        ]
+        named = {(raw["kind"], raw["metadata"]["name"]): raw for raw in found}
+        named[CONFIGURATION]["webhooks"][0].update(entry)
+        self.objects = [
+            merged({"metadata": {"uid": key[1], "resourceVersion": "1", "creationTimestamp": rfc3339(NOW)}}, raw)
+            for key, raw in named.items()
+            if key != without
+        ]
+
+    def request(self, method, path, **options):
+        """Also answer the probe."""
+        if "openshift" in path or "cilium" in path:
+            raise NotFound(404)
+        if method == "POST" and path.endswith("/events"):
+            assert options["query"] == {"dryRun": "All"}
+            if isinstance(self.probe, Exception):
+                raise self.probe
+            return ApiResponse(201, {"metadata": {"labels": {self.probe: "true"}}})
+        if method == "POST" and path.endswith("/pods"):
+            assert options["query"] == {"dryRun": "All"}
+            return ApiResponse(201, self.admit(options["body"]))
+        if path.endswith("/selfsubjectaccessreviews"):
+            return ApiResponse(201, {"status": {"allowed": self.may_create}})
+        return super().request(method, path.replace("policies", "policys"), **options)
+
+    def _page(self, pod, _path):
+        resources = {name: {"fresh": self.fresh, "nodes": 1} for name in ("cpu", "memory", "io")}
+        said = {"leading": True, "policy": self.run["policyHash"], "resources": resources}
+        return AdminPage(200, json.dumps(said | ({"signals": {}, "remarks": []} if pod.loopback else {})).encode())
+
+
+def gated(gate, age):
+    patch = {"metadata": {"annotations": {STEERED_TO: "n1"}}, "spec": {"schedulingGates": [{"name": gate}]}}
+    return raw_pod(f"new-{age}", node=None, scheduler_name="default-scheduler", created_at=NOW - age, patch=patch)
+
+
+def moves(*nodes):
+    for at, node in enumerate(nodes):
+        record = make_record(f"m{at}", state=RecordState.ACCEPTED).noting(reserved_for=60.0)
+        landed = Verification(landing=Landing.MOVED, node=node)
+        yield encode_record(replace(record, destination="n2", verification=landed), NAMESPACE)
+
+
+@pytest.mark.parametrize(
+    "installation",
+    [
+        {},
+        {"more": ("steering-gates", "page-deployment"), "steering": GATES},
+        {"objects": [gated(GATE, 5), gated("kueue", 600), *moves("n2", "n3", "n3")]},
+    ],
+)
+def test_shipped_layout_is_healthy(installation):
+    report = Steered(**installation).report(*CHECKS)
+
+    assert "No problems found.\nskipped: extender, scheduler, latency\n" in report
+    assert report.count("[steering]") == report.count("note [steering] any pod may call") == 1
+
+
+def test_before_any_label_it_asks_only_for_one():
+    report = Steered(objects=[raw_namespace("default")]).report(*CHECKS)
+
+    assert "before you enforce, kubectl label namespace default bayplan.dev/enroll=true\n\nNo problems" in report
+
+
+@pytest.mark.parametrize(
+    ("installation", "expected"),
+    [
+        ({"without": ("Deployment", "bayplan-steering")}, "runs the steering webhook"),
+        ({"without": ("Pod", "steering")}, "deployment/bayplan-steering has no pods"),
+        ({"without": ("Lease", "bayplan-steering-a")}, "renews a Lease for default-scheduler"),
+        ({"without": CONFIGURATION}, "bayplan-steering is missing"),
+        ({"without": ("RoleBinding", "bayplan-steering")}, "lacks permissions that the steering webhook needs"),
+        ({"without": ("ValidatingAdmissionPolicy", "bayplan-steering-leases")}, "no fence for its writes to Leases"),
+        ({"steering": GATES}, "patch pods/status cluster-wide"),
+        ({"steering": {"by": "extender"}}, "steering.by is extender, but the steering webhook is installed"),
+        ({"entry": {"failurePolicy": "Fail"}}, "blocks new pods"),
+        ({"entry": {"rules": [{"resources": ["events"]}]}}, "is not called for pods"),
+        ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out labelled namespaces: default"),
+        ({"probe": "other"}, "nothing is steered: its configuration has no caBundle"),
+        ({"probe": Forbidden(403)}, "note [steering] whether the API server calls the webhook was not tested"),
+        ({"objects": workload("ml", "volcano")}, "use volcano (3 pods), which scope.schedulerNames lacks"),
+        ({"objects": workload("old", "bayplan-scheduler", [None])}, "error [steering] this layout has no bayplan-sch"),
+        ({"objects": [gated(GATE, 600)]}, "default/new-600\n   fix: bayplan give-back"),
+        ({"objects": [*moves("n2", "n3", "n3", "n4")]}, "3 of the last 4 steered replacements missed"),
+        ({"objects": [raw_node(f"m{at}") for at in range(100)]}, "only a sample of the 101 nodes"),
+    ],
+)
+def test_fault_is_named(installation, expected):
+    report = Steered(**installation).report("installation", "rights", "steering", "scope")
+
+    assert expected in report
+    assert "runs the extender" not in report
+
+
+@pytest.mark.parametrize(
+    ("age", "expected"),
+    [(30, "note [steering] the policy has just changed"), (600, "error [steering] the replica with the Lease bayplan")],
+)
+def test_replica_with_an_older_list_is_not_taken_for_a_broken_network(age, expected):
+    fake = Steered(probe="other", enforce=["default"], eviction={"mode": "enforce"})
+    fake.named("Lease", "bayplan-steering-a")["metadata"]["annotations"] = {"bayplan.dev/enforce": ""}
+    written = {"time": rfc3339(NOW - age), "fieldsV1": {"f:data": {}}}
+    fake.named("ConfigMap", "bayplan-policy")["metadata"]["managedFields"] = [written]
+
+    report = fake.report("steering")
+
+    assert expected in report
+    assert "did not reach the webhook" not in report
+
+
+def test_blind_descheduler_is_named():
+    fake = Steered()
+    fake.fresh = 0
+
+    assert "error [signals] descheduler has no fresh value of cpu" in fake.report("signals")
+
+
+def test_policy_of_the_webhook_does_not_suit_an_extender():
+    assert "error [steering] steering.by is webhook, but the extender" in FakeInstallation(**POLICY).report("steering")
+
+
+@pytest.mark.parametrize(("version", "fails"), [("1.4.2", True), ("1.5.0", False)])
+def test_karpenter_that_ignores_steered_pods_is_reported(version, fails):
+    labels = {"app.kubernetes.io/name": "karpenter", "app.kubernetes.io/version": version}
+    raw = merged(
+        deployment("karpenter", namespace="kube-system", replicas=2, cores=1), {"metadata": {"labels": labels}}
+    )
+
+    assert (f"Karpenter {version} buys no node" in Steered(objects=[raw]).report("steering")) == fails
+
+
+@pytest.mark.parametrize(
+    ("refused", "steering", "expected"),
+    [
+        ("matchFields", {}, "warning [steering] admission in default refuses a steered pod"),
+        (STEERED_TO, {}, "admission in empty refuses a steered pod"),
+        ("schedulingGates", GATES, "admission in default refuses a steered pod"),
+        ("schedulingGates", {}, "No problems found"),
+        ("containers", {}, "note [steering] whether default admits steered pods was not tested"),
+    ],
+)
+def test_dry_run_finds_a_namespace_that_refuses_what_is_added(refused, steering, expected):
+    def admit(pod):
+        if refused in json.dumps(pod):
+            raise Forbidden(403, message="denied by policy")
+        return pod
+
+    fake = Steered(steering=steering, objects=[raw_namespace("empty", {ENROLL: "true"})])
+    fake.admit = admit
+
+    assert expected in fake.report("steering")
+
+
+def test_reader_is_told_that_no_pod_was_tried():
+    fake = Steered()
+    fake.may_create = False
+
+    assert "was not tested: you may not create pods" in fake.report("steering")
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("bayplan-steering", "error [steering] the MutatingWebhookConfiguration bayplan-steering still steers"),
+        ("zzzz-policies", "note [steering] zzzz-policies may change pods after"),
+    ],
+)
+def test_configuration_that_keeps_the_webhook_from_being_last_is_named(name, expected):
+    other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": name}})
+
+    assert expected in Steered(objects=[other]).report("steering")
+
+
+@pytest.mark.parametrize(
+    ("metadata", "missed"),
+    [
+        ({"annotations": {"cert-manager.io/inject-ca-from": "a/b"}}, "the annotation cert-manager.io/inject-ca-from"),
+        ({"annotations": {"admissions.enforcer/disabled": "false"}}, "the annotation admissions.enforcer/disabled"),
+        ({"labels": {"team": "platform"}}, "the label team"),
+    ],
+)
+def test_patch_of_the_former_configuration_is_reported(metadata, missed):
+    former = merged(find("overlays/webhook", CONFIGURATION[0], "bayplan-steering"), {"metadata": metadata})
+
+    report = Steered(objects=[former]).report("steering")
+
+    assert f"warning [steering] a patch has no effect: it gives {missed} to" in report
+
+
+def test_what_tools_write_on_each_object_is_no_patch():
+    def tracked(name, annotations):
+        annotations = annotations | {"argocd.argoproj.io/tracking-id": name}
+        return merged(find("overlays/webhook", CONFIGURATION[0], name), {"metadata": {"annotations": annotations}})
+
+    former = tracked("bayplan-steering", {"kubectl.kubernetes.io/last-applied-configuration": "{}"})
+
+    report = Steered(objects=[former, tracked(CONFIGURATION[1], {})]).report("steering")
+
+    assert report == Steered().report("steering")
+    assert "patch" not in report
+
+
+def test_administrator_is_not_told_to_get_rights_if_admission_refuses_every_pod():
+    def admit(_pod):
+        raise Forbidden(403, message="exceeded quota")
+
+    fake = Steered()
+    fake.admit = admit
+
+    report = fake.report("steering")
+
+    assert ("exceeded quota" in report, "run as a user" in report) == (True, False)
+
+
+def test_user_who_may_not_list_webhooks_gets_only_a_note():
+    class Narrow(Steered):
+        def request(self, method, path, **options):
+            if path.endswith("/mutatingwebhookconfigurations"):
+                raise Forbidden(403, message="cannot list")
+            return super().request(method, path, **options)
+
+    assert "note [steering] whether the steering webhook is called last was not tested" in Narrow().report("steering")

@@ -1,0 +1,436 @@
+"""`bayplan status` on a simulated cluster, and on one that is broken, absent or partly forbidden."""
+
+import json
+from contextlib import closing, nullcontext
+from dataclasses import replace
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.exits import Exit
+from bayplan.explain.inputs import LiveInputs
+from bayplan.explain.load import LoadReader
+from bayplan.status.printing import MOST_LINES
+from policies.values.controls import Pause
+from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
+from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.surges import Surge, SurgePhase
+from simulator.kube.objects import merged
+from simulator.prometheus import SimulatedPrometheus
+from simulator.replay.trial import ReplayTrial
+from sources.kube.api import Forbidden, NotFound
+from sources.kube.custom_resources import encode_plan, encode_record
+from sources.kube.decode.fields import rfc3339
+from sources.kube.leases import encode_pause
+from sources.kube.listing import LEADER
+from tests.bayplan.explain.test_command import OWN, Api
+from tests.builders import NOW
+from tests.manifests import DEPLOY, documents, rendered
+from tests.policies.rules.worlds import make_record
+from tests.raw import raw_lease, raw_namespace, raw_workload
+from tests.recordings import cluster, policy, policy_text, record
+from tests.reported_totals import month, report_with
+
+POD = {"spec": {"containers": [{"name": "descheduler"}]}}
+CRON_JOB = {"metadata": {"name": "d"}, "spec": {"schedule": "*/5 * * * *", "jobTemplate": {"spec": {"template": POD}}}}
+DEPLOYMENT = {"metadata": {"name": "d"}, "spec": {"replicas": 2, "template": POD}, "status": {"readyReplicas": 1}}
+REPORT = {
+    "state": "acting",
+    "cause": "eviction.mode is enforce",
+    "staleAt": rfc3339(NOW + 600),
+    "lastRun": {"at": rfc3339(NOW - 20), "summary": "0 of 0 evictable"},
+}
+
+
+def listed(*items):
+    return {"metadata": {}, "items": list(items)}
+
+
+def denied(verb, resource):
+    return Forbidden(403, message=f'{resource} is forbidden: User "v" cannot {verb} resource "{resource}" in API group')
+
+
+@pytest.fixture
+def api(monkeypatch):
+    """Serve a healthy installation of the descheduler alone, as a CronJob."""
+    made = Api()
+    made.answers |= {
+        "/version": {},
+        "cronjobs": listed(CRON_JOB),
+        "configmaps": {"data": {"policy.yaml": "preset: standalone"}},
+        "deschedulerreports": {"status": REPORT},
+    }
+    monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
+    monkeypatch.setattr("bayplan.status.command.cluster_connection", lambda _: nullcontext(made))
+    return made
+
+
+def status(*options, code=0):
+    result = CliRunner().invoke(main, ["status", *options], catch_exceptions=False)
+    assert result.exit_code == code, result.output
+    if options:
+        return json.loads(result.output)
+    assert len(result.output.partition("\nWhat may act")[0].splitlines()) <= MOST_LINES
+    return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
+
+
+def put_moves(api, **moves):
+    for name, changes in moves.items():
+        made = replace(make_record(name, state=RecordState.ACCEPTED), **changes)
+        api.server.put(encode_record(made, OWN))
+
+
+def judged(verdict, removed):
+    benefit = Benefit(verdict=verdict, removed=removed, seconds=3600, final=True)
+    return {"verification": Verification(landing=Landing.MOVED, node="n2", before={"headroom": 0}, benefit=benefit)}
+
+
+def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_descheduler(api, tmp_path, monkeypatch):
+    changes = {"eviction": {"minReadyReplicas": 3}}
+    trial = ReplayTrial(record(tmp_path / "r.jsonl", cluster(), past=15), policy(**changes))
+    api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed(CRON_JOB)}
+    api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
+    monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
+    monkeypatch.setattr(
+        "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+    )  # no PromQL is evaluated
+    with closing(trial.cluster):
+        list(trial.steps())
+        text = status()
+        monkeypatch.setattr(LoadReader, "pod_use", lambda *_, **__: {})
+        assert "n1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
+
+    assert text.startswith("State: acting")
+    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text
+    assert "Refused in the last cycle\nready-floor 1 default/web-0: 2 Ready replicas" in text
+    assert "Could not read" not in text
+    assert all(query.keys() & {"fieldSelector", "labelSelector"} for path, query in api.asked if path.endswith("/pods"))
+
+
+@pytest.mark.usefixtures("api")
+def test_the_descheduler_alone_lacks_nothing():
+    text = status()
+
+    assert "Runs as: cronjob/d (*/5 * * * *)\nLast cycle: 20 s ago, no rule proposed a pod" in text
+    assert "this policy measures no load" in text
+    assert not any(word in text for word in ("extender", "Prometheus", "unknown", "Could not read"))
+
+
+def test_the_figures_of_the_report_follow_the_state(api):
+    assert status("-ojson")["totals"] is None
+    api.answers["deschedulerreports"] = report_with(month(NOW), **REPORT)
+
+    _, done, observed, *_ = status().splitlines()
+
+    assert "5 overloads ended (est. 6.5 node-hours)" in done
+    assert done.endswith("cost: 12 moves, 1 of them in vain, 1 gap (20 s), 5 min added to drains")
+    assert observed.startswith("Would have done (estimated)")
+    assert status("-ojson")["totals"]["done"]["total"]["moves"] == 12
+
+
+def test_moves_are_shown_with_their_progress_or_effect(api):
+    put_moves(
+        api,
+        waits={"destination": "n3"},
+        surges={"state": RecordState.INTENT, "surge": Surge(phase=SurgePhase.DETACHED, message="not Ready yet")},
+        good=judged(Verdict.HELPED, {"cpu": 240.0}),
+        bad=judged(Verdict.IN_VAIN, {}),
+        back={"verification": Verification(landing=Landing.RETURNED, node="n1")},
+    )
+
+    text, moves = status(), status("-ojson")["moves"]
+
+    assert "default/waits n1 -> n3 buoyancy evicted; waiting for a Ready replacement" in text
+    assert "default/surges n1 buoyancy not Ready yet" in text
+    assert "default/good n1 -> n2 buoyancy helped: cut cpu overload by 6.7% of a node over 1 h" in text
+    assert "in vain: removed no overload in 1 h" in text
+    assert "in vain: the replacement came back to the same node" in text
+    assert (len(moves["underWay"]), moves["outcomes"]) == (2, {"in vain": 2, "helped": 1})
+
+
+def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
+    limits = "limits: [{scope: node, max: %d, window: 1h}]"
+    text = f"preset: standalone\neviction: {{{limits % 5}}}\nrules: {{nodeTaints: {{{limits % 1}}}}}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    put_moves(api, one={"rule": "nodeTaints"}, other={})
+
+    assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in status()
+
+
+def test_the_last_places_of_a_limit_are_said_to_be_for_urgent_moves(api):
+    text = "preset: recommended\neviction: {limits: [{scope: node, max: 4, window: 1h}]}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    put_moves(api, one={}, other={})
+
+    assert "4 per node in 1 h n1 2 left, only for urgent moves" in status()
+
+
+@pytest.mark.parametrize(
+    ("report", "first"),
+    [
+        (REPORT | {"staleAt": rfc3339(NOW - 1)}, "State: stale (the descheduler has stopped reporting; it was last"),
+        (REPORT | {"state": "blind", "cause": "no data"}, "State: blind (no data); run `bayplan doctor`"),
+        ({}, "State: unknown (the descheduler has not finished a cycle yet)"),
+    ],
+)
+def test_a_descheduler_that_does_not_work_is_not_said_to_act(api, report, first):
+    api.answers |= {"deschedulerreports": {"status": report}, "cronjobs": listed(), "deployments": listed(DEPLOYMENT)}
+
+    text = status()
+
+    assert text.startswith(first)
+    assert "deployment/d (1/2 Ready)" in text
+
+
+@pytest.mark.parametrize(
+    ("kind", "changes", "cause"),
+    [
+        ("cronjobs", {"spec": {"suspend": True}}, "cronjob/d is suspended"),
+        ("deployments", {"spec": {"replicas": 0}}, "deployment/d is scaled to zero"),
+        ("deployments", {"status": {"readyReplicas": 0}}, "deployment/d has no Ready pod"),
+        ("daemonsets", None, "no Deployment or CronJob runs the descheduler"),
+    ],
+)
+def test_a_fresh_report_counts_only_while_something_runs_the_descheduler(api, monkeypatch, kind, changes, cause):
+    workloads = [merged(CRON_JOB if kind == "cronjobs" else DEPLOYMENT, changes)] if changes else []
+    api.answers |= {"cronjobs": listed(), kind: listed(*workloads)}
+
+    def renew(holder, age):
+        renewed = rfc3339(NOW - age)
+        api.answers[f"leases/{LEADER}"] = raw_lease(LEADER, holder=holder, renewTime=renewed, leaseDurationSeconds=15)
+
+    for holder, age, age_after_a_wait, first in (
+        ("a", 60, 60, f"State: not-running ({cause}; it was last acting)"),
+        ("", 1, 0, "State: not-running"),
+        ("just-uninstalled", 1, 1, "State: not-running"),
+        ("elsewhere", 1, 0, "State: acting"),
+    ):
+        renew(holder, age)
+        monkeypatch.setattr("time.sleep", lambda _, holder=holder, age=age_after_a_wait: renew(holder, age))
+        assert status().startswith(first)
+
+
+@pytest.mark.parametrize(
+    "run", [{"at": rfc3339(NOW - 20)}, {"summary": "done"}, {"mode": "enforce", "decisions": None}]
+)
+def test_an_incomplete_last_run_is_shown_as_far_as_it_goes(api, run):
+    api.answers["deschedulerreports"] = {"status": REPORT | {"lastRun": run}}
+
+    assert f"Last cycle: {'20 s ago' if 'at' in run else 'undated'}, {run.get('summary', 'no summary')}" in status()
+
+
+def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
+    text = "preset: recommended\nsignals: {source: kubelet}\neviction: {mode: enforce}\n"
+    text += "scope: {namespaces: {include: [shop]}}"
+    grants = {("create", "pods", "shop"), ("patch", "nodes", "")}
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["verb"], asked["resource"], asked["namespace"]) in grants}}
+
+    enrolment = {"metadata": {}, "spec": {"enabled": True, "include": ["shop"]}, "status": {"working": True}}
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review, "enrolments": enrolment}
+    api.server.put(*(raw_namespace(name, {"bayplan.dev/enroll": "true"}) for name in ("shop", "unlisted")))
+
+    assert "What may act, only in shop\nmoves for load enforce" in status()
+    assert "enrolled now: shop\n" in status()
+    assert status().endswith(
+        "rights granted evict pods in shop; patch nodes cluster-wide\nrights lacking patch pods, delete pods in shop"
+    )
+
+    api.answers["accessreviews"] = denied("create", "subjectaccessreviews")
+    assert status().endswith("rights needed evict pods, patch pods, delete pods in shop")
+    assert status("-ojson")["mayAct"]["rightsGranted"] is None
+
+
+@pytest.mark.parametrize(("mode", "state"), [("enforce", "no-right-to-evict"), ("observe", "acting")])
+def test_fence_that_is_set_to_observe_is_shown(api, mode, state):
+    text = f"preset: recommended\nsignals: {{source: kubelet}}\neviction: {{mode: {mode}}}"
+    fence, binding = (raw for raw in rendered("base", "observing") if raw["metadata"]["name"] == "bayplan-reach")
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": {"status": {"allowed": True}}}
+    del fence["spec"]["matchConditions"]  # this CronJob runs under another account
+    api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
+
+    assert status().endswith("fenced these rights can only undo Bayplan's own changes")
+    assert status("-ojson")["state"] == state
+
+
+def test_rights_and_fence_are_shown_by_the_list(api):
+    text = "preset: recommended\nsignals: {source: kubelet}\nenforce: [shop, blog]"
+    fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
+    del fence["spec"]["matchConditions"]
+    fence["spec"]["variables"][3]["expression"] = '["shop"]'
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["subresource"], asked["namespace"]) == ("eviction", "shop")}}
+
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
+    api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
+
+    assert (
+        "rights granted evict pods in shop\nfenced to moves in shop; elsewhere to undoing\n"
+        "fence differs the policy moves pods in blog, but the fence bayplan-reach refuses that\n"
+    ) in status()
+
+
+@pytest.mark.parametrize(("where", "line"), [("bayplan-system", "rights granted"), ("shop", "rights lacking")])
+def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nplan: {keeper: true}\n"
+    text += "scope: {namespaces: {include: [shop]}}"
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["group"], asked["namespace"]) == ("batch", where)}}
+
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
+
+    (found,) = (one for one in status().splitlines() if "create keeper Jobs in Bayplan's namespace" in one)
+    assert found.startswith(line)
+
+
+def test_a_pause_shows_before_the_next_cycle_reports_it(api):
+    api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
+
+    assert status().startswith("State: paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade")
+
+
+def test_an_invalid_policy_hides_only_what_depends_on_it(api):
+    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: standalone\neviction: {mode: enforc}"}}
+
+    found = status("-ojson")
+
+    assert (found["state"], found["budgets"], found["moves"]["last"]) == ("acting", None, [])
+    assert "eviction.mode" in found["missing"]["policy"]
+
+
+def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
+    api.answers |= {kind: denied("list", kind) for kind in ("deschedulerreports", "evictionrecords", "leases", "nodes")}
+    api.answers["configmaps"] = {"data": {"policy.yaml": policy_text()}}
+
+    text = status()
+
+    assert all(f"{part}: unknown" in text for part in ("State", "Overloaded nodes", "Moves", "Budgets", "Refusals"))
+    assert "moves: you may not list evictionrecords" in text
+    assert "overloaded nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
+    assert "hot nodes" in status("-ojson")["missing"]
+
+
+@pytest.mark.parametrize("left_behind", [{}, REPORT, REPORT | {"staleAt": rfc3339(NOW - 1)}])
+def test_without_an_installation_assess_is_suggested(api, left_behind):
+    api.answers |= {"cronjobs": listed(), "configmaps": NotFound(404), "deschedulerreports": {"status": left_behind}}
+
+    text = status(code=Exit.UNREACHABLE)
+
+    assert "not installed in namespace bayplan-system" in text
+    assert "`bayplan assess`" in text
+
+
+def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottest_nodes(api, monkeypatch):
+    rows = [{"node": f"n{at}", "resources": {"cpu": {"score": 2 - at / 100, "assumed": 0.1}}} for at in range(1, 200)]
+    monkeypatch.setattr(LiveInputs, "placement", lambda *_: {"nodes": rows})
+    api.server.put(*raw_workload("web", nodes=("n1", "n2", "n3") * 4))
+    sample = {"metadata": {"namespace": "", "name": ""}, "timestamp": rfc3339(NOW)}
+    api.answers["metrics.k8s.io"] = sample | {"containers": [{"usage": {"cpu": "1500m"}}]}
+    text = "preset: metrics-server\nplan: {trigger: stable-queue}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    run = REPORT["lastRun"] | {"refusals": {f"rail-{at}": at for at in range(1, 9)}}
+    api.answers["deschedulerreports"] = {"status": REPORT | {"lastRun": run}}
+    step = PlanEntry(action=PlanAction.EVICT, namespace="default", pod="gone", uid="uid-gone")
+    api.server.put(encode_plan(Plan(name="p", trigger="relief", phase=PlanPhase.EVICTING, entries=(step,)), OWN))
+    put_moves(api, **{f"m{at}": judged(Verdict.HELPED, {"cpu": 60.0}) if at % 2 else {} for at in range(12)})
+
+    text = status()
+
+    assert "Overloaded nodes: 99 of 199 above 90%" in text
+    assert "n1 cpu 189% default/web-0 uses 1.5 CPU" in text
+    assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
+    assert "rail-8 8" in text
+    pod_lists = [path for path, _ in api.asked if path.endswith("/pods")]
+    assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 3]
+
+    api.answers["metrics.k8s.io"] = NotFound(404)
+    assert "top users: metrics-server is not installed" in status()
+
+
+@pytest.mark.parametrize(("account", "line"), [("bayplan-steering", "granted"), ("default", "lacking")])
+def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
+    text = "preset: recommended\nsignals: {source: kubelet}\nscope: {namespaces: {include: [shop]}}\n"
+    text += "steering: {by: webhook, reserveDestination: true, gates: true}"
+    api.answers |= {
+        "configmaps": {"data": {"policy.yaml": text}},
+        "deployments": listed(*documents(DEPLOY / "overlays/webhook/deployment.yaml")),
+        "accessreviews": lambda body: {"status": {"allowed": body["spec"]["user"].endswith(account)}},
+    }
+
+    assert f"rights {line} patch pods, patch pods/status cluster-wide for gates" in status()
+
+
+@pytest.mark.parametrize(("enforce", "first"), [("[default]", "helped"), ("[]", "only observed")])
+def test_observed_moves_do_not_crowd_out_real_ones_while_it_acts(api, enforce, first):
+    api.answers["configmaps"] = {"data": {"policy.yaml": f"preset: standalone\nenforce: {enforce}"}}
+    observed = {f"seen-{number}": {"state": RecordState.OBSERVED, "ended_at": NOW + 1} for number in range(25)}
+    put_moves(api, real=judged(Verdict.HELPED, {}), **observed)
+
+    assert status("-ojson")["moves"]["last"][0]["outcome"] == first
+
+
+def test_a_move_keeps_its_reason_whatever_became_of_it(api):
+    landed = {"verification": Verification(landing=Landing.MOVED, node="n2", before={"headroom": 0})}
+    moves = {"waits": {}, "new": landed, "good": judged(Verdict.HELPED, {}), "seen": {"state": RecordState.OBSERVED}}
+    put_moves(api, **{name: changes | {"reason": f"{name} uses 75%"} for name, changes in moves.items()})
+
+    text = status()
+
+    assert "not judged: moved, but its effect is not measured so far; reason: new uses 75%" in text
+    assert [text.count(f"{name} uses 75%") for name in moves] == [1] * 4
+
+
+@pytest.mark.parametrize(
+    ("kind", "once", "starts"),
+    [("listing", False, True), ("no-history", False, True), ("no-history", True, False), ("run-error", False, False)],
+)
+def test_a_fresh_start_is_no_fault(api, kind, once, starts):
+    container = {"name": "descheduler", "args": ["descheduler", "run", *["--once"] * once]}
+    runs = merged(DEPLOYMENT, {"spec": {"template": {"spec": {"containers": [container]}}}})
+    report = REPORT | {"state": "blind", "causeKind": kind}
+    api.answers |= {"deschedulerreports": {"status": report}, "cronjobs": listed(), "deployments": listed(runs)}
+
+    text = status()
+
+    assert ("State: starting (the descheduler " in text, "bayplan doctor" in text) == (starts, not starts)
+    assert status("-ojson")["state"] == "blind"
+
+
+@pytest.mark.parametrize(("age", "starts"), [(30, True), (180, False)])
+def test_a_new_installation_has_time_for_its_first_cycle(api, age, starts):
+    new = merged(DEPLOYMENT, {"metadata": {"creationTimestamp": rfc3339(NOW - age)}, "status": {"readyReplicas": 0}})
+    api.answers |= {"deschedulerreports": {}, "cronjobs": listed(), "deployments": listed(new)}
+
+    text = status()
+
+    assert ("State: starting" in text, "bayplan doctor" in text) == (starts, not starts)
+
+
+@pytest.mark.parametrize("reviews", [{"status": {"allowed": True}}, denied("create", "subjectaccessreviews")])
+@pytest.mark.parametrize(("fence", "said"), [(NotFound(404), "not to undoing"), (denied("get", "it"), "not checked")])
+def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, reviews, fence, said):
+    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended\nsignals: {source: kubelet}"}}
+    api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
+
+    assert f"\nfenced {said}" in status()
+
+
+@pytest.mark.parametrize("once", [True, False])
+def test_single_runs_say_what_they_leave_out(api, once):
+    workload = json.loads(json.dumps(DEPLOYMENT))
+    workload["spec"]["template"]["spec"]["containers"][0]["args"] = ["descheduler", "run", *["--once"] * once]
+    text = "preset: recommended-v2\nsignals: {source: kubelet}"
+    api.answers |= {
+        "configmaps": {"data": {"policy.yaml": text}},
+        "deployments": listed(workload),
+        "cronjobs": listed(),
+    }
+
+    assert ("a living process: moves for load and objectives, holding drains" in status()) == once

@@ -1,0 +1,92 @@
+"""Until samples show that load matters, only the pod that misses may try another node."""
+
+import pytest
+
+from policies.rules.slo.backoff import service_keys
+from policies.values.evictions import Landing, Verification, as_evidence
+from policies.values.service_states import describe_service
+from tests.policies.rules.slo.looks import learned, look, proposed
+from tests.policies.rules.worlds import make_record, steady, victims
+
+
+def lately(slack):
+    """Return the slacks of a pod that has missed for four minutes."""
+    return [*steady(0.1, 24), *steady(slack, 16)]
+
+
+def test_a_limit_that_no_samples_support_moves_no_neighbour_and_is_no_fact():
+    seen = look([0.81], web=[-1.0], batch=[0.3])
+
+    (proposal,) = proposed(seen)
+
+    (candidate,) = proposal.candidates
+    assert (candidate.pod.name, candidate.is_trial) == ("web-0", True)
+    assert candidate.reason.endswith("n0 is at 81% CPU, and only a trial of one pod can show whether that is the cause")
+    assert describe_service(learned(seen).services["default/web"]).endswith("below 70% CPU, which is a guess so far")
+
+
+def test_a_small_difference_between_replicas_moves_no_neighbour():
+    assert victims(proposed(*[look([0.75, 0.45], web=[-0.25, 0.05], batch=[0.3])] * 30)) == [["web-0"]]
+
+
+@pytest.mark.parametrize(
+    ("seen", "why"),
+    [
+        (look([0.38], web=[-0.01]), "the node is at least half idle"),
+        (look([0.48, 0.3], web=[-0.3, 0.05]), "the node is at least half idle"),
+        (look([0.7], web=[lately(-0.1)]), "the miss is small and has not lasted ten minutes"),
+        (look([0.7, 0.3], web=[-0.3, -0.3]), "no node would be quiet enough"),
+    ],
+)
+def test_no_pod_is_tried_if_load_is_an_unlikely_cause(seen, why):
+    proposals = proposed(seen)
+
+    assert victims(proposals) == []
+    assert why in proposals[0].refusal.message
+
+
+def test_a_small_miss_earns_a_trial_once_it_has_lasted():
+    assert victims(proposed(look([0.7], web=[-0.1], batch=[0.3]))) == [["web-0"]]
+
+
+def test_a_passing_miss_of_a_service_that_is_usually_well_there_earns_none():
+    usual, slow = (look([0.7], web=[slack], batch=[0.3]) for slack in (0.1, lately(-0.25)))
+
+    assert victims(proposed(*[usual] * 20, slow)) == []
+
+
+def move_to_n0(*, slack=-1.0, ago=900, after=-2.0, **facts):
+    evidence = as_evidence(for_services=service_keys("default/web"), slack=slack, **facts)
+    landing = Verification(landing=Landing.MOVED, replacement_uid="uid-web-0", node="n0", after={"slack": after})
+    return make_record("old", node="n1", ago=ago, evidence=evidence, verification=landing)
+
+
+BEFORE = [look([0.2], web=[0.7]), look([0.81], web=[-1.0])]
+
+
+@pytest.mark.parametrize(
+    ("move", "slack", "tries"),
+    [
+        pytest.param(move_to_n0(), -2.0, True, id="slower than before"),
+        pytest.param(move_to_n0(slack=0.5), -0.5, True, id="it met its objective before"),
+        pytest.param(move_to_n0(sufferers={"uid-db": 1}, slack=-5.0), -1.0, True, id="it was moved as a neighbour"),
+        pytest.param(move_to_n0(), -1.0, False, id="as slow as before"),
+        pytest.param(
+            move_to_n0(tolerated_use=0.7), -1.0, True, id="as slow, although it left a node that was too busy"
+        ),
+        pytest.param(move_to_n0(is_second_try=True), -2.0, False, id="it was the second try"),
+        pytest.param(move_to_n0(after=0.5), -2.0, False, id="it was well at first"),
+        pytest.param(move_to_n0(ago=5000), -2.0, False, id="long ago"),
+    ],
+)
+def test_a_move_that_made_things_worse_gets_one_more_try(move, slack, tries):
+    proposals = proposed(*BEFORE, look([0.06, 0.5], web=[slack], batch=[0.03], records=[move]))
+
+    assert victims(proposals) == [["web-0"]] * tries
+    assert all(candidate.is_second_try for proposal in proposals for candidate in proposal.candidates)
+
+
+def test_no_second_try_follows_if_the_service_has_become_slow_everywhere():
+    seen = look([0.06, 0.2], web=[-2.0, -2.0], records=[move_to_n0()])
+
+    assert victims(proposed(*BEFORE, seen)) == []

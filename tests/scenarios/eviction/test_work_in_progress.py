@@ -1,0 +1,266 @@
+"""Under the shipped presets, the running services leave a busy worker alone, and move an idle or willing one."""
+
+from contextlib import nullcontext
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from bayplan.explain.inputs import LiveInputs
+from policies.values.pods import LATENCY, MOVE_FOR_LOAD
+from policies.values.surges import SurgePhase
+from simulator.kube.objects import merged
+from simulator.loads import DemandModel
+from simulator.prometheus import SimulatedPrometheus
+from simulator.services import policy_file
+from tests.scenarios.combinations.installation import Installation
+from tests.scenarios.combinations.setups import Setup
+from tests.scenarios.consolidation.handover import QUICK, SpareNode
+from tests.scenarios.drains.test_views import Desk
+from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+
+pytestmark = pytest.mark.slow
+RAIL = "work-in-progress"
+IDLE, BUSY = 0.01, 2.5
+
+
+def opt_in(shop, app):
+    deployment = shop.server.find("deployments", app, "shop")
+    shop.server.put(merged(deployment, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
+
+
+def pod_names(shop, app):
+    return [pod["metadata"]["name"] for pod in shop.pods(app)]
+
+
+@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
+def test_a_web_pod_leaves_an_overloaded_node_in_place_of_the_build(preset):
+    with RecommendedShop() as shop:
+        shop.deploy("base", "n1", uses=2.8, annotations=PINNED)
+        shop.deploy("runner", "n1", uses=3.5, spec=pod_spec())
+        shop.deploy("web", "n1", uses=2.2, spec=pod_spec())
+        shop.enforce(preset=preset)
+        shop.wait(240)
+
+        assert shop.evicted() == ["web"]
+
+
+def test_a_busy_neighbour_of_a_slow_service_stays_until_it_opts_in():
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("db", "n1", uses=2, annotations=PINNED | {LATENCY: "p99 <= 180ms"})
+        shop.use["db"] = replace(shop.use["db"], latency=0.03)
+        shop.deploy("sidekiq", "n1", uses=IDLE, spec=pod_spec())
+        shop.enforce(preset="recommended-v2")
+        shop.wait(60)
+        shop.uses("sidekiq", 4.5)
+        shop.wait(420)
+        assert shop.records() == []
+        assert '"sidekiq" in its name, image or command suggests work in progress' in shop.refusals[RAIL]
+
+        opt_in(shop, "sidekiq")
+
+        assert shop.until(lambda: shop.evicted() == ["sidekiq"], 240)
+
+
+def test_soft_slo_leaves_a_busy_worker_that_misses_its_slo_until_it_opts_in():
+    slo = {
+        "name": "tasks",
+        "selector": {"matchLabels": {"app": "worker"}},
+        "indicator": "latency",
+        "age": "time() - timestamp(latency)",
+        "atMost": "100ms",
+    }
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("base", "n1", uses=4.7, annotations=PINNED)
+        shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
+        shop.use["worker"] = replace(shop.use["worker"], latency=0.03)
+        shop.enforce(slos=[slo])
+        shop.wait(420)
+        assert (shop.records(), RAIL in shop.refusals) == ([], True)
+
+        opt_in(shop, "worker")
+
+        assert shop.until(shop.records, 240)
+        assert [record.rule for record in shop.records()] == ["soft-slo"]
+
+
+@pytest.mark.parametrize("worker_nodes", ["overloaded", "destination"])
+def test_a_relief_plan_leaves_a_busy_worker_until_it_opts_in(worker_nodes):
+    large, small = ("worker", "web") if worker_nodes == "overloaded" else ("web", "worker")
+    with RecommendedShop() as shop:
+        shop.deploy("base", "n1", uses=5.8, annotations=PINNED)
+        shop.deploy(large, "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
+        shop.deploy(small, "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+        shop.enforce(plan={"relief": True, "mode": "enforce"}, rules={"expectedOverload": {"swaps": False}})
+        shop.wait(240)
+        assert shop.records() == []
+
+        opt_in(shop, "worker")
+
+        assert shop.until(lambda: sorted(shop.evicted()) == ["web", "worker"], 900)
+        assert shop.server.all("placementplans")
+
+
+def fragment(shop, *, worker_uses, **policy):
+    """Start a worker on n1, whose move to n2 would make room for a pod of 6 cores."""
+    shop.deploy("worker", "n1", uses=worker_uses, spec=pod_spec(requests={"cpu": "3"}))
+    shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
+    shop.enforce(preset="recommended-v2", **policy)
+    shop.wait(30)
+
+
+def add_large_pod(shop):
+    shop.deploy("new", None, uses=0.1, requests=6)
+
+
+def test_a_plan_waits_out_a_pause_and_moves_the_worker_once_it_has_been_idle_for_minutes():
+    with RecommendedShop(nodes=2) as shop:
+        fragment(shop, worker_uses=BUSY)
+        shop.uses("worker", IDLE)
+        shop.wait(90)
+        add_large_pod(shop)
+        shop.wait(150)
+        assert shop.records() == []
+
+        assert shop.until(lambda: shop.places("new") == {"n1": 1}, 600)
+
+
+def test_a_plan_is_undone_if_the_worker_takes_a_task_while_its_replacement_starts():
+    with RecommendedShop(nodes=2) as shop:
+        fragment(shop, worker_uses=IDLE)
+        original = pod_names(shop, "worker")
+        add_large_pod(shop)
+        assert shop.until(shop.records, 90)
+
+        shop.uses("worker", BUSY)
+        shop.wait(120)
+
+        (record,) = shop.records()
+        assert (record.surge.phase, RAIL in record.surge.message) == (SurgePhase.UNDONE, True)
+        assert pod_names(shop, "worker") == original
+
+
+@pytest.mark.parametrize("takes_task", [False, True])
+def test_a_single_move_ends_only_if_the_worker_is_still_idle(takes_task):
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec())
+        shop.edit("n1", spec={"taints": [{"key": "old", "effect": "PreferNoSchedule"}]})
+        original = pod_names(shop, "worker")
+        shop.enforce(preset="recommended-v2", rules={"preferNoSchedule": {}})
+        assert shop.until(shop.records, 900)
+
+        shop.uses("worker", BUSY if takes_task else IDLE)
+        shop.wait(120)
+
+        assert (pod_names(shop, "worker") == original) == takes_task
+
+
+def test_a_busy_worker_still_leaves_a_node_whose_taint_it_does_not_tolerate():
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
+        shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+        shop.enforce(preset="recommended-v2")
+
+        assert shop.until(lambda: shop.places("worker") == {"n2": 1}, 900)
+
+
+@pytest.mark.parametrize("busy_node", ["n1", "n2"])
+def test_a_repair_takes_the_idle_replica_if_either_would_do(busy_node):
+    with RecommendedShop(nodes=3) as shop:
+        for node, zone in {"n1": "a", "n2": "a", "n3": "b"}.items():
+            shop.edit(node, metadata={"labels": {"zone": zone}})
+        apart = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "worker"}}}
+        affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
+        shop.deploy("worker", "n1", "n2", uses=IDLE, spec=pod_spec() | {"affinity": affinity})
+        keep_busy(shop, shop.name_of("worker", busy_node))
+        shop.enforce(preset="recommended-v2")
+
+        assert shop.until(lambda: shop.evicted() == ["worker"], 900)
+        assert shop.places("worker") == {busy_node: 1, "n3": 1}
+
+
+def keep_busy(shop, busy_pod):
+    """Give one pod a task, while its siblings use what they did."""
+    usual = shop.cluster.scraper.loads
+
+    class OneBusyPod(DemandModel):
+        def of(self, pod, app, moment):
+            profile = usual.of(pod, app, moment)
+            return replace(profile, cores=BUSY) if pod == busy_pod else profile
+
+    shop.cluster.scraper.loads = OneBusyPod(profiles=shop.use)
+
+
+@pytest.mark.parametrize(
+    ("source", "kind"), [("metrics-server", "Deployment"), ("kubelet", "Deployment"), ("prometheus-60s", "CronJob")]
+)
+def test_every_source_tells_an_idle_worker_from_a_busy_one(monkeypatch, tmp_path, source, kind):
+    setup = Setup(source, "control-plane-host", kind, "none", "overload")
+    with Installation(setup, monkeypatch, tmp_path) as shop:
+        shop.deploy("runner", "n3", uses=BUSY, spec=pod_spec(requests={"cpu": "3"}))
+        shop.deploy("worker", "n4", uses=IDLE, spec=pod_spec(requests={"cpu": "4"}))
+        for node in ("n1", "n2"):
+            shop.deploy(f"large-{node}", node, uses=0.1, requests=3, annotations=PINNED)
+        shop.cluster.run(3)
+        shop.cluster.clock.advance(420)
+        shop.start()
+        shop.wait(240)
+
+        add_large_pod(shop)
+
+        assert shop.until(lambda: shop.places("new") == {"n4": 1}, 420)
+        assert shop.evicted() == ["worker"]
+
+
+def test_a_busy_worker_is_no_partner_for_a_swap(monkeypatch, tmp_path):
+    setup = Setup("prometheus-15s", "control-plane-host", "Deployment", "none", "overload")
+    with Installation(setup, monkeypatch, tmp_path) as shop:
+        for node in ("n3", "n4"):
+            shop.deploy(f"filler-{node}", node, uses=6.9, annotations=PINNED)
+        shop.uses("reports", 4)
+        shop.uses("search", 3)
+        shop.uses("encoder", 5.8)
+        (partner,) = shop.pods("web")
+        shop.server.put(merged(partner, {"metadata": {"labels": {"app.kubernetes.io/component": "worker"}}}))
+        shop.wait(300)
+        shop.start()
+        shop.wait(240)
+        assert shop.evicted() == []
+
+        opt_in(shop, "web")
+
+        assert shop.until(lambda: {*shop.evicted()} == {"web", "search"}, 600)
+
+
+@pytest.mark.parametrize("willing", ["false", "true"])
+def test_a_node_is_emptied_of_an_unmeasured_worker_only_if_it_opts_in(willing):
+    with SpareNode(web=()) as site:
+        site.deploy("worker", "n2", uses=BUSY, spec=QUICK, annotations={MOVE_FOR_LOAD: willing})
+        site.cluster.clock.advance(400)
+        site.start().hurry()
+        site.run(120)
+
+        assert ("worker" in site.evicted()) == (willing == "true")
+        assert (RAIL in site.report().staying_by_reason) == (willing == "false")
+
+
+def test_explain_sees_the_work_before_a_pause_as_the_descheduler_does(monkeypatch):
+    with RecommendedShop() as shop:
+        shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
+        shop.wait(330)
+        shop.uses("worker", IDLE)
+        policy = policy_file("preset: recommended-v2")
+        desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
+        source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
+        monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
+        monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
+        monkeypatch.setattr(
+            "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
+        )  # no PromQL is evaluated
+        command = f"explain pod {shop.name_of('worker', 'n1')}"
+
+        shop.wait(120)
+        assert "suggests work in progress, and it used up to 2." in " ".join(desk(command).split())
+
+        shop.wait(300)
+        assert RAIL not in desk(command)

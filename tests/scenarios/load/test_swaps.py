@@ -1,0 +1,195 @@
+"""Two pods trade places where no single move pays, with the shipped services under the preset `recommended`."""
+
+import pytest
+import yaml
+
+from policies.values.pods import NO_EVICT
+from policies.values.surges import DETACHED
+from simulator.cluster import node
+from simulator.kube.objects import merged
+from simulator.kube.writes import is_ready
+from sources.kube.custom_resources import decode_record
+from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.shop import Shop
+
+SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}
+PINNED = {NO_EVICT: "true"}
+
+
+def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, buoyancy=None, **eviction):
+    """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
+    if siblings:
+        shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
+    shop.deploy("hog", "n1", uses=5.8, requests=4, annotations=PINNED)
+    shop.deploy("base", "n2", uses=4, requests=4, annotations=PINNED)
+    shop.deploy("big", "n1", *siblings, uses=3, requests=requests)
+    shop.deploy("small", "n2", *siblings, uses=1, requests=requests, spec=partner)
+    shop.run(320)
+    policy = {
+        "preset": "recommended",
+        "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+        "signals": {"resources": {"memory": None, "io": None}},
+        "eviction": {"mode": "enforce", "readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}}
+        | eviction,
+        "plan": plan or {},
+        "buoyancy": buoyancy or {},
+    }
+    shop.cluster.install(yaml.safe_dump(policy))
+
+
+def run_until_a_plan_ends(shop):
+    """Return the fewest Ready pods that `big` and `small` had meanwhile."""
+    fewest = {"big": 9, "small": 9}
+    for _ in range(120):
+        shop.run(1)
+        fewest = {app: min(count, sum(map(is_ready, shop.pods(app)))) for app, count in fewest.items()}
+        if any(plan.phase.ended for plan in plans(shop)):
+            break
+    return fewest
+
+
+@pytest.fixture
+def shop():
+    with Shop(nodes=2) as shop:
+        yield shop
+
+
+def test_single_replicas_trade_places_without_a_gap(shop):
+    crowd(shop)
+
+    fewest = run_until_a_plan_ends(shop)
+
+    (plan,), records = plans(shop), [*map(decode_record, shop.server.all("evictionrecords"))]
+    assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("swap", "Completed", ["surge"] * 2)
+    assert (shop.places("big"), shop.places("small"), fewest) == ({"n2": 1}, {"n1": 1}, {"big": 1, "small": 1})
+    assert shop.evicted() == ["big", "small"]
+    assert [(one.rule, one.evidence["overload.gain"] > 0) for one in records] == [("expectedOverload", True)] * 2
+
+
+@pytest.mark.slow
+def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop):
+    shop.server.put(node("n3", cores=8, gigabytes=32))
+    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+
+    run_until_a_plan_ends(shop)
+
+    assert ([plan.phase for plan in plans(shop)], shop.places("big")["n2"]) == (["Completed"], 1)
+
+
+@pytest.mark.slow
+def test_replacement_waits_for_a_slow_partner_no_longer_than_max_hold(shop):
+    shop.server.put(node("n3", cores=8, gigabytes=32))
+    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
+    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, buoyancy={"maxHold": "45s"}, minReadyReplicas=1)
+
+    waited = 0
+    for _ in range(120):
+        shop.run(1)
+        waited += shop.places("big")[None]
+
+    assert 45 <= waited <= 50
+    assert (shop.places("big"), shop.places("small")) == ({"n3": 1, "rest": 1}, {"n2": 1, "rest": 1})
+
+
+@pytest.mark.slow
+def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+
+    fewest = run_until_a_plan_ends(shop)
+
+    (plan,) = plans(shop)
+    assert (plan.phase, [step.verb for step in plan.entries]) == ("Completed", ["move", "surge"])
+    assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 2})
+
+
+@pytest.mark.slow
+def test_both_pods_stay_if_one_replacement_does_not_start(shop):
+    crowd(shop, partner={"containers": [SLOW]}, landingTimeout="20s")
+
+    run_until_a_plan_ends(shop)
+
+    assert ([plan.phase for plan in plans(shop)], shop.evicted()) == (["Aborted"], [])
+    assert (shop.places("big"), shop.places("small")) == ({"n1": 1}, {"n2": 1})
+    assert not [pod for pod in shop.server.all("pods", "shop") if DETACHED in pod["metadata"]["labels"]]
+
+
+@pytest.mark.slow
+def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
+    crowd(shop, mode="observe")
+
+    shop.run(50)
+
+    assert ([plan.observing for plan in plans(shop)], shop.evicted()) == ([True], [])
+    assert [raw["status"]["state"] for raw in shop.server.all("evictionrecords")] == ["Observed"] * 2
+
+
+@pytest.mark.slow
+def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
+    crowd(shop, requests=3, siblings=["rest"], minReadyReplicas=1)
+    for _ in range(60):
+        if shop.evicted():
+            break
+        shop.run(1)
+    shop.server.put(*(merged(pod, {"metadata": {"annotations": PINNED}}) for pod in shop.pods("small")))
+
+    fewest = run_until_a_plan_ends(shop)
+    shop.run(40)
+
+    assert ([plan.phase for plan in plans(shop)], shop.evicted(), fewest["small"]) == (["Aborted"], ["big"], 2)
+    assert [is_ready(pod) for pod in shop.pods("big")] == [True, True]
+
+
+@pytest.mark.slow
+def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
+    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, minReadyReplicas=1)
+    for _ in range(120):
+        if any(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("small")):
+            break
+        shop.run(1)
+    assert shop.places("big")[None] == 1
+
+    shop.server.put(node("new", cores=8))
+    shop.run(15)
+
+    assert (shop.places("big"), shop.places("small")) == ({"new": 1, "rest": 1}, {"n2": 1, "rest": 1})
+    assert ([plan.phase.ended for plan in plans(shop)], shop.evicted()) == ([True], ["big"])
+
+
+@pytest.mark.slow
+def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop):
+    pool = {"metadata": {"labels": {"pool": "batch"}}, "spec": {"taints": [{"key": "batch", "effect": "NoSchedule"}]}}
+    in_pool = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}
+    shop.server.put(*(merged(node(name, cores=8), pool) for name in ("b1", "b2")))
+    shop.deploy("fixed", "b1", uses=0.1, requests=3, annotations=PINNED, spec=in_pool)
+    shop.deploy("slow", "b2", uses=0.1, spec=in_pool | {"containers": [SLOW | {"resources": {"requests": {"cpu": 3}}}]})
+    crowd(shop, plan={"trigger": "scheduling-failure", "mode": "enforce", "eviction": {"minPodAge": "1m"}})
+    shop.server.put(merged(shop.pods("small")[0], {"metadata": {"annotations": PINNED}}))
+    shop.deploy("large", None, uses=0.1, requests=7, spec=in_pool)
+    shop.run(10)
+    assert [(plan.trigger, plan.phase) for plan in plans(shop)] == [("scheduling-failure", "Evicting")]
+    shop.server.put(merged(shop.pods("small")[0], {"metadata": {"annotations": {NO_EVICT: None}}}))
+
+    run_until_a_plan_ends(shop)
+    shop.run(5)
+
+    first, second = sorted(plans(shop), key=lambda plan: plan.started_at)
+    assert (first.reason, second.trigger) == ("it made way for a more urgent plan (trigger swap)", "swap")
+
+
+def test_plan_and_record_say_that_a_swap_costs_a_zone(shop):
+    crowd(shop, siblings=["rest"])
+    for raw in shop.server.all("nodes"):
+        zone = "a" if raw["metadata"]["name"] == "n1" else "b"
+        shop.server.put(merged(raw, {"metadata": {"labels": {"topology.kubernetes.io/zone": zone}}}))
+
+    run_until_a_plan_ends(shop)
+
+    (plan,) = plans(shop)
+    reasons = {step.workload.name: step.reason for step in plan.entries}
+    records = map(decode_record, shop.server.all("evictionrecords"))
+    assert "; this leaves Deployment shop/big in 1 zone instead of 2, because" in reasons["big"]
+    assert "this leaves" not in reasons["small"]
+    assert {record.workload.name: record.reason for record in records} == reasons
