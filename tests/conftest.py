@@ -13,6 +13,13 @@ from hypothesis import HealthCheck, settings
 os.environ.pop("COLUMNS", None)
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as the command `bayplan` does: its other threads only spin
 
+# These helpers check results for several test files. Their failed assertions should show the values, as a test's do.
+pytest.register_assert_rewrite(
+    "tests.descheduler.calls",
+    "tests.descheduler.plans.execution.endings",
+    "tests.descheduler.plans.execution.guarded",
+)
+
 # A loaded machine is no failure: the deadline and the speed check measure the machine, pytest-timeout stops what hangs.
 _ALWAYS = settings(deadline=None, print_blob=True, suppress_health_check=[HealthCheck.too_slow])
 # The same few examples every time, so that red means the change and not the dice.

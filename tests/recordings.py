@@ -6,6 +6,8 @@ import numpy as np
 import yaml
 
 from policies.model.loading import load
+from policies.values.surges import Strategy
+from policies.values.templates import PodTemplate
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube.objects import copied, merged
 from simulator.kube.server import ApiServer
@@ -85,3 +87,11 @@ def record(path, first, *later, past=0, **settings):
     made.begin(first, past=past)
     made.watch(lambda: replace(next(states), now=made.clock.now()), seconds=15 * len(later))
     return read_recording(path)
+
+
+def surging(**strategy):
+    """Return a cluster whose only replica of `web` may surge, unless its strategy forbids it."""
+    pod = replace(PODS[0], labels={"pod-template-hash": "rs"})
+    template = PodTemplate(controller_uid=pod.owner.uid, labels=pod.labels, probed=True)
+    state = cluster([pod], [make_workload(wanted=1, strategy=Strategy(generation=7, **strategy))])
+    return replace(state, templates={template.controller_uid: template})

@@ -1,8 +1,5 @@
 """docs/reference/cli.md: knows every command, exit code and variable."""
 
-from collections.abc import Iterable
-from pathlib import Path
-
 import click
 import pytest
 
@@ -10,9 +7,7 @@ from bayplan.cli import COMMANDS, main
 from bayplan.exits import Exit
 from bayplan.options import common_options
 from bayplan.policy.command import policy
-
-PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "cli.md").read_text()
-SHARED_OPTIONS = {"--kubeconfig", "--context", "--namespace"}  # these stand once, in the first table
+from tests.bayplan.cli_page import PAGE, SHARED_OPTIONS, undocumented
 
 
 @click.command()
@@ -29,24 +24,6 @@ def test_every_command_stands_on_the_page(name: str) -> None:
 @pytest.mark.parametrize("code", Exit)
 def test_every_exit_code_stands_on_the_page(code: Exit) -> None:
     assert f"\n| {code.value} | " in PAGE
-
-
-def undocumented(options: Iterable[click.Parameter], page: str) -> list[str]:
-    """Return the options that have no row of their own with all their variables and their default."""
-    rows = page.splitlines()
-    missing = []
-    for option in options:
-        if not isinstance(option, click.Option) or option.name == "help" or option.hidden:
-            continue
-        variables = [option.envvar] if isinstance(option.envvar, str) else list(option.envvar or ())
-        default = str(option.default) if isinstance(option.default, str | int | Path) and option.default else ""
-        begin = (f"| `{option.opts[0]} ", f"| `{option.opts[0]}` ")
-        if not any(
-            row.startswith(begin) and default in row and all(f"`{variable}`" in row for variable in variables)
-            for row in rows
-        ):
-            missing.append(option.opts[0])
-    return missing
 
 
 def test_every_shared_option_stands_on_the_page_with_variables_and_default() -> None:

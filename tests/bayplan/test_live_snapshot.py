@@ -13,8 +13,8 @@ from bayplan.exits import Exit
 from sources.kube.custom_resources import records_path
 from sources.kube.listing import DESCHEDULER_KINDS
 from sources.snapshots.reading import read_snapshot
+from tests.bayplan.cluster.served import _kubeconfig
 from tests.descheduler.site import Site
-from tests.raw import raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 
 POLICY = """
@@ -22,25 +22,6 @@ apiVersion: bayplan.dev/v1alpha1
 kind: Policy
 plan: {solver: repaired, timeLimit: 2s}
 """
-APPLIED = {"kubectl.kubernetes.io/last-applied-configuration": '{"env": [{"name": "DB_PASSWORD", "value": "secret"}]}'}
-
-
-@pytest.fixture
-def api_server() -> Iterator[HttpFake]:
-    """Serve the lists of a cluster of three nodes; `web-1` waits for a place. kubectl wrote all objects."""
-    site, fake = Site(place=lambda _pod: None), HttpFake()
-    site.server.put(*raw_workload("web", nodes=("n1", None)))
-    for plural, name in (("deployments", "web"), ("replicasets", "web-rs"), ("pods", "web-0"), ("nodes", "n1")):
-        site.edit(plural, name, {"metadata": {"annotations": APPLIED}})
-    for path in (*(kind.path for kind in DESCHEDULER_KINDS), records_path("bayplan-system")):
-        fake.script(path, Reply(body=site.server.request("GET", path).body))
-    with serve(fake):
-        yield fake
-
-
-@pytest.fixture
-def kubeconfig(tmp_path: Path, api_server: HttpFake) -> str:
-    return str(_kubeconfig(tmp_path, api_server.url))
 
 
 @pytest.fixture
@@ -52,20 +33,6 @@ def forbidden(tmp_path: Path) -> Iterator[str]:
     fake.script("/api/v1/pods", Reply(status=403, body=b'{"kind": "Status", "message": "pods is forbidden"}'))
     with serve(fake):
         yield str(_kubeconfig(tmp_path, fake.url))
-
-
-def _kubeconfig(folder: Path, url: str) -> Path:
-    content = {
-        "apiVersion": "v1",
-        "kind": "Config",
-        "current-context": "c",
-        "contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}],
-        "clusters": [{"name": "c", "cluster": {"server": url}}],
-        "users": [{"name": "u", "user": {}}],
-    }
-    file = folder / "kubeconfig"
-    file.write_text(json.dumps(content))
-    return file
 
 
 def run(*arguments: str) -> Result:

@@ -10,9 +10,9 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from tests.bayplan.explain.test_command import Api
+from tests.bayplan.explain.commands import Api
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.descheduler.cycle.test_stuck_pods import add, alone, crash, fail
+from tests.descheduler.cycle.stuck_pods import add, alone, crash, fail
 
 POLICY = """
 preset: standalone

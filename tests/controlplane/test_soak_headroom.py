@@ -5,8 +5,8 @@ import pytest
 from controlplane.soak.headroom import HeadroomRules, UseSample, overloading
 from controlplane.soak.moves import trace_moves
 from evaluation.soak.achievements import count_plans, node_minutes
-from tests.controlplane.test_judge import LATER, MADE
-from tests.controlplane.test_soak import Cluster, either_way
+from tests.controlplane.soak_cluster import Cluster, either_way
+from tests.controlplane.stories import LATER, MADE
 
 RULES = HeadroomRules(full={"CPU": 100, "memory": 100}, keep=0.1, known_after=90, repairs=frozenset({"repair"}))
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.controlplane.test_judge import LATER, OURS, Story
+from tests.controlplane.stories import LATER, OURS, Story
 
 HASHED = {"app": "web", "pod-template-hash": "abc"}
 MARKED = {"app": "web", "bayplan.dev/detached": "abc"}

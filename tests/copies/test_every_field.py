@@ -24,7 +24,7 @@ from sources.signals.node_copies import for_signals
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import ADAPTER, Snapshot, SnapshotDocument, dump_snapshot, snapshot_of
 from tests.copies.fields import WORD, Filler, differences, hints, leaves, set_fields
-from tests.deploy.test_crds import complaints, schema
+from tests.deploy.schemas import complaints, schema
 
 seeds = pytest.mark.parametrize("seed", range(3))
 

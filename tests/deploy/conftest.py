@@ -10,7 +10,7 @@ from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
-from tests.extender.scores.test_polling import FakeSource
+from tests.extender.scores.polled import FakeSource
 from tests.manifests import NAMESPACE, rights
 from tests.raw import raw_node, raw_pod
 

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from tests.manifests import DEPLOY, documents
-from tests.policies.test_presets import run_promtool
+from tests.promtool import run_promtool
 
 RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheus-rule.yaml").read_text())
 

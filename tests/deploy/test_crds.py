@@ -1,7 +1,5 @@
 """What the codec and the report write is what the schemas of the CRDs allow: nothing would be pruned or refused."""
 
-from typing import Any
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -12,53 +10,13 @@ from policies.values.plans import Plan, PlanSlot
 from simulator.kube.objects import KINDS, Raw, copied
 from sources.kube.custom_resources import decode_record, encode_plan, encode_record, encode_slot
 from tests.builders import NOW
-from tests.manifests import DEPLOY, documents
-from tests.sources.kube.test_custom_resources_plans import plans, slots
+from tests.deploy.schemas import complaints, crd, schema
+from tests.sources.kube.plan_strategies import plans, slots
 
 CUSTOM = ("evictionrecords", "deschedulerreports", "placementplans", "planslots")
 
-_TYPES: dict[str, type | tuple[type, ...]] = {
-    "string": str,
-    "number": (int, float),
-    "integer": int,
-    "boolean": bool,
-    "object": dict,
-    "array": list,
-}
 FIGURES = st.dictionaries(st.sampled_from(("headroom", "node.cpu")), st.floats(-3, 3), max_size=2)
 REFS = st.none() | st.builds(WorkloadRef, st.just("Deployment"), st.just("shop"), st.sampled_from(("web", "api")))
-
-
-def crd(plural: str) -> Raw:
-    (raw,) = documents(DEPLOY / "common" / "crds" / f"{plural}.yaml")
-    return raw
-
-
-def schema(plural: str) -> Raw:
-    (version,) = crd(plural)["spec"]["versions"]
-    found: Raw = version["schema"]["openAPIV3Schema"]
-    return found
-
-
-def complaints(value: Any, rules: Raw, at: str = "") -> list[str]:
-    """Return what the API server would refuse or drop silently. It drops null where null is not allowed."""
-    if value is None:
-        return []
-    if not isinstance(value, _TYPES[rules["type"]]) or isinstance(value, bool) is not (rules["type"] == "boolean"):
-        return [f"{at}: {value!r} is no {rules['type']}"]
-    if "enum" in rules and value not in rules["enum"]:
-        return [f"{at}: {value!r} is none of {rules['enum']}"]
-    if isinstance(value, list):
-        if len(value) > rules.get("maxItems", len(value)):
-            return [f"{at}: {len(value)} entries"]
-        return [text for entry in value for text in complaints(entry, rules["items"], f"{at}[]")]
-    found: list[str] = []
-    if isinstance(value, dict) and at != ".metadata":
-        found = [f"{at}.{name}: missing" for name in rules.get("required", ()) if name not in value]
-        for name, entry in value.items():
-            below = rules.get("properties", {}).get(name) or rules.get("additionalProperties")
-            found += [f"{at}.{name}: unknown"] if below is None else complaints(entry, below, f"{at}.{name}")
-    return found
 
 
 records = st.builds(

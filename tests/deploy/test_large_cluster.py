@@ -9,9 +9,10 @@ import yaml
 from policies.model.fields import seconds
 from policies.model.loading import load
 from sources.signals.queries import all_queries
-from tests.policies.test_presets import policy, run_promtool
-from tests.sources.signals.test_real_kernel import FOLDER as KERNELS
-from tests.sources.signals.test_real_kernel import SPAN, as_input
+from tests.policies.preset_queries import policy
+from tests.promtool import run_promtool
+from tests.sources.signals.kernel_samples import FOLDER as KERNELS
+from tests.sources.signals.kernel_samples import SPAN, as_input
 
 FOLDER = Path(__file__).parents[2] / "deploy" / "large-cluster"
 RULES = yaml.safe_load((FOLDER / "recording-rules.yaml").read_text())["spec"]

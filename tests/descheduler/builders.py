@@ -2,12 +2,15 @@
 
 from typing import Any
 
+from descheduler.reporting.decisions import CycleResult, EvictionDecision
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
-from tests.builders import NOW
+from policies.values.surges import Detachment
+from tests.builders import NOW, make_pod
 
 WEB = WorkloadRef("Deployment", "default", "web")
+OLD, NEW = make_pod(detached=Detachment(template_hash="abc")), make_pod("new")
 
 
 def make_record(
@@ -38,3 +41,15 @@ def landed(landing: Landing, **changes: Any) -> Verification:
 def make_policy(**sections: Any) -> Policy:
     """Return a policy; each keyword is a section as it stands in YAML."""
     return Policy.model_validate({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"} | sections)
+
+
+def result(*lines: EvictionDecision, **changes: object) -> CycleResult:
+    """Return a cycle."""
+    return CycleResult(
+        at=NOW,
+        mode="enforce",
+        policy_hash="abc",
+        leading=True,
+        decisions=lines,
+        **changes,  # type: ignore[arg-type]  # any field
+    )

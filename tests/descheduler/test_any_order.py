@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from simulator.kube.faults import After, Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
 from tests.depth import depth
+from tests.descheduler.calls import Killed, asked_twice, check, killed, scene
 from tests.descheduler.site import OWN, Process, Site, policy
-from tests.descheduler.test_every_call import Killed, asked_twice, check, killed, scene
 
 
 class NotConnected(Unconnected):

@@ -4,11 +4,10 @@ import pytest
 
 from descheduler.evictor import AnswerKind, ApiEvictor, last_check_for
 from policies.values.evictions import Refusal
-from policies.values.surges import DETACHED, Detachment
-from tests.builders import NOW, make_pod
+from policies.values.surges import DETACHED
+from tests.builders import NOW
+from tests.descheduler.builders import NEW, OLD
 from tests.raw import raw_pod
-
-OLD, NEW = make_pod(detached=Detachment(template_hash="abc")), make_pod("new")
 
 
 @pytest.fixture

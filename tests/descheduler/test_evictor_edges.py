@@ -17,7 +17,7 @@ from simulator.kube.faults import Before, Unconnected
 from sources.kube.api import Forbidden, StatusCause
 from tests.builders import make_pod
 from tests.descheduler.acts import is_going
-from tests.descheduler.test_evictor_detached import NEW, OLD
+from tests.descheduler.builders import NEW, OLD
 from tests.raw import raw_pod
 
 

@@ -8,14 +8,14 @@ import pytest
 
 from descheduler.moves.rereading import WatchedClusters
 from descheduler.reporting.decisions import DecisionKind
-from simulator.kube.faults import After, Before, Fail
-from simulator.kube.objects import Failure, FailureCause
+from simulator.kube.faults import After, Before
 from sources.kube.custom_resources import records_path
 from sources.kube.informers import ClusterWatch, WatchSettings
 from tests.builders import NOW
+from tests.descheduler.calls import at_call, calls_of_a_cycle, scene
 from tests.descheduler.cycles import hot
 from tests.descheduler.site import OWN, Process, Site, policy
-from tests.descheduler.test_every_call import at_call, calls_of_a_cycle, scene
+from tests.descheduler.stops import BUSY
 from tests.manifests import rights
 from tests.raw import raw_node, raw_pdb, raw_pod
 from tests.sources.waiting import eventually
@@ -194,13 +194,6 @@ def test_a_policy_that_pauses_stops_what_the_last_one_decided_up_to_the_very_cal
 
         assert site.evictions() == [], f"paused at {name}"
         assert {status["state"] for status in site.records().values()} <= {"Refused"}
-
-
-BUSY: Final = Fail(
-    Failure(
-        429, "TooManyRequests", "no", (FailureCause("DisruptionBudget", "needs 3 healthy pods and has 2 currently"),)
-    )
-)
 
 
 @pytest.mark.slow

@@ -23,7 +23,7 @@ from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector
 from sources.runtime import Health
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
 from webhook.service import WebhookService, WebhookSettings
 
 DOCS = Path(__file__).parents[2] / "docs"

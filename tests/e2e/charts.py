@@ -77,3 +77,7 @@ def copy_with_installed(chart, folder, policy):
     for template in copy.glob("templates/*.tpl"):
         template.write_text(template.read_text().replace(lookup, found))
     return copy
+
+
+def take_policy(objects, namespace=NAMESPACE):
+    return load(objects.pop(("ConfigMap", namespace, "bayplan-policy"))["data"]["policy.yaml"], file="policy.yaml")

@@ -12,11 +12,9 @@ from controlplane import objects
 from controlplane.waiting import wait_until
 from extender.page.frames import _NodeRow
 from tests.e2e.hosting import network, steered
-from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import (
     ALSO_TAINTED,
     COOL,
-    CPU_HOT,
     INTERNAL,
     MEMORY_HOT,
     NODES,
@@ -27,6 +25,7 @@ from tests.e2e.hosting.cluster import (
     hosted_cluster,
 )
 from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.moves import HOT, MOVES, carry_out_moves, enforced, observed, pod_of, pod_on
 from tests.e2e.hosting.usage import uses
 from tests.e2e.hosting.ways import WAYS, QuickStart, QuickStartWithExtender, SecondScheduler, Webhook
 from tests.e2e.versions import PRESSURE
@@ -36,13 +35,6 @@ from tests.nodes.guide import REMOVE, Checkout, command
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
 
 RESOURCES = ("cpu", "io", "memory")
-HOT = {CPU_HOT: "cpu", MEMORY_HOT: "memory"}
-# The workload that should leave each node, and by which rule.
-MOVES = {
-    CPU_HOT: ("encoder", "expectedOverload"),
-    MEMORY_HOT: ("thumbnails", "memory"),
-    TAINTED: ("cart", "nodeTaints"),
-}
 
 
 def without_piles(workloads):
@@ -142,27 +134,6 @@ def enforce(installation, way):
         way.enforce()
     installation.wait_for_policy()
     return {line for line in installation.warnings() if re.search(r"cannot \w+ resource \W+events", line)} - {*before}
-
-
-def pod_on(cluster, node):
-    (pod,) = (one for one in cluster.pods(SHOP, MOVES[node][0]) if one["spec"]["nodeName"] == node)
-    return f"{SHOP}/{pod['metadata']['name']}"
-
-
-def pod_of(record):
-    return "{namespace}/{name}".format(**record["spec"]["pod"])
-
-
-def observed(installation):
-    """Return the pods that would be evicted, once the cycle that found them is reported."""
-    if installation.report().get("state") != "observing":
-        return set()
-    installation.age_sightings()
-    return {pod_of(one) for one in installation.records() if one["spec"]["mode"] == "observe"}
-
-
-def enforced(installation):
-    return [one for one in installation.records() if one["spec"]["mode"] == "enforce"]
 
 
 def check_doctor(installation, way):
@@ -274,26 +245,6 @@ def check_agreement_on_nodes(installation, status, assessment, page):
     for one in status["load"]["hot"]:
         node, resource = one["node"], one["resource"]
         assert one["scores"][resource] == pytest.approx(explained[node]["load"][resource], abs=0.1), node
-
-
-def carry_out_moves(installation, leaving):
-    """Wait for the evictions. A surge's replacement is made older than `eviction.readyFor` once Bayplan has seen it."""
-    cluster, aged = installation.cluster, set()
-
-    def are_evicted():
-        installation.age_sightings()
-        records = [one for one in enforced(installation) if "status" in one]
-        surges = [one["status"]["surge"] for one in records if "surge" in one["status"]]
-        assert [surge for surge in surges if surge.get("cause")] == [], "a move was rolled back"
-        landed = [one["status"] for one in records if one["status"].get("readyAt") and "surge" in one["status"]]
-        for name in {status["replacement"]["name"] for status in landed} - aged:
-            back_date(cluster.plane, "Pod", {"metadata": {"namespace": SHOP, "name": name}}, by=60)
-            aged.add(name)
-        return {pod_of(one) for one in records if one["status"]["state"] == "Accepted"} >= {*leaving.values()}
-
-    with installation.descheduling():
-        installation.wait(are_evicted, "the evictions")
-    installation.wait(lambda: installation.report()["state"] == "acting", "the cycle to be reported")
 
 
 def check_moves(installation, leaving):

@@ -21,7 +21,7 @@ from launching.services import BAYPLAN
 from tests.e2e.installations import backfill
 from tests.e2e.isolated import Relay, own_network, serving
 from tests.e2e.scenes import is_ready, node_of
-from tests.e2e.test_explain import add_pod
+from tests.e2e.serving_pods import add_pod
 
 HOUR = 3600
 USER = f"system:serviceaccount:{OWN}:assessor"

@@ -9,9 +9,9 @@ import yaml
 from bayplan.assess.fitting.series import Needed
 from bayplan.assess.layout import Layout
 from policies.model.loading import load
-from tests.bayplan.assess.test_fitting import URL, assess, deployment, nodes, prometheus, single_replica  # noqa: F401  # a fixture
-from tests.bayplan.assess.test_layout import STATIC, workload
-from tests.bayplan.assess.test_platforms import FARGATE, OPENSHIFT, TALOS, aks_automatic
+from tests.bayplan.assess.commands import assess  # noqa: F401  # a fixture
+from tests.bayplan.assess.objects import STATIC, URL, deployment, nodes, prometheus, single_replica, workload
+from tests.bayplan.assess.platforms import FARGATE, OPENSHIFT, TALOS, aks_automatic
 from tests.e2e.charts import HELM
 
 ROLE = "node-role.kubernetes.io/control-plane"

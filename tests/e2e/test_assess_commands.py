@@ -4,9 +4,7 @@ NetworkPolicies are not enforced here, so the test reads the port from the insta
 """
 
 import contextlib
-import re
 import socket
-import textwrap
 from dataclasses import dataclass
 
 import pytest
@@ -16,10 +14,11 @@ from launching.cluster_objects import OWN
 from tests.e2e.hosting import kubelets
 from tests.e2e.hosting.cluster import CPU_HOT, MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.moves import observed, pod_on
 from tests.e2e.hosting.ways import OwnScheduler
-from tests.e2e.test_as_shipped import observed, pod_on
+from tests.e2e.printed_commands import printed_commands
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import REGISTRY, Checkout, add_kubelet_config
+from tests.nodes.guide import Checkout, add_kubelet_config
 
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
 
@@ -98,12 +97,6 @@ def variant(request, cluster, monkeypatch):
             stack.enter_context(behind_firewall(cluster, monkeypatch))
         cluster.wait_until_bare()
         yield request.param
-
-
-def printed_commands(screen):
-    """Return the commands that end the screen, with the registry filled in. The last, which enforces, is left out."""
-    block = textwrap.dedent(re.search(r"(?m)(^  .*\n)+\Z", screen)[0])
-    return block.replace("REGISTRY", REGISTRY).splitlines()[:-1]
 
 
 def test_the_printed_commands_give_a_clean_installation_that_observes(variant, cluster, tmp_path):

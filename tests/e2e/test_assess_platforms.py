@@ -13,8 +13,8 @@ from controlplane import objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
 from policies.model.loading import load
-from tests.bayplan.assess.test_platforms import FARGATE, OPENSHIFT, aks_automatic
-from tests.e2e.test_assess_commands import printed_commands
+from tests.bayplan.assess.platforms import FARGATE, OPENSHIFT, aks_automatic
+from tests.e2e.printed_commands import printed_commands
 from tests.manifests import NAMESPACE
 from tests.nodes.guide import Checkout
 from tests.raw import raw_dump

@@ -8,9 +8,9 @@ from bayplan.report.period import period_in
 from bayplan.report.printing import report_html
 from demo.example_shop import assess_shop
 from launching.browser import chromium
-from tests.bayplan.assess.test_command import Recorded, assessed
+from tests.bayplan.assess.clusters import Recorded, assessed
 from tests.builders import NOW
-from tests.e2e.test_page import assert_accessible
+from tests.e2e.accessibility import assert_accessible
 from tests.pages import MARKUP
 from tests.reported_totals import month, report_with
 

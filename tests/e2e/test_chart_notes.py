@@ -12,7 +12,7 @@ from bayplan.doctor.installation import InstallationReader
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
 from sources.kube.client import connect
-from tests.bayplan.status.test_idle import TEMPLATES, without_pods
+from tests.bayplan.status.idle_workloads import TEMPLATES, without_pods
 from tests.e2e.charts import CHART, by_identity, chart_of, copy_with_installed, helm, installed_policy
 from tests.e2e.versions import ENROLMENT, PRESSURE
 from tests.manifests import NAMESPACE, pod_spec

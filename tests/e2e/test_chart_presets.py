@@ -3,9 +3,8 @@
 import pytest
 import yaml
 
-from policies.model.loading import load
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS
-from tests.e2e.charts import CHART, by_identity, copy_with_installed, helm, render
+from tests.e2e.charts import CHART, by_identity, copy_with_installed, helm, render, take_policy
 from tests.manifests import NAMESPACE
 from tests.released.promise.rights import VALUES
 
@@ -28,10 +27,6 @@ def test_chart_picks_the_preset_of_the_table(layout, kubelets):
 
     (policy,) = [raw["data"]["policy.yaml"] for raw in objects if "policy.yaml" in raw.get("data", {})]
     assert policy.splitlines()[0] == f"preset: {told}"
-
-
-def take_policy(objects, namespace=NAMESPACE):
-    return load(objects.pop(("ConfigMap", namespace, "bayplan-policy"))["data"]["policy.yaml"], file="policy.yaml")
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from launching.cluster_objects import OWN
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
 from tests.e2e.components import component
-from tests.e2e.test_surge_component import refusal
+from tests.e2e.refusals import patch_refusal
 
 OURS = {"key": CLOSED_TAINT.key, "effect": "NoSchedule"}
 OTHER = {"key": "example.org/reserved", "effect": "NoSchedule"}
@@ -40,11 +40,13 @@ def test_only_closing_and_opening_are_admitted(plane, scene):
         component(plane, "consolidation"),
         plane.connect(plane.service_account_token(OWN, "bayplan-descheduler")) as api,
     ):
-        wait_until(lambda: "may not cordon" in refusal(api, path, {"spec": {"unschedulable": True}}), "the policy")
+        wait_until(
+            lambda: "may not cordon" in patch_refusal(api, path, {"spec": {"unschedulable": True}}), "the policy"
+        )
         for patch, expected in DENIED:
-            assert expected in refusal(api, path, patch)
-            assert refusal(plane.admin, path, patch) == ""
-        assert "cannot patch" in refusal(api, f"{path}/status", {"status": {"capacity": {"cpu": "1"}}})
+            assert expected in patch_refusal(api, path, patch)
+            assert patch_refusal(plane.admin, path, patch) == ""
+        assert "cannot patch" in patch_refusal(api, f"{path}/status", {"status": {"capacity": {"cpu": "1"}}})
 
         api.patch(path, {"metadata": {"annotations": closing}, "spec": {"taints": [OTHER, OURS]}})
         opened = api.patch(path, {"metadata": {"annotations": opening}, "spec": {"taints": [OTHER]}})

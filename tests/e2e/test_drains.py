@@ -10,7 +10,7 @@ from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
 from launching.webhook import HOLDS
 from sources.kube.report.totals import decode_daily_totals
-from tests.bayplan.explain.test_command import explain
+from tests.bayplan.explain.commands import explain
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, draining
 from tests.e2e.scenes import is_ready

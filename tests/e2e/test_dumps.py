@@ -21,7 +21,7 @@ from sources.recordings.reading import read_recording
 from sources.snapshots.coverage import KUBECTL_GET, SAVE_CLUSTER
 from sources.snapshots.reading import read_snapshot
 from tests.e2e.scenes import node_of
-from tests.sources.snapshots.test_kubectl import timeless
+from tests.sources.snapshots.kubectl_output import timeless
 
 pytestmark = pytest.mark.together
 

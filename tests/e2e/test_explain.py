@@ -16,27 +16,16 @@ import yaml
 from controlplane import objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
-from controlplane.objects import PodShape
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
-from launching.cluster_objects import OWN, PODS
+from launching.cluster_objects import OWN
 from policies.model.loading import load
 from sources.signals.prometheus.narrowing import narrow
 from sources.signals.queries import all_queries
 from tests.e2e.isolated import POD_IP, Kubelet, Relay, own_network, serving
 from tests.e2e.placing import patient_configuration, resource
-from tests.e2e.scenes import is_ready
 from tests.e2e.services import preset
-
-
-def add_pod(api, name, node, port):
-    """Create a Ready pod at the pods' address, with a container of its name."""
-    body = objects.pod(name, PodShape(spec={"nodeName": node}))
-    body["metadata"]["labels"]["app.kubernetes.io/component"] = name
-    body["spec"]["containers"][0] |= {"name": name, "ports": [{"name": "admin", "containerPort": port}]}
-    api.create(PODS, body)
-    wait_until(lambda: is_ready(api.get(f"{PODS}/{name}")), f"{name} to be Ready")
-    api.patch(f"{PODS}/{name}/status", {"status": {"podIP": POD_IP, "podIPs": [{"ip": POD_IP}]}})
+from tests.e2e.serving_pods import add_pod
 
 
 @pytest.fixture

@@ -10,7 +10,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
 from bayplan.explain.load import describe_load, full_shares
@@ -34,13 +33,14 @@ from simulator.kube.objects import Failure
 from simulator.page import PageRecorder
 from simulator.services import policy_file
 from tests.builders import make_node, make_pod
+from tests.e2e.accessibility import assert_accessible
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 from tests.policies.placement.cases import make_standing
 from tests.reported_services import EVIDENCE, WEB, WEB_TEXT
 from tests.reported_totals import month, report_with
 from tests.scenarios.drains.site import DrainSite
+from tests.scenarios.steering.page_process import start_page
 from tests.scenarios.steering.site import SteeredSite
-from tests.scenarios.steering.test_views import start_page
 
 pytestmark = pytest.mark.together
 expect.set_options(timeout=90_000)
@@ -109,12 +109,6 @@ def panel(page, name):
 
 def button(within, name):
     return within.get_by_role("button", name=name).first
-
-
-def assert_accessible(page):
-    # Without preloading, which would fetch the page again.
-    results = Axe().run(page, options={"resultTypes": ["violations"], "preload": False})
-    assert results.violations_count == 0, results.generate_report()
 
 
 def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):

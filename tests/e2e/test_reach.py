@@ -22,8 +22,8 @@ from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.decode.fields import label_selector
 from sources.kube.decode.pods import decode_pod
 from tests.e2e.charts import CHART, helm, render
+from tests.e2e.refusals import refusal
 from tests.e2e.scenes import is_ready
-from tests.e2e.test_webhook_layout_fences import refusal
 from tests.manifests import DEPLOY, NAMESPACE
 
 pytestmark = pytest.mark.together

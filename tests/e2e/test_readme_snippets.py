@@ -3,8 +3,7 @@
 import pytest
 import yaml
 
-from tests.e2e.charts import render
-from tests.e2e.test_chart_presets import take_policy
+from tests.e2e.charts import render, take_policy
 from tests.manifests import NAMESPACE
 from tests.nodes.guide import readme_yaml
 

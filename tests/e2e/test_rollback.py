@@ -11,7 +11,7 @@ import pytest
 from controlplane.observer import Observer, is_active_pod, is_healthy
 from tests.e2e.hosting.cluster import COOL, SHOP, TAINTED, WORKLOADS, hosted_cluster
 from tests.e2e.hosting.installation import Installation
-from tests.e2e.test_as_shipped import HOT, MOVES, carry_out_moves, enforced, pod_of, pod_on
+from tests.e2e.hosting.moves import HOT, MOVES, carry_out_moves, enforced, pod_of, pod_on
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.nodes import guide

@@ -13,8 +13,8 @@ from controlplane.observer import controller
 from controlplane.rollouts import rollout
 from tests.e2e.scenes import is_ready, node_of
 from tests.e2e.services import installed
+from tests.e2e.surge_runs import STARTING, bayplan, playing, policy, taint
 from tests.e2e.surging import Stage, name_of
-from tests.e2e.test_surge_controllers import STARTING, bayplan, playing, policy, taint
 
 pytestmark = [pytest.mark.rollouts, pytest.mark.together, pytest.mark.usefixtures("rollouts_controller")]
 SETTINGS = {

@@ -18,6 +18,7 @@ from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.surge.fence import FENCE, is_extended
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
+from tests.e2e.refusals import patch_refusal
 from tests.e2e.scenes import is_ready
 from tests.manifests import NAMESPACE, pod_spec
 
@@ -64,21 +65,13 @@ def veto(value):
     return {"annotations": {VETO: value}}
 
 
-def refusal(api, path, patch):
-    try:
-        api.call("PATCH", path, patch, content_type="application/merge-patch+json", dryRun="All")
-    except ApiRefusedError as error:
-        return error.body
-    return ""
-
-
 def check_vetoes(admin, api, path, patch, *, admitted):
     """Check which changes of Karpenter's veto, as pairs of old and new, may come with a patch. Any veto may stay."""
     vetoes = ("true", "10m", OWN_VETO, None)
     for old in vetoes:
         admin.patch(path, {"metadata": veto(old)})
         for new in vetoes:
-            refused = refusal(api, path, {"metadata": patch | veto(new)})
+            refused = patch_refusal(api, path, {"metadata": patch | veto(new)})
             is_admitted = old == new or (old, new) in admitted
             assert refused == "" if is_admitted else "only the annotations" in refused, (old, new, refused)
 
@@ -119,7 +112,7 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
         return admin.get(path)["metadata"]["ownerReferences"][0]["controller"]
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
-        wait_until(lambda: "may not change a pod's spec" in refusal(api, path, image), "the fence")
+        wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
         for change, expected in (
             ({"finalizers": ["example.org/keep"]}, "finalizers"),
             ({"labels": detach["labels"] | {"app": None}}, "only the labels"),
@@ -129,11 +122,11 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
             ({"ownerReferences": [owner | {"uid": "other"}]}, "owners"),
             ({"ownerReferences": [owner, owner | {"uid": "other"}]}, "owners"),
         ):
-            assert expected in refusal(api, path, {"metadata": detach | change})
-        assert refusal(admin, path, image) == ""
+            assert expected in patch_refusal(api, path, {"metadata": detach | change})
+        assert patch_refusal(admin, path, image) == ""
 
         api.patch(path, {"metadata": detach})
-        assert "only move the hash" in refusal(
+        assert "only move the hash" in patch_refusal(
             api, path, {"metadata": {"labels": {TEMPLATE_HASH: "x", DETACHED: None}}}
         )
         api.patch(path, {"metadata": give_back})
@@ -177,7 +170,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         image = {"metadata": cheapen, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
-        wait_until(lambda: "may not change a pod's spec" in refusal(api, path, image), "the fence")
+        wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
         for change, expected in (
             ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
             (cheapen | {"labels": {"app": None}}, "only the labels"),
@@ -191,9 +184,9 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             (detach | {"ownerReferences": [owner, stand_in | {"name": "other"}]}, "owners"),
             (detach | {"ownerReferences": [owner, stand_in | {"kind": "DaemonSet"}]}, "owners"),
         ):
-            assert expected in refusal(api, path, {"metadata": change})
+            assert expected in patch_refusal(api, path, {"metadata": change})
         check_vetoes(admin, api, path, detach, admitted={(None, OWN_VETO)})
-        assert refusal(api, path, {"metadata": {"annotations": cheapen["annotations"] | {VETO: OWN_VETO}}})
+        assert patch_refusal(api, path, {"metadata": {"annotations": cheapen["annotations"] | {VETO: OWN_VETO}}})
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
         api.patch(path, {"metadata": detach | {"annotations": veto("600s0ns")["annotations"] | uncounted}})
@@ -201,7 +194,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
         check_vetoes(admin, api, path, give_back, admitted={(OWN_VETO, None)})
         for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
             admin.patch(path, {"metadata": veto(old)})
-            assert "only the annotations" in refusal(api, path, {"metadata": veto(new)})
+            assert "only the annotations" in patch_refusal(api, path, {"metadata": veto(new)})
         api.patch(path, {"metadata": veto("99s0ns")})
     wait_until(lambda: len(ready()) == 3, "the replacement")
 

@@ -5,16 +5,13 @@ pod's owners takes the right to delete it.
 """
 
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from types import SimpleNamespace
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from controlplane import configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
-from controlplane.objects import UNREADY
 from controlplane.observer import replica_set_of
 from controlplane.waiting import never, wait_until
 from policies.values.surges import DELETION_COST, LOWEST_COST
@@ -23,11 +20,10 @@ from tests.e2e.placing import SCHEDULER, granted
 from tests.e2e.resource_metrics import memory_metrics
 from tests.e2e.scenes import is_ready
 from tests.e2e.services import Services, installed
-from tests.e2e.surging import USER, Stage, name_of
+from tests.e2e.surge_runs import STARTING, annotate, bayplan, playing, policy, taint
+from tests.e2e.surging import Stage, name_of
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(400)]
-STARTING = {"template": {"metadata": {"annotations": dict.fromkeys(UNREADY)}}}  # its pods become Ready by themselves
-VETO = "karpenter.sh/do-not-disrupt"
 
 
 @pytest.fixture(scope="module")
@@ -38,56 +34,6 @@ def stage(binaries):
         made = Stage(SimpleNamespace(scene=SimpleNamespace(plane=plane), measure=lambda *_, **__: None), stack)
         with memory_metrics(plane, made.observers["Pod"], "68Mi"):
             yield made
-
-
-def policy(**eviction):
-    usual = {"mode": "enforce", "minPodAge": "0s", "surge": {"enabled": True}, "maxUnusableNodes": "100%"}
-    return {"preset": "standalone", "eviction": usual | eviction}
-
-
-@contextmanager
-def fenced(plane, fence):
-    """Install a fence. The basic one gets the right to delete beside it, as from the component `enrolment`."""
-    with ExitStack() as stack:
-        if fence == "basic":
-            plane.kubectl("create", "clusterrole", "deleting", "--verb=delete", "--resource=pods")
-            plane.kubectl("create", "clusterrolebinding", "deleting", "--clusterrole=deleting", f"--user={USER}")
-            stack.callback(plane.kubectl, "delete", "clusterrole,clusterrolebinding", "deleting")
-        stack.enter_context(component(plane, "surge" if fence == "basic" else "surge-extended"))
-        yield
-
-
-@contextmanager
-def playing(stage, fence, plays, **eviction):
-    """Play each function on a case of its own, side by side, and yield the cases with the results."""
-    plane = stage.plane
-    with ExitStack() as stack:
-        cases = [stack.enter_context(stage.case(plane)) for _ in plays]
-        stack.enter_context(fenced(plane, fence))
-        rights = granted(plane, "descheduler")
-        stack.enter_context(Services(plane).descheduler(policy(**eviction), kubeconfig=rights, interval="2s"))
-        with ThreadPoolExecutor(len(plays)) as pool:
-            results = list(pool.map(lambda play, case: play(case), plays, cases))
-        yield list(zip(cases, results, strict=True))
-
-
-def annotate(case, pod, key, value):
-    case.api.patch(case.path(pod), {"metadata": {"annotations": {key: str(value)}}})
-
-
-def taint(case):
-    """Let the old pod, and no sibling, leave the source. Return the siblings."""
-    siblings = [pod for pod in case.pods() if name_of(pod) != name_of(case.old)]
-    for pod in siblings:
-        annotate(case, pod, VETO, "true")
-    case.node()
-    case.api.patch(f"/api/v1/nodes/{case.source}", {"spec": {"taints": [{"key": "reserved", "effect": "NoSchedule"}]}})
-    return siblings
-
-
-def bayplan(stage, *words):
-    result = CliRunner().invoke(main, [*words, f"--kubeconfig={stage.plane.admin_kubeconfig}"])
-    assert result.exit_code == 0, result.output
 
 
 def landed_beside(disturb):

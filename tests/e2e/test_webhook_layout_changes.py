@@ -9,8 +9,8 @@ from policies.values.steering import GATE, STEERED_TO
 from tests import older_commands
 from tests.e2e.hosting.cluster import CPU_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.moves import carry_out_moves, pod_on
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
-from tests.e2e.test_as_shipped import carry_out_moves, pod_on
 from tests.e2e.versions import ENROLMENT
 from tests.nodes.guide import REMOVE, Checkout, command
 

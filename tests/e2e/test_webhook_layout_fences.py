@@ -2,11 +2,11 @@
 
 import pytest
 
-from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
 from policies.values.steering import GATE, STEERED_TO
 from sources.kube.leases import PAUSE, leases_path
+from tests.e2e.refusals import refusal
 from tests.manifests import DEPLOY, NAMESPACE
 
 pytestmark = pytest.mark.together
@@ -56,15 +56,6 @@ def webhook(cluster):
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-steering")) as api:
         wait_until(lambda: "only steered pods" in refusal(api, f"{PODS}/bound", {}), "the last fence")
         yield api
-
-
-def refusal(api, path, body=None, method="PATCH"):
-    kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-    try:
-        api.call(method, path, body, content_type=kind, dryRun="All")
-    except ApiRefusedError as error:
-        return error.body
-    return ""
 
 
 def check_lifting(api):

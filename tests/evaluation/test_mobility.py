@@ -7,7 +7,7 @@ from click.testing import CliRunner
 
 from evaluation.mobility import main
 from simulator.cluster import deployment
-from tests.bayplan.assess.test_state import CLAIM, save
+from tests.bayplan.assess.saved_workload import CLAIM, save
 
 
 def rendered(name, path, **spec):

@@ -9,7 +9,7 @@ from evaluation.objectives.playing import play
 from evaluation.objectives.runs import policy_of
 from evaluation.objectives.world import World, draw_world
 from evaluation.recorded.clusters import ClusterKind
-from tests.evaluation.test_recorded import hot_node, waves
+from tests.evaluation.recorded_load import hot_node, waves
 
 
 def busy_node(slots=1):

@@ -10,7 +10,7 @@ from simulator.services import SolvePace
 from simulator.traces.generator import SEEDS
 from simulator.traces.monitor import TraceMetrics
 from simulator.traces.playback import TracePlayback
-from tests.simulator.traces.test_playback import fragmented
+from tests.simulator.traces.fragmented import fragmented
 
 EXPERIMENTS = {one.name.removeprefix("placement-"): one for one in runs.EXPERIMENTS}
 

@@ -15,7 +15,10 @@ from policies.model.policy import Policy
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
-from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings
+from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings, make_standing
+
+CONGESTED = make_standing("n1", -0.5)
+ONE_VICTIM = {"n1": Victims(("a",), 0, {})}
 
 
 @dataclass(kw_only=True)

@@ -10,7 +10,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from tests.builders import HOUR, NOW, make_pod, make_resources
-from tests.policies.test_scope import WEB, make_record
+from tests.policies.eviction_records import WEB, make_record
 
 LABELS = {"pod-template-hash": "7d4"}
 OWNER = Owner("ReplicaSet", "web-7d4")

@@ -12,8 +12,8 @@ from policies.placement.filter import PlacementView
 from policies.placement.immovable_pods import emptiest_zones
 from policies.placement.packing import Packing, choose_fullest_node, choose_fullest_row
 from policies.placement.prioritize import decide_prioritize
-from tests.extender.http.test_packed_calls import packed
-from tests.extender.scores.test_ranking import POLICY, Extender, pod
+from tests.extender.http.packed_requests import packed
+from tests.extender.scores.ranked import POLICY, Extender, pod
 
 NODES = [f"n{at}" for at in range(200)]
 

@@ -21,10 +21,10 @@ from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector
 from sources.runtime import Health
 from tests.builders import NOW, make_node, make_pod, make_resources
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
+from tests.policies.eviction_records import make_record
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_plan, make_quota
-from tests.policies.test_scope import make_record
 
 POLICY = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 

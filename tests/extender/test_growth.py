@@ -10,9 +10,9 @@ from simulator.clock import ManualClock
 from sources.kube.informers import ObjectChange
 from tests.builders import make_node, make_pod, make_resources
 from tests.extender.fakes import make_state
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
+from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
-from tests.policies.test_scope import make_record
 
 
 @pytest.fixture

@@ -23,17 +23,15 @@ from policies.values.plans import PlanSlot
 from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
-from tests.extender.fakes import FakeNodes, make_state, retune
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.fakes import CONGESTED, ONE_VICTIM, FakeNodes, make_state, retune
+from tests.extender.scores.polled import make_memory
+from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_entry, make_plan, make_quota, moving_off, pending
-from tests.policies.test_scope import make_record
 
 POD = make_pod(node=None, owner=Owner("ReplicaSet", "web-7d4"), labels={"pod-template-hash": "7d4"})
-CONGESTED = make_standing("n1", -0.5)
 ENFORCE = Eviction(mode="enforce")
-ONE_VICTIM = {"n1": Victims(("a",), 0, {})}
 
 
 class ChangingNodes(FakeNodes):

@@ -10,8 +10,9 @@ from policies.placement.requested_shares import RequestedShares
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Owner
 from tests.builders import make_node, make_pod
-from tests.extender.scores.test_ranking import POLICY, Extender
-from tests.extender.trackers.test_consolidation import ZONE
+from tests.extender.scores.ranked import POLICY, Extender
+
+ZONE = "topology.kubernetes.io/zone"
 
 REQUESTED = {"silent": 3500, "n1": 3000, "n2": 2500, "n3": 500, "n4": 100}
 CPU = {"n1": 0.25, "n2": 0.25, "n3": 0.1, "n4": 0.1}

@@ -9,10 +9,10 @@ from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock
 from sources.kube.informers import ObjectChange
 from tests.builders import NOW, make_node, make_pod, make_resources
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
+from tests.policies.eviction_records import WEB, make_record
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_plan, make_quota
-from tests.policies.test_scope import WEB, make_record
 
 
 @pytest.fixture

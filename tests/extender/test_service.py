@@ -23,23 +23,13 @@ from sources.policy_file import PolicyFile
 from sources.signals.prober import NOT_YET
 from sources.signals.probing import Report
 from tests.builders import make_resources
-from tests.extender.scores.test_polling import FakeSource
+from tests.extender.replica_inputs import OWN, PENDING, POLICY
+from tests.extender.scores.polled import FakeSource
 from tests.manifests import rights
+from tests.policies.eviction_records import make_record
 from tests.policies.plans.making import make_plan, make_quota
-from tests.policies.test_scope import make_record
 from tests.raw import raw_node, raw_object, raw_pod
 from tests.sources.waiting import eventually
-
-POLICY = """
-apiVersion: bayplan.dev/v1alpha1
-kind: Policy
-signals:
-  resources:
-    cpu: {node: q, age: q, additive: true}
-buoyancy: {maxRefusedNodes: 100%}
-"""
-OWN = "bayplan-system"
-PENDING = raw_pod("web-0", node=None)
 
 
 class Replica:

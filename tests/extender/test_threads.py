@@ -21,8 +21,8 @@ from policies.values.pods import Owner
 from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
 from tests.builders import make_node, make_pod, make_resources
+from tests.policies.eviction_records import make_record
 from tests.policies.placement.measured import make_history
-from tests.policies.test_scope import make_record
 
 NODES = [f"n{number}" for number in range(60)]
 CLOCK = SystemClock()

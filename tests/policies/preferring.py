@@ -73,3 +73,8 @@ def random_pods(rng, nodes):
             for at, node in enumerate(places)
         ]
     return pods
+
+
+def prefers_spot():
+    term = {"weight": 1, "preference": {"matchExpressions": [{"key": "spot", "operator": "Exists"}]}}
+    return {"affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}}

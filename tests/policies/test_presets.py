@@ -1,7 +1,6 @@
 """The presets: loadable, explained line by line, in observe mode, with queries that Prometheus understands."""
 
 import re
-import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -15,8 +14,9 @@ from policies.model.policy import Policy, adaptive_queries, rate_window, with_ra
 from policies.model.presets import builds_on
 from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
+from tests.policies.preset_queries import CASES, policy
+from tests.promtool import run_promtool
 
-CASES = yaml.safe_load((Path(__file__).parents[1] / "cases" / "preset_queries.yaml").read_text())
 WARNINGS = {
     "cadvisor-resctrl-perf": [],
     "cautious": [],
@@ -43,10 +43,6 @@ RELEASED = {
     "metrics-server": "f293258a876e",
     "paper": "fa639ab2b927",
 }
-
-
-def policy(name: str) -> Policy:
-    return load_preset(name).policy
 
 
 def test_presets_are_the_documented_ones() -> None:
@@ -182,13 +178,6 @@ def test_a_selector_reaches_every_metric_of_every_query(name: str) -> None:
             == len(re.findall(r"(node|container|machine)_\w+_(total|bytes)", query))
             > 0
         )
-
-
-def run_promtool(*arguments: str, folder: Path) -> str:
-    """Run promtool and return what it says, empty when it is content."""
-    command = ["promtool", *arguments]
-    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=20, check=False)
-    return "" if done.returncode == 0 else done.stdout + done.stderr
 
 
 @pytest.mark.promtool

@@ -10,9 +10,10 @@ from policies.model.scope import Namespaces, Scope, Selector
 from policies.placement.filter import Reason, decide_filter
 from policies.scope import PodScope, owners, steered_nodes, steers, workload_of
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import RecordState
 from policies.values.pods import Owner
 from tests.builders import NOW, make_pod
+from tests.policies.eviction_records import WEB, make_record
 from tests.policies.placement.cases import OWN_NAMESPACE, make_view, requests
 
 REACH = PodScope.of(Scope(pod_selector=Selector(match_labels={"app": "web"})), OWN_NAMESPACE)
@@ -48,22 +49,6 @@ def test_with_namespaces_to_include_all_others_are_out_of_scope() -> None:
 
     assert reach.exemption(make_pod(namespace="shop")) is None
     assert reach.exemption(make_pod(namespace="default")) == "out of scope: namespace default"
-
-
-WEB = WorkloadRef("Deployment", "default", "web")
-
-
-def make_record(name: str = "u1", *, node: str = "n1", at: float = NOW - 60, **changes: Any) -> EvictionRecord:
-    defaults: dict[str, Any] = {
-        "pod_uid": name,
-        "pod": "web-0",
-        "namespace": "default",
-        "rule": "buoyancy",
-        "reason": "cpu",
-        "state": RecordState.ACCEPTED,
-        "workload": WEB,
-    }
-    return EvictionRecord(name=name, node=node, at=at, **(defaults | changes))
 
 
 @pytest.mark.parametrize(

@@ -1,20 +1,10 @@
 """The simulated cluster with the shipped pair in it."""
 
 import orjson
-import yaml
 
-from bayplan.policy.command import preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import KINDS
-
-
-def policy() -> str:
-    """Return a preset that enforces everything."""
-    raw = yaml.safe_load(preset_text("cadvisor-resctrl-perf"))
-    raw["scope"]["schedulerNames"] = ["default-scheduler"]
-    raw["eviction"]["mode"] = "enforce"
-    raw["plan"] |= {"trigger": "scheduling-failure", "mode": "enforce"}
-    return yaml.safe_dump(raw)
+from tests.simulator.enforcing import policy
 
 
 def told() -> tuple[str | None, int, bytes]:

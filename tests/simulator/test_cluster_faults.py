@@ -10,7 +10,7 @@ from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from simulator.loads import DemandModel, Profile
 from sources.kube.api import ApiError
-from tests.simulator.test_cluster import policy
+from tests.simulator.enforcing import policy
 
 
 @pytest.fixture

@@ -8,9 +8,10 @@ import pytest
 from sources._retired import read_frame, serve, spawn_with_stdio, wait_or_kill, write_frame
 from sources.signals.slack_worker import SlackAggregator
 from sources.workers import WorkerError, spawn_with_pipe
+from tests.sources.signals.slo_policies import policy_with, slo
 from tests.sources.signals.source_fake import AT, FakeSource
-from tests.sources.signals.test_slack import policy_with, slo
-from tests.sources.test_workers import ECHO
+
+ECHO = "tests.sources.echo_child"
 
 
 def test_child_on_standard_streams_replies():

@@ -1,9 +1,16 @@
 """Small clusters as kubectl would save them, from descriptions that a test can draw and then change."""
 
-from dataclasses import dataclass, field
+import json
+from dataclasses import dataclass, field, replace
 from random import Random
 
+from bayplan.assess.assessment import assess_cluster, default_choice
+from bayplan.assess.inputs import AssessInputs, saved_metrics
+from policies.model.loading import load
 from simulator.kube.objects import merged
+from sources.signals.past_use import PresentUse
+from sources.snapshots.kubectl import parse_objects
+from tests.bayplan.assess.clusters import cluster_of, listed
 from tests.raw import raw_claim, raw_node, raw_object, raw_pdb, raw_volume, raw_workload
 
 HOST = "kubernetes.io/hostname"
@@ -14,6 +21,7 @@ OWNERS_CHOICES = [
     {"bayplan.dev/move-for-load": "false"},
     {"bayplan.dev/move-for-load": "true"},
 ]
+NODES = ["n1", "n2", "n3"]
 
 
 @dataclass
@@ -114,3 +122,17 @@ def draw_site(seed):
         app.spec = {"nodeSelector": {HOST: nodes[0]}} if len(nodes) == 1 and dice.random() < 0.1 else {}
         apps += [app] * bool(nodes)
     return Site([*free], apps, labels=pick([{}, {}, EKS]), measured=dice.random() < 0.7)
+
+
+def preset_of(seed):
+    return {"preset": "recommended" if seed % 3 == 2 else "recommended-v2", "eviction": {}}
+
+
+def assess(site, policy=None):
+    objects = site.objects()
+    cluster = cluster_of(objects)
+    use = saved_metrics(cluster, parse_objects(listed(objects).encode()))
+    basis = "metrics-server" if use else "requests"
+    inputs = AssessInputs(cluster=cluster, source=use or PresentUse.from_requests(cluster), basis=basis)
+    chosen = replace(default_choice(), loaded=load(json.dumps(policy or preset_of(0)), file="policy"))
+    return assess_cluster(inputs, past=0, chosen=chosen)

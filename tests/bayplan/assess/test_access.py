@@ -9,12 +9,11 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from sources.prometheus.responses import Series
-from tests.bayplan.assess.test_fitting import NAMES, URL, WEB, assess, config_map, nodes, prometheus  # noqa: F401
+from tests.bayplan.assess.objects import NAMES, URL, WEB, config_map, nodes, prometheus
 from tests.raw import raw_object
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
-# ruff: noqa: F811
 GIVEN = f"--prometheus-url={URL}"
 SELF_SIGNED = config_map("kubelet-config", kubelet="port: 10250")
 NODE_METRICS = [

@@ -3,16 +3,12 @@
 import json
 import re
 import shlex
-from dataclasses import replace
 from html.parser import HTMLParser
 from pathlib import Path
 
-import numpy as np
 import pytest
 from click.testing import CliRunner
 
-from bayplan.assess.assessment import assess_cluster
-from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.overload import Workloads
 from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.wording import sections
@@ -21,61 +17,28 @@ from policies.model.loading import load
 from simulator.kube.objects import merged, timestamp
 from sources.kube.client import connect
 from sources.prometheus.discovery import find_prometheus_urls
-from sources.prometheus.responses import QueryError, QueryRefused, Series
-from sources.signals.past_use import PrometheusUse
-from sources.snapshots.from_objects import snapshot_from_objects
-from sources.snapshots.kubectl import parse_objects
+from sources.prometheus.responses import QueryError
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
+from tests.bayplan.assess.clusters import (
+    CRASHING,
+    HEALTHY,
+    MARKUP,
+    NODES,
+    TROUBLED,
+    Recorded,
+    RolledOut,
+    assessed,
+    cluster_of,
+    pod_metrics,
+)
+from tests.bayplan.assess.objects import only_pod
+from tests.bayplan.assess.screen import assess
 from tests.builders import HOUR, NOW
-from tests.raw import raw_dump, raw_node, raw_object, raw_pdb, raw_workload
+from tests.raw import raw_node, raw_object, raw_pdb, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
-MARKUP = "<img src=x onerror=alert(1)>\x1b[2J"
-NODES = [raw_node(f"n{at}") for at in (1, 2, 3)]
-HEALTHY = [*NODES, *raw_workload("web", nodes=("n1", "n2", "n3")), *raw_workload("search", nodes=("n1", "n1", "n2"))]
-CRASHING = {
-    "conditions": [{"type": "Ready", "status": "False"}],
-    "containerStatuses": [{"name": "main", "restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}],
-}
-TROUBLED = [
-    *NODES[:2],
-    raw_node("n3", patch={"spec": {"taints": [{"key": "gpu", "value": MARKUP, "effect": "NoSchedule"}]}}),
-    *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=2000),
-    *raw_workload("crash", nodes=("n2",), patch={"status": CRASHING}),
-    *raw_workload("big", nodes=(None,), cpu=3000, unschedulable_since=NOW - HOUR, unscheduled="Unschedulable: no room"),
-    *raw_workload(
-        "huge", nodes=(None,), cpu=9000, unschedulable_since=NOW - HOUR, unscheduled="Unschedulable: no room"
-    ),
-    *raw_workload("db", nodes=("n1",), local_storage=("data",)),
-]
-
-
-def listed(objects):
-    return json.dumps(raw_dump(objects))
-
-
-def pod_metrics(**cores):
-    return [
-        raw_object("metrics.k8s.io/v1beta1", "PodMetrics", name.replace("_", "-"))
-        | {"containers": [{"usage": {"cpu": str(used), "memory": "1Mi"}}]}
-        for name, used in cores.items()
-    ]
-
-
-@pytest.fixture
-def assess(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("KUBECONFIG", "stale")  # files need no cluster
-    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
-
-    def run(objects, *options, code=0):
-        Path("saved.json").write_text(listed(objects))
-        result = CliRunner().invoke(main, ["assess", "saved.json", *options], catch_exceptions=False)
-        assert result.exit_code == code, result.output
-        return json.loads(result.stdout) if "-ojson" in options else result.output
-
-    return run
+__all__ = ["assess"]  # a fixture
 
 
 def test_each_planted_trouble_is_named(assess):
@@ -129,18 +92,8 @@ def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
     assert "placement constraint" not in text
 
 
-def single_replica(name, *, probe):
-    """Return the only pod of a Deployment, with the default scheduler and scratch space in /tmp."""
-    pod = raw_workload(name)[-1]
-    pod["metadata"]["labels"]["pod-template-hash"] = "rs"
-    pod["spec"] |= {"schedulerName": "default-scheduler", "volumes": [{"name": "tmp", "emptyDir": {}}]}
-    pod["spec"]["containers"][0] |= {"volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}]}  # noqa: S108
-    pod["spec"]["containers"][0] |= {"readinessProbe": {"tcpSocket": {"port": 80}}} if probe else {}
-    return pod
-
-
 def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
-    text = assess([single_replica("wiki", probe=True), single_replica("chat", probe=False)])
+    text = assess([only_pod("wiki", probe=True), only_pod("chat", probe=False)])
 
     assert "1 of 2 Ready pods may move" in text
     assert "1 kept by no readiness probe and a sign of state, such as default/chat-0\n    see each sign" in text
@@ -237,54 +190,6 @@ def test_markup_stays_text_on_the_screen_and_in_the_report(assess):
     assert "\x1b" not in text + report
 
 
-class Recorded:
-    """A Prometheus with two days in which `search` and a pod that is gone overloaded n1 for three hours."""
-
-    dated = None
-    burst = (NOW - 20 * HOUR, NOW - 17 * HOUR)
-
-    def __init__(self, *, most_points=10_000):
-        self.most_points, self.refused = most_points, 0
-
-    def instant(self, query, at):
-        """Answer for one time."""
-        return self._answer(query, np.array([at]))
-
-    def range(self, query, span):
-        """Answer for a span, unless it is too long."""
-        times = np.arange(span.start, span.end + 1, span.step)
-        if len(times) > self.most_points:
-            self.refused += 1
-            raise QueryRefused(422, "query processing would load too many samples into memory")
-        return self._answer(query, times[times > NOW - 48 * HOUR])
-
-    def _answer(self, query, times):
-        burst = (self.burst[0] < times) & (times <= self.burst[1])
-        pods = {f"web-{at}": (f"n{at + 1}", 0.2 + 0 * times) for at in range(3)}
-        pods |= {f"search-{at}": ("n1", 0.1 + 1.5 * burst) for at in range(2)}
-        pods["old-7d9f8b6c5d-x2k4p"] = ("n1", 0.6 * burst)
-        if "node_cpu" in query:
-            used = {node: sum(cores for at, cores in pods.values() if at == node) / 4 for node in ("n1", "n2", "n3")}
-            return [Series({"instance": f"{node}:9100"}, times, share) for node, share in used.items()]
-        if "container_cpu" in query:
-            labels = {name: {"namespace": "default", "pod": name, "node": node} for name, (node, _) in pods.items()}
-            return [Series(labels[name], times, cores) for name, (_, cores) in pods.items()]
-        return []
-
-
-def cluster_of(objects):
-    return replace(snapshot_from_objects(parse_objects(listed(objects).encode()), saved_at=NOW).cluster, now=NOW)
-
-
-def assessed(source, objects=HEALTHY):
-    cluster = cluster_of(objects)
-    url = "http://prometheus.monitoring.svc:9090"
-    inputs = AssessInputs(
-        cluster=cluster, source=PrometheusUse(source, cluster), basis="prometheus", prometheus_url=url
-    )
-    return assess_cluster(inputs, past=7 * 86400)
-
-
 @pytest.mark.parametrize("most_points", [10_000, 50])
 def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
     assessment = assessed(source := Recorded(most_points=most_points))
@@ -300,20 +205,6 @@ def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
     assert assessment.gain.overload_with <= 600
     assert bool(source.refused) == (most_points == 50)
     assert load(write_policy_text(assessment, None), file="p").preset == "recommended-v2"
-
-
-class RolledOut(Recorded):
-    """The same, but the pods of `web` were replaced every hour."""
-
-    def _answer(self, query, times):
-        found = super()._answer(query, times)
-        web = [one for one in found if one.labels.get("pod", "").startswith("web")]
-        return [one for one in found if not one.labels.get("pod", "").startswith("web")] + [
-            Series(one.labels | {"pod": f"web-{hour:.0f}{at}"}, times[during], one.values[during])
-            for at, one in enumerate(web)
-            for hour in np.unique(times // HOUR)
-            for during in [times // HOUR == hour]
-        ]
 
 
 @pytest.mark.slow

@@ -1,77 +1,20 @@
 """The policy and the commands of `bayplan assess` fit the cluster's version, distribution, signals and autoscalers."""
 
-import json
-
 import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
 from policies.model.loading import load
-from sources.prometheus.responses import Series
-from tests.builders import NOW
-from tests.raw import raw_dump, raw_node, raw_object, raw_pod, raw_workload
+from tests.bayplan.assess.objects import NAMES, URL, WEB, config_map, deployment, nodes, prometheus, single_replica
+from tests.raw import raw_object, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
-NAMES = ("n1", "n2", "n3")
-WEB = raw_workload("web", nodes=NAMES, scheduler_name="default-scheduler")
-URL = "http://prometheus.m.svc:80"
 IN_POOL = {"karpenter.sh/nodepool": "spot"}
-
-
-def nodes(version="v1.36.0", labels=None):
-    patch = {"status": {"nodeInfo": {"kubeletVersion": version}}}
-    return [raw_node(name, labels=labels or {}, patch=patch) for name in NAMES]
-
-
-def deployment(name, *args, labels=None):
-    spec = {"selector": {}, "template": {"spec": {"containers": [{"name": name, "image": name, "args": args}]}}}
-    made = raw_object("apps/v1", "Deployment", name, namespace="kube-system", labels=labels or {}, spec=spec)
-    return made | {"status": {"readyReplicas": 1}}
-
-
-def single_replica():
-    """Return a workload that a held drain would save from a gap."""
-    single = raw_workload("single", scheduler_name="default-scheduler")
-    for one in single[1:]:
-        one["metadata"]["labels"]["pod-template-hash"] = "rs"
-    single[1]["spec"]["selector"]["matchLabels"]["pod-template-hash"] = "rs"
-    single[1]["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 80}}
-    return single
-
-
-def config_map(name, **data):
-    return raw_object("v1", "ConfigMap", name, namespace="kube-system") | {"data": data}
 
 
 def node_pool(**disruption):
     return raw_object("karpenter.sh/v1", "NodePool", "spot", spec={"disruption": disruption})
-
-
-def prometheus(target=9090):
-    spec = {"selector": {"app": "p"}, "ports": [{"port": 80, "targetPort": target}]}
-    pod = raw_pod("p", namespace="m", labels={"app": "p"}, owner=None)
-    pod["spec"]["containers"][0]["ports"] = [{"name": "web", "containerPort": 10902}]
-    return [raw_object("v1", "Service", "prometheus", namespace="m", spec=spec), pod]
-
-
-@pytest.fixture
-def assess(tmp_path, monkeypatch):
-    """Assess files. Any Prometheus has every series of every node, and is never connected to."""
-    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
-    monkeypatch.chdir(tmp_path)
-    answer = [Series({"node": name}) for name in NAMES]
-    for method in ("instant", "range"):
-        monkeypatch.setattr(f"sources.prometheus.client.PrometheusSource.{method}", lambda *_: answer)
-
-    def run(objects, *options):
-        (file := tmp_path / "saved.json").write_text(json.dumps(raw_dump(objects)))
-        words = ["assess", str(file), "-ojson", "--past=1h", *options]
-        found = json.loads(CliRunner().invoke(main, words, catch_exceptions=False).stdout)
-        assert load(found["policy"], file="p").policy.eviction.mode == "observe"
-        return found | {"next": "\n".join(found["next"]), "warnings": "\n".join(found["layout"]["warnings"])}
-
-    return run
 
 
 @pytest.mark.parametrize(("newest", "installs"), [("v1.31.9-eks-1", False), ("v1.32.0", True)])

@@ -9,23 +9,14 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.cluster.schedulers import GKE_SCHEDULER
 from policies.model.loading import load
-from tests.bayplan.assess.test_command import NODES, listed, pod_metrics
-from tests.builders import HOUR, NOW
-from tests.raw import raw_node, raw_pod, raw_workload
+from tests.bayplan.assess.clusters import NODES, listed, pod_metrics
+from tests.bayplan.assess.objects import STATIC, WAITING, workload
+from tests.builders import NOW
+from tests.raw import raw_node
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
-
-def workload(name="web", scheduler="default-scheduler", nodes=("n1", "n2", "n3"), **fields):
-    """Return a workload whose template names no scheduler."""
-    made = raw_workload(name, nodes=nodes, scheduler_name=scheduler, **fields)
-    made[1]["spec"]["template"] = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "main"}]}}
-    return made
-
-
 WEB = workload(cpu=2000)
-WAITING = workload("big", nodes=[None], cpu=3000, unschedulable_since=HOUR, unscheduled="Unschedulable: no room")
-STATIC = raw_pod("kube-scheduler-n1", namespace="kube-system", static=True, owner=None)
 AKS = raw_node("n4", labels={"kubernetes.azure.com/cluster": "c"})
 
 

@@ -9,8 +9,7 @@ from bayplan.assess.report import render_report
 from bayplan.assess.summary import summarise
 from simulator.kube.objects import merged
 from sources.signals.past_use import NodeUse
-from tests.bayplan.assess.drawn_clusters import App, Site
-from tests.bayplan.assess.test_remedies import NODES, assess
+from tests.bayplan.assess.drawn_clusters import NODES, App, Site, assess
 
 
 class SiteWithDescheduler(Site):

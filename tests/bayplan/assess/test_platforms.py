@@ -3,32 +3,9 @@
 import pytest
 
 from policies.model.loading import load
-from tests.bayplan.assess.test_fitting import WEB, assess, deployment, nodes  # noqa: F401  # a fixture
-from tests.bayplan.assess.test_layout import STATIC, WAITING, workload
-from tests.raw import raw_node, raw_pod
-
-# ruff: noqa: F811
-COMPUTE = "eks.amazonaws.com/compute-type"
-
-
-def node(name, version="v1.36.0", labels=None, taints=(), **info):
-    patch = {"spec": {"taints": [*taints]}, "status": {"nodeInfo": {"kubeletVersion": version, **info}}}
-    return raw_node(name, labels=labels or {}, patch=patch)
-
-
-def aks_automatic(version):
-    labels = {"kubernetes.azure.com/kubelet-serving-ca": "cluster"}
-    return [*nodes(version, labels), node("aks-hostedpool-1-vms1", version, labels), *WEB]
-
-
-ON_FARGATE = [f"fargate-{at}" for at in range(4)]
-TAINT = {"key": COMPUTE, "value": "fargate", "effect": "NoSchedule"}
-FARGATE = [
-    *(node(name, "v1.36.0-eks-1", {COMPUTE: "fargate"}, [TAINT]) for name in ON_FARGATE),
-    *workload("api", "fargate-scheduler", ON_FARGATE, namespace="serverless"),
-]
-TALOS = [*(node(f"n{at}", osImage="Talos (v1.11.2)") for at in (1, 2, 3)), STATIC, *WEB]
-OPENSHIFT = [*nodes(labels={"node.openshift.io/os_id": "rhcos"}), *WEB]
+from tests.bayplan.assess.objects import STATIC, WAITING, WEB, deployment, nodes, workload
+from tests.bayplan.assess.platforms import FARGATE, OPENSHIFT, TAINT, TALOS, aks_automatic, node
+from tests.raw import raw_pod
 
 
 @pytest.mark.parametrize(

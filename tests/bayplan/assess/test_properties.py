@@ -14,8 +14,8 @@ from bayplan.assess.inputs import AssessInputs, saved_metrics
 from policies.model.loading import load
 from sources.signals.past_use import PresentUse
 from sources.snapshots.kubectl import parse_objects
+from tests.bayplan.assess.clusters import cluster_of, listed
 from tests.bayplan.assess.drawn_clusters import draw_site
-from tests.bayplan.assess.test_command import cluster_of, listed
 
 pytestmark = pytest.mark.slow
 

@@ -12,9 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from bayplan.assess.assessment import assess_cluster, default_choice
 from bayplan.assess.export import as_csv, as_json
-from bayplan.assess.inputs import AssessInputs, saved_metrics
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.cli import main
@@ -23,16 +21,13 @@ from policies.eviction.context import preview_context
 from policies.explain.evaluation import lasting_refusals
 from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
-from sources.signals.past_use import PresentUse
-from sources.snapshots.kubectl import parse_objects
-from tests.bayplan.assess.drawn_clusters import App, Site, draw_held_site
-from tests.bayplan.assess.test_command import cluster_of, listed
-from tests.bayplan.assess.test_state import run
+from tests.bayplan.assess.clusters import cluster_of, listed
+from tests.bayplan.assess.drawn_clusters import NODES, App, Site, assess, draw_held_site, preset_of
+from tests.bayplan.assess.saved_workload import run
 from tests.builders import NOW
 from tests.raw import raw_object
 
 SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 30))]
-NODES = ["n1", "n2", "n3"]
 SEE_CSV = "see each sign and its override with -o csv"
 
 
@@ -40,20 +35,6 @@ SEE_CSV = "see each sign and its override with -o csv"
 def _without_the_search_for_fewer_nodes(monkeypatch):
     monkeypatch.setattr("bayplan.assess.assessment._Assessor._find_fewer_nodes", lambda *_: None)
     monkeypatch.setattr("bayplan.assess.assessment._Assessor._estimate", lambda *_: None)
-
-
-def preset_of(seed):
-    return {"preset": "recommended" if seed % 3 == 2 else "recommended-v2", "eviction": {}}
-
-
-def assess(site, policy=None):
-    objects = site.objects()
-    cluster = cluster_of(objects)
-    use = saved_metrics(cluster, parse_objects(listed(objects).encode()))
-    basis = "metrics-server" if use else "requests"
-    inputs = AssessInputs(cluster=cluster, source=use or PresentUse.from_requests(cluster), basis=basis)
-    chosen = replace(default_choice(), loaded=load(json.dumps(policy or preset_of(0)), file="policy"))
-    return assess_cluster(inputs, past=0, chosen=chosen)
 
 
 def app_of(pod):

@@ -7,11 +7,10 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from tests.bayplan.assess.test_layout import STATIC
-from tests.bayplan.assess.test_values import write, written  # noqa: F401  # a fixture
+from tests.bayplan.assess.commands import written
+from tests.bayplan.assess.objects import STATIC
 from tests.raw import raw_node
 
-# ruff: noqa: F811
 pytestmark = pytest.mark.slow
 HOST = "--layout=control-plane-host"
 

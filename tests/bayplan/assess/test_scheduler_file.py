@@ -4,11 +4,9 @@ import pytest
 import yaml
 
 from bayplan.assess.own_scheduler import CONFIGURATION
-from tests.bayplan.assess.test_fitting import assess, nodes  # noqa: F401  # a fixture
-from tests.bayplan.assess.test_values import write  # noqa: F401  # a fixture
+from tests.bayplan.assess.objects import nodes
 from tests.raw import raw_node, raw_object, raw_pod
 
-# ruff: noqa: F811
 HOST = "--layout=control-plane-host"
 KUBEADM = "--kubeconfig=/etc/kubernetes/scheduler.conf"
 RKE2_KUBECONFIG = "/var/lib/rancher/rke2/server/cred/scheduler.kubeconfig"

@@ -15,12 +15,10 @@ from policies.values.surges import SURGE
 from simulator.kube.encoding import encode_pod
 from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
-from tests.bayplan.assess.test_state import CLAIM, MAIN, run, save
-from tests.bayplan.assess.test_workloads import row
+from tests.bayplan.assess.saved_workload import CLAIM, MAIN, WEB, app, row, run, save
 from tests.sources.kube.raw import raw_pod
 
 V2 = ("--policy", "recommended-v2")
-WEB = {"name": "main", "image": "shop", "ports": [{"containerPort": 8080}]}
 PROXY = {"name": "istio-proxy", "image": "proxyv2", "ports": [{"containerPort": 15090}]}
 SQL_PROXY = {"name": "cloud-sql-proxy", "image": "cloud-sql-proxy:2", "ports": [{"containerPort": 5432}]}
 LOSES = "the emptyDir extra at /plugins; requests sent before the new pod listens (no readiness probe)"
@@ -29,11 +27,6 @@ LOSES = "the emptyDir extra at /plugins; requests sent before the new pod listen
 @pytest.fixture(autouse=True)
 def _in_own_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-
-
-def app(path="/plugins", *, volume="extra", more=(), **container):
-    main = WEB | {"volumeMounts": [{"name": volume, "mountPath": path}]} | container
-    return {"containers": [main], "volumes": [{"name": volume, "emptyDir": {}}, *more]}
 
 
 def with_vault(spec):

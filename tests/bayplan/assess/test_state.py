@@ -1,58 +1,21 @@
 """`assess`, `explain` and consolidation agree on workloads with state or injected volumes, under `recommended`."""
 
-import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE
-from simulator.cluster import deployment
 from simulator.kube.objects import merged
-from tests.raw import raw_claim, raw_dump, raw_volume
-from tests.scenarios.shop import Shop
+from tests.bayplan.assess.saved_workload import AGENT, CLAIM, KEYS, MAIN, REDIS, WRITES, mobility, run, save
 
-MAIN = {"name": "main", "image": "shop", "readinessProbe": {"tcpSocket": {"port": 80}}}
-REDIS = {"name": "cache", "image": "redis:7"}
-CLAIM = {"name": "data", "persistentVolumeClaim": {"claimName": "data"}}
-WRITES = {"volumeMounts": [{"name": "data", "mountPath": "/data"}]}
 READS = {"volumeMounts": [{"name": "data", "mountPath": "/data", "readOnly": True}]}
-AGENT, KEYS = {"name": "agent", "emptyDir": {}}, {"name": "keys", "emptyDir": {"medium": "Memory"}}
-SAVED = "nodes pods deployments replicasets statefulsets persistentvolumeclaims persistentvolumes"
 
 
 @pytest.fixture(autouse=True)
 def _in_own_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-
-
-def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, **more):
-    """Save a cluster with one workload, and return the name of one of its pods."""
-    spec = {"containers": [MAIN], **(spec or {})}
-    raw = deployment("app", namespace="shop", replicas=1 if kind == "Deployment" else 3, cores=1, spec=spec)
-    raw["metadata"]["annotations"] = {opt_in: "true"} if opt_in else {}
-    claim = raw_claim(metadata={"namespace": "shop"}, spec={"accessModes": ["ReadWriteMany"]})
-    with Shop() as shop:
-        shop.server.put(claim, raw_volume(), merged(raw, {"kind": kind, "spec": more}))
-        shop.run(20)
-        objects = [one for plural in kinds.split() for one in shop.server.all(plural)]
-    pods = [one for one in objects if one["kind"] == "Pod"]
-    for pod in pods:
-        pod["spec"]["volumes"] = [*pod["spec"].get("volumes", ()), *injected]
-        pod["metadata"]["labels"] |= labels or {}
-    Path("saved.json").write_text(json.dumps(raw_dump(objects)))
-    return f"shop/{pods[0]['metadata']['name']}"
-
-
-def run(*arguments):
-    return CliRunner().invoke(main, arguments, catch_exceptions=False).stdout
-
-
-def mobility(*options):
-    return json.loads(run("assess", "saved.json", "-ojson", *options))["mobility"]
 
 
 def explain(pod):

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.bayplan.assess import test_command as test_assess
-from tests.bayplan.assess.test_command import HEALTHY, NODES, TROUBLED, pod_metrics
+from tests.bayplan.assess.clusters import HEALTHY, NODES, TROUBLED, pod_metrics
+from tests.bayplan.assess.objects import TAINTED, only_pod
+from tests.bayplan.assess.screen import assess
 from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_workload
 
-assess = test_assess.assess
+__all__ = ["assess"]  # a fixture
 
-TAINTED = {"spec": {"taints": [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]}}
 DOWN = {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
 UNSEEN = raw_workload("dns", nodes=["n1", "n2", "n3"] * 4, namespace="kube-system")[:2]  # without their pods
 
@@ -101,7 +101,7 @@ def test_a_job_is_interrupted_wherever_its_other_pods_run(assess):
 
 
 def test_missing_pods_do_not_make_room_in_a_cluster_of_one_node(assess):
-    found = assess([NODES[0], test_assess.single_replica("wiki", probe=True), *UNSEEN], "-ojson")
+    found = assess([NODES[0], only_pod("wiki", probe=True), *UNSEEN], "-ojson")
 
     assert found["partial"]
     assert "fits on no other node" in found["workloads"][0]["drainWhy"]

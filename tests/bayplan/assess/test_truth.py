@@ -8,13 +8,13 @@ import pytest
 from bayplan.assess.assessment import default_choice
 from bayplan.assess.fewer_nodes import peak_standings
 from sources.signals.past_use import NodeUse
-from tests.bayplan.assess import test_command as test_assess
 from tests.bayplan.assess.drawn_clusters import EKS, HOST, App, Site
-from tests.bayplan.assess.test_state import run
-from tests.bayplan.assess.test_summary import TAINTED
+from tests.bayplan.assess.objects import TAINTED
+from tests.bayplan.assess.saved_workload import run
+from tests.bayplan.assess.screen import assess
 from tests.raw import owner_reference, raw_node, raw_object, raw_pod
 
-assess = test_assess.assess
+__all__ = ["assess"]  # a fixture
 
 TWO, FOUR = ["n1", "n2"], ["n1", "n2", "n3", "n4"]
 ZONE = "topology.kubernetes.io/zone"

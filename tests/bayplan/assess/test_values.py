@@ -1,6 +1,5 @@
 """`bayplan assess --write-values`: the file, the three commands, and where the chart is."""
 
-import json
 import shlex
 from pathlib import Path
 
@@ -11,33 +10,12 @@ from click.testing import CliRunner
 from bayplan import helm
 from bayplan.assess.own_scheduler import CONFIGURATION
 from bayplan.cli import main
-from tests.bayplan.assess.test_command import pod_metrics
-from tests.bayplan.assess.test_fitting import URL, WEB, nodes, prometheus
-from tests.bayplan.assess.test_layout import STATIC, workload
-from tests.builders import NOW
+from tests.bayplan.assess.clusters import pod_metrics
+from tests.bayplan.assess.commands import FILE, REGISTRY, written
+from tests.bayplan.assess.objects import STATIC, URL, WEB, nodes, prometheus, workload
 from tests.manifests import DEPLOY
-from tests.raw import raw_dump
 
-FILE, REGISTRY = Path("values.yaml"), "--registry=r.example:5000/team"
 EKS = nodes("v1.32.1-eks-1")
-
-
-@pytest.fixture
-def write(tmp_path, monkeypatch):
-    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
-    monkeypatch.chdir(tmp_path)
-
-    def run(objects, *options, code=0):
-        Path("saved.json").write_text(json.dumps(raw_dump(objects)))
-        result = CliRunner().invoke(main, ["assess", "saved.json", f"--write-values={FILE}", *options])
-        assert result.exit_code == code, result.output
-        return result
-
-    return run
-
-
-def written():
-    return yaml.safe_load(FILE.read_text())
 
 
 def test_five_lines_with_their_reasons_and_the_two_commands_that_follow(write):

@@ -13,8 +13,8 @@ import pytest
 from bayplan.assess.export import as_csv
 from policies.values.index import ClusterIndex
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
-from tests.bayplan.assess.test_command import Recorded, RolledOut, assessed
-from tests.bayplan.assess.test_state import CLAIM, KEYS, MAIN, REDIS, WRITES, mobility, run, save
+from tests.bayplan.assess.clusters import Recorded, RolledOut, assessed
+from tests.bayplan.assess.saved_workload import CLAIM, KEYS, MAIN, REDIS, WRITES, mobility, row, run, save
 from tests.raw import raw_pdb
 
 UNPROBED = {"name": "main", "image": "shop"}
@@ -29,11 +29,6 @@ def _in_own_folder(tmp_path, monkeypatch):
 def mounting(path, *, container=MAIN, more=()):
     mounts = {"volumeMounts": [{"name": "work", "mountPath": path}]}
     return {"containers": [container | mounts], "volumes": [{"name": "work", "emptyDir": {}}, *more]}
-
-
-def row(*options):
-    (found,) = csv.DictReader(io.StringIO(run("assess", "saved.json", "-ocsv", *options)))
-    return found
 
 
 ROWS = {  # how it moves, what a drain does, part of the change, and why it is to be reviewed

@@ -13,28 +13,21 @@ from descheduler.process.service import DeschedulerConfig, Process, report_rejec
 from descheduler.solver.opening import open_solver
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ClosedNode, ConsolidationReport, StayingNode, format_time
-from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
+from policies.values.pods import OPENED_AT, OPENED_BECAUSE
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, policy_file
 from sources.kube.report.consolidation import encode_consolidation
+from tests.bayplan.controls.closed_nodes import FINE, autoscaler, closed, node_pool
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.bayplan.status.test_command import REPORT, api, status  # noqa: F401  # a fixture
+from tests.bayplan.status.installation import REPORT, status
 from tests.builders import NOW
 from tests.manifests import rendered
 from tests.raw import raw_object
 from tests.scenarios.consolidation.handover import POLICY, SpareNode, rights_with
 
-OTHER = {"key": "gpu", "effect": "NoSchedule"}
 RESTING = {"metadata": {"annotations": {OPENED_AT: format_time(NOW), OPENED_BECAUSE: "not-removed"}}}
-
-
-def closed(until):
-    return {
-        "metadata": {"annotations": {CLOSED_BY: f"{OWN}/gone", CLOSED_UNTIL: format_time(until)}},
-        "spec": {"taints": [OTHER, {"key": CLOSED_TAINT.key, "effect": "NoSchedule"}]},
-    }
 
 
 @pytest.fixture
@@ -117,7 +110,7 @@ def test_annotations_are_removed_once_they_have_expired(site):
     assert not site.node()["metadata"].get("annotations")
 
 
-def test_status_shows_the_answer_and_the_closed_nodes(api):  # noqa: F811  # the fixture
+def test_status_shows_the_answer_and_the_closed_nodes(api):  # the fixture
     nodes = ClosedNode(name="n2", deadline=NOW + 600, pods=2), ClosedNode(name="n3", deadline=NOW - 5, pods=0)
     found = ConsolidationReport(
         at=NOW - 30, mode="enforce", node_count=3, moves=12, closed=nodes, waiting="n1 was added"
@@ -132,7 +125,7 @@ def test_status_shows_the_answer_and_the_closed_nodes(api):  # noqa: F811  # the
     ) in status()
 
 
-def test_status_says_why_no_node_could_go(api):  # noqa: F811  # the fixture
+def test_status_says_why_no_node_could_go(api):  # the fixture
     node = StayingNode(name="n2", reason="pdb", pod="logs/agent", message="it allows 0")
     found = ConsolidationReport(at=NOW, mode="observe", staying=(node,), staying_by_reason={"pdb": 2, "margin": 1})
     api.answers["deschedulerreports"] = {"status": REPORT | {"consolidation": encode_consolidation(found)}}
@@ -154,16 +147,6 @@ class Consolidating(FakeInstallation):
         return super().request(method, path.replace("policies", "policys"), query=query, **options)
 
 
-def node_pool(**disruption):
-    return raw_object("karpenter.sh/v1", "NodePool", "general") | {"spec": {"disruption": disruption}}
-
-
-def autoscaler(*args):
-    container = {"name": "main", "image": "registry.invalid/cluster-autoscaler:v1.37.0", "args": list(args)}
-    raw = raw_object("apps/v1", "Deployment", "cluster-autoscaler", namespace="kube-system")
-    return raw | {"spec": {"template": {"spec": {"containers": [container]}}}}
-
-
 def other_descheduler(point, plugin, **args):
     profile = {"pluginConfig": [{"name": plugin, "args": args}], "plugins": {point: {"enabled": [plugin]}}}
     policy = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]}
@@ -172,7 +155,6 @@ def other_descheduler(point, plugin, **args):
 
 
 TAINTS = "deschedule", "RemovePodsViolatingNodeTaints"
-FINE = "No problems found."
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.bayplan.explain.test_command import explain
+from tests.bayplan.explain.commands import explain
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered

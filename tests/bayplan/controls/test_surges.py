@@ -10,9 +10,8 @@ from bayplan.cli import main
 from extender.page.timeline import describe_record
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged, timestamp
-from tests.bayplan.explain.test_command import POLICY
-from tests.descheduler.moves.surge.test_whole_cycles import unready
-from tests.descheduler.moves.surge.test_workloads import autoscale
+from tests.bayplan.explain.commands import POLICY
+from tests.descheduler.moves.surge.steps import autoscale, unready
 from tests.descheduler.surging import layout, pods, single, surge
 from tests.released.running import Cluster
 from tests.sources.http_fake import serve

@@ -10,8 +10,8 @@ from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import DO_NOT_DISRUPT, SCALE_DOWN_DISABLED
 from simulator.kube.objects import merged
 from sources.kube.api import Forbidden
-from tests.bayplan.controls.test_closed_nodes import FINE, OTHER, autoscaler, closed, node_pool
-from tests.bayplan.doctor.test_drains import CONFIGURATION, Draining
+from tests.bayplan.controls.closed_nodes import FINE, OTHER, autoscaler, closed, node_pool
+from tests.bayplan.doctor.drains_installation import CONFIGURATION, Draining
 from tests.builders import NOW
 from tests.manifests import LAYOUTS, rendered
 from tests.raw import owner_reference, raw_object, raw_pod

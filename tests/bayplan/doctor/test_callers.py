@@ -9,7 +9,7 @@ import pytest
 from bayplan.doctor.caller_peers import CallPaths, propose_peers
 from sources.kube.api import NotFound
 from sources.kube.extender_proxy import AdminPage
-from tests.bayplan.doctor.test_drains import Draining
+from tests.bayplan.doctor.drains_installation import Draining
 from tests.raw import raw_object
 
 CALICO = {"projectcalico.org/IPv4VXLANTunnelAddr": "192.168.7.64"}

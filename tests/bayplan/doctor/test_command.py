@@ -16,8 +16,8 @@ from policies.buoyancy.saturation import Measured
 from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
 from tests import manifests
+from tests.bayplan.cli_page import PAGE, SHARED_OPTIONS, undocumented
 from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
-from tests.bayplan.test_cli_page import PAGE, SHARED_OPTIONS, undocumented
 from tests.builders import NOW
 from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
 from tests.raw import owner_reference, raw_lease, raw_object, raw_pod

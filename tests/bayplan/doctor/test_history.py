@@ -12,10 +12,10 @@ from sources.signals.reader import Inventory
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests import recordings
-from tests.bayplan.explain.test_command import explain
+from tests.bayplan.explain.commands import explain
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.extender.scores.test_ranking import BY_DAY
-from tests.sources.signals.test_history import POLICY, Prometheus
+from tests.extender.scores.ranked import BY_DAY
+from tests.sources.signals.history_fake import POLICY, Prometheus
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from bayplan.doctor.findings import DoctorResult, error, warning
 from bayplan.doctor.repeats import say_once
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
-from tests.bayplan.doctor.test_steering import Steered
+from tests.bayplan.doctor.webhook_installation import Steered
 from tests.bayplan.fake_installation import FRESH, PLANS, FakeInstallation
 from tests.builders import NOW
 from tests.raw import raw_namespace

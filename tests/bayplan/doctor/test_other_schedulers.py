@@ -10,7 +10,7 @@ from bayplan.cli import main
 from bayplan.cluster.schedulers import GKE_SCHEDULER
 from bayplan.doctor.command import CHECKS
 from sources.kube.api import ApiResponse
-from tests.bayplan.assess.test_layout import workload
+from tests.bayplan.assess.objects import workload
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.raw import raw_pod
 

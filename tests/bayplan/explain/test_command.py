@@ -5,9 +5,7 @@ from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from bayplan.explain import command
 from bayplan.explain.printing import sparkline
 from policies.values.cluster import WorkloadRef
@@ -20,35 +18,20 @@ from policies.values.sightings import Sightings, sighting_key
 from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import Cause, Surge, SurgePhase
 from simulator.kube.objects import merged, timestamp
-from sources.kube.api import ApiResponse, Forbidden, NotFound
+from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.leases import encode_pause
 from sources.kube.report.misplaced_since import MISPLACED_SINCE, encode_sightings
 from sources.snapshots.snapshot import Snapshot, write_snapshot
+from tests.bayplan.explain.commands import OWN, POLICY, Api, explain
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.descheduler.site import Site
 from tests.policies.rules.worlds import make_record
 from tests.policies.situations import make_candidate
 from tests.raw import raw_pdb, raw_workload
 from tests.sources.http_fake import HttpFake, serve
 
-OWN = "bayplan-system"
-POLICY = """
-apiVersion: bayplan.dev/v1alpha1
-kind: Policy
-signals:
-  prometheus: {url: "http://prometheus.monitoring:9090"}
-  resources: {cpu: {node: a, age: b, pod: c, podAge: d, podPer: allocatable, additive: true}}
-plan: {solver: repaired, timeLimit: 5s}
-"""
 MOVED = Verification(landing=Landing.MOVED, node="n2", before={"headroom": -0.1}, after={"headroom": 0.3})
 RECORD = make_record(state=RecordState.ACCEPTED, ago=5000, reason="makes room", verification=MOVED)
-
-
-def explain(*arguments, code=0):
-    result = CliRunner().invoke(main, ["explain", *arguments], catch_exceptions=False)
-    assert result.exit_code == code, result.output
-    return result.output
 
 
 @pytest.fixture
@@ -186,24 +169,6 @@ def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(sa
 )
 def test_a_wrong_name_is_a_usage_error(saved, arguments, words):
     assert words in explain(*arguments.split(), *saved(), code=2)
-
-
-class Api:
-    """The simulated API server, with scripted answers for paths that contain a word."""
-
-    def __init__(self):
-        self.server, self.asked = Site(place=lambda _pod: None).server, []
-        self.answers = {"configmaps": {"data": {"policy.yaml": POLICY}}, "services": Forbidden(403), "events": {}}
-
-    def request(self, method, path, **options):
-        """Answer a read."""
-        assert method == "GET" or path.endswith("subjectaccessreviews")  # a review stores nothing
-        self.asked.append((path, options.get("query") or {}))
-        found = next((one for word, one in self.answers.items() if word in path), None)
-        if isinstance(found, Exception):
-            raise found
-        found = found(options["body"]) if callable(found) else found
-        return self.server.request(method, path, **options) if found is None else ApiResponse(200, found)
 
 
 @pytest.fixture

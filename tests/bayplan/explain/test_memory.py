@@ -10,8 +10,8 @@ from policies.model.loading import dump
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
 from sources.prometheus.responses import SourceTimedOut
-from tests.scenarios.drains.test_views import Desk
-from tests.scenarios.load.test_memory import trial
+from tests.scenarios.drains.views import Desk
+from tests.scenarios.load.full_memory import trial
 
 
 @pytest.fixture(scope="module")

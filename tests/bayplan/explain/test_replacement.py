@@ -3,8 +3,8 @@
 import yaml
 
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.bayplan.explain.test_command import POLICY, explain
-from tests.policies.feasibility.test_replacement import BY_HOST, SPOT, cluster_of, container, replica_set, running
+from tests.bayplan.explain.commands import POLICY, explain
+from tests.policies.feasibility.templates import BY_HOST, SPOT, cluster_of, container, replica_set, running
 
 
 def test_the_replacement_has_a_section(tmp_path, monkeypatch):

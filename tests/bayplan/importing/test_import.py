@@ -1,59 +1,37 @@
 """`bayplan policy import`: the forms in which people keep a policy, and what becomes of each setting."""
 
 import json
-from pathlib import Path
 
 import pytest
 import yaml
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from bayplan.exits import Exit
 from policies.model.document import parse_yaml_document
-from policies.model.loading import load
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.services import SimulatedDescheduler, policy_file
+from tests.bayplan.importing.descheduler_policies import (
+    HEAD,
+    HIGH,
+    LOW,
+    NEARLY_EMPTY,
+    RESTARTS,
+    SIMPLE,
+    SPREAD,
+    TAINTS,
+    THRESHOLDS,
+    TOTAL,
+    VALUES,
+    imported,
+    plain,
+    profile,
+    run,
+)
 
-TAINTS, RESTARTS = "RemovePodsViolatingNodeTaints", "RemovePodsHavingTooManyRestarts"
-SPREAD, LOW = "RemovePodsViolatingTopologySpreadConstraint", "LowNodeUtilization"
-HIGH, NEARLY_EMPTY = "HighNodeUtilization", {"thresholds": {"cpu": 20}}
-BALANCE = {SPREAD, LOW, HIGH, "RemoveDuplicates"}
-HEAD = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy"}
-THRESHOLDS = {"thresholds": {"cpu": 20}, "targetThresholds": {"cpu": 52.5}}
 WEB = {"matchLabels": {"app": "web"}}
-TOTAL = "maxNoOfPodsToEvictTotal"
-
-
-def profile(name="default", **plugins):
-    points = {"balance": [*plugins.keys() & BALANCE], "deschedule": [*plugins.keys() - BALANCE - {"DefaultEvictor"}]}
-    return {
-        "name": name,
-        "pluginConfig": [{"name": plugin, "args": args} for plugin, args in plugins.items()],
-        "plugins": {point: {"enabled": sorted(names) or None} for point, names in points.items()},
-    }
-
-
-def plain(*profiles, **top):
-    return HEAD | top | {"profiles": list(profiles)}
 
 
 def wrapped(kind, **fields):
     return {"apiVersion": "example.com/v1", "kind": kind, "metadata": {"name": "descheduler"}} | fields
-
-
-def run(*documents, flags=(), encoding="utf-8"):
-    text = "\n---\n".join(one if isinstance(one, str) else yaml.safe_dump(one) for one in documents)
-    Path("old.yaml").write_text(text, encoding=encoding)
-    return CliRunner().invoke(main, ["policy", "import", "old.yaml", *flags], catch_exceptions=False)
-
-
-def imported(*documents, **options):
-    """Return the policy as written and as loaded, and the report with single spaces."""
-    result = run(*documents, **options)
-    assert result.exit_code == 0, result.stderr
-    policy = load(result.stdout, file="new.yaml").policy
-    assert policy.eviction.mode == "observe"
-    return yaml.safe_load(result.stdout), policy, " ".join(result.stderr.split())
 
 
 @pytest.fixture(autouse=True)
@@ -61,8 +39,6 @@ def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
 
-SIMPLE = plain(profile(**{TAINTS: None}))
-VALUES = {"deschedulerPolicy": {"profiles": SIMPLE["profiles"]}}
 CONFIG_MAP = wrapped("ConfigMap", data={"policy.yaml": yaml.safe_dump(SIMPLE)})
 FLUX = {"chart": {"spec": {"chart": "descheduler", "version": "0.33.0"}}}
 

@@ -9,7 +9,7 @@ import yaml
 
 from bayplan.importing.finding import find_policies
 from bayplan.importing.translation import translate
-from tests.bayplan.importing.test_import import (
+from tests.bayplan.importing.descheduler_policies import (
     HIGH,
     LOW,
     NEARLY_EMPTY,

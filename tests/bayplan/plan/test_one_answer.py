@@ -12,7 +12,7 @@ from bayplan.assess import fewer_nodes
 from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.bayplan.cluster.test_installed_policy import QUICK_START, answer, bayplan, site  # noqa: F401  # a fixture
+from tests.bayplan.cluster.quick_start import QUICK_START, answer, bayplan
 from tests.builders import NOW
 from tests.descheduler.consolidation.clusters import cluster_of
 from tests.raw import raw_dump, raw_node, raw_object, raw_workload
@@ -24,7 +24,7 @@ SCORED = {name: NodeStanding(node=name, confidence=Confidence.FULL, scores={"cpu
 
 
 @pytest.fixture
-def cluster(site):  # noqa: F811  # the fixture
+def cluster(site):  # the fixture
     return site
 
 

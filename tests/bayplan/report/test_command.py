@@ -12,7 +12,7 @@ from policies.values.totals import DAY, Figure
 from sources.kube.api import NotFound
 from sources.kube.decode.fields import rfc3339
 from sources.kube.report.totals import DAILY_TOTALS
-from tests.bayplan.explain.test_command import Api
+from tests.bayplan.explain.commands import Api
 from tests.builders import NOW
 from tests.descheduler.cycles import hot
 from tests.descheduler.site import OWN

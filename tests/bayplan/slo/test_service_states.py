@@ -17,14 +17,14 @@ from policies.values.service_states import describe_service
 from simulator.kube.objects import merged
 from simulator.prometheus import SimulatedPrometheus
 from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
-from tests.bayplan.explain.test_command import Api, explain
-from tests.bayplan.status.test_command import CRON_JOB, REPORT, listed, status
+from tests.bayplan.explain.commands import Api, explain
+from tests.bayplan.status.installation import CRON_JOB, REPORT, listed, status
 from tests.builders import NOW
 from tests.policies.rules.worlds import make_record
 from tests.raw import raw_workload
 from tests.reported_services import EVIDENCE, KNOWN, WEB, WEB_TEXT
 from tests.scenarios.recommended import RecommendedShop
-from tests.scenarios.slo.test_latency_annotation import LINE, crowd
+from tests.scenarios.slo.services import LINE, crowd
 
 
 def report(api, known):

@@ -17,8 +17,8 @@ from policies.values.tolerances import NO_TOLERANCES
 from simulator.kube.objects import merged
 from sources.snapshots.reading import parse_snapshot
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
+from tests.bayplan.assess.clusters import NODES, cluster_of, listed
 from tests.bayplan.assess.drawn_clusters import App
-from tests.bayplan.assess.test_command import NODES, cluster_of, listed
 
 LINE = "p99 <= 250ms"
 POLICY = load_preset("recommended-v2").policy

@@ -1,17 +1,14 @@
 """`bayplan status` on a simulated cluster, and on one that is broken, absent or partly forbidden."""
 
 import json
-from contextlib import closing, nullcontext
+from contextlib import closing
 from dataclasses import replace
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from bayplan.exits import Exit
 from bayplan.explain.inputs import LiveInputs
 from bayplan.explain.load import LoadReader
-from bayplan.status.printing import MOST_LINES
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
@@ -24,7 +21,8 @@ from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import encode_pause
 from sources.kube.listing import LEADER
-from tests.bayplan.explain.test_command import OWN, Api
+from tests.bayplan.explain.commands import OWN
+from tests.bayplan.status.installation import CRON_JOB, DEPLOYMENT, REPORT, listed, status
 from tests.builders import NOW
 from tests.manifests import DEPLOY, documents, rendered
 from tests.policies.rules.worlds import make_record
@@ -32,47 +30,9 @@ from tests.raw import raw_lease, raw_namespace, raw_workload
 from tests.recordings import cluster, policy, policy_text, record
 from tests.reported_totals import month, report_with
 
-POD = {"spec": {"containers": [{"name": "descheduler"}]}}
-CRON_JOB = {"metadata": {"name": "d"}, "spec": {"schedule": "*/5 * * * *", "jobTemplate": {"spec": {"template": POD}}}}
-DEPLOYMENT = {"metadata": {"name": "d"}, "spec": {"replicas": 2, "template": POD}, "status": {"readyReplicas": 1}}
-REPORT = {
-    "state": "acting",
-    "cause": "eviction.mode is enforce",
-    "staleAt": rfc3339(NOW + 600),
-    "lastRun": {"at": rfc3339(NOW - 20), "summary": "0 of 0 evictable"},
-}
-
-
-def listed(*items):
-    return {"metadata": {}, "items": list(items)}
-
 
 def denied(verb, resource):
     return Forbidden(403, message=f'{resource} is forbidden: User "v" cannot {verb} resource "{resource}" in API group')
-
-
-@pytest.fixture
-def api(monkeypatch):
-    """Serve a healthy installation of the descheduler alone, as a CronJob."""
-    made = Api()
-    made.answers |= {
-        "/version": {},
-        "cronjobs": listed(CRON_JOB),
-        "configmaps": {"data": {"policy.yaml": "preset: standalone"}},
-        "deschedulerreports": {"status": REPORT},
-    }
-    monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
-    monkeypatch.setattr("bayplan.status.command.cluster_connection", lambda _: nullcontext(made))
-    return made
-
-
-def status(*options, code=0):
-    result = CliRunner().invoke(main, ["status", *options], catch_exceptions=False)
-    assert result.exit_code == code, result.output
-    if options:
-        return json.loads(result.output)
-    assert len(result.output.partition("\nWhat may act")[0].splitlines()) <= MOST_LINES
-    return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
 
 
 def put_moves(api, **moves):

@@ -15,6 +15,7 @@ from policies.values.messages import RemarkCause
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.fake_installation import FRESH, FakeInstallation
+from tests.bayplan.status.idle_workloads import TEMPLATES, without_pods
 from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod
@@ -72,29 +73,6 @@ def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metr
     assert ("without checking the kubelets' certificates" in idle["message"]) == ("unverified" in idle["command"])
     assert idle["command"].startswith("helm upgrade mine ")
     assert idle["command"].endswith(f"{SWITCH} --set {flags}")
-
-
-def without_pods(kind, owner=None):
-    """Return a workload that names the second scheduler."""
-    labels, batch = {"app": "web"}, kind.endswith("Job")
-    pod = {"schedulerName": "bayplan-scheduler", "containers": [{"name": "web", "image": "web"}]}
-    pod["restartPolicy"] = "Never" if batch else "Always"
-    spec = {"template": {"metadata": {"labels": labels}, "spec": pod}}
-    spec |= {} if batch else {"selector": {"matchLabels": labels}}
-    owners = [{"apiVersion": "apps/v1", "kind": owner, "name": "web", "uid": "1"}] * bool(owner)
-    return {
-        "apiVersion": "batch/v1" if batch else "apps/v1",
-        "kind": kind,
-        "metadata": {"name": "web", "namespace": "shop", "ownerReferences": owners},
-        "spec": {"schedule": "@daily", "jobTemplate": {"spec": spec}} if kind == "CronJob" else spec,
-    }
-
-
-TEMPLATES = [  # a kind, and its owner's
-    *((kind, None) for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job")),
-    ("ReplicaSet", "Rollout"),
-    ("ReplicaSet", "Deployment"),
-]
 
 
 @pytest.mark.parametrize(("kind", "owner"), TEMPLATES)

@@ -12,11 +12,11 @@ from descheduler.reporting.reporter import MOST_NODES
 from policies.model.loading import load
 from sources.kube.api import NotFound
 from sources.kube.decode.fields import rfc3339
-from tests.bayplan.explain.test_command import Api, explain
-from tests.bayplan.status.test_command import REPORT, listed, status
+from tests.bayplan.explain.commands import Api, explain
+from tests.bayplan.status.installation import REPORT, listed, status
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.deploy.test_crds import complaints, schema
-from tests.descheduler.reporting.test_reporting import result
+from tests.deploy.schemas import complaints, schema
+from tests.descheduler.builders import result
 from tests.raw import raw_node, raw_workload
 from tests.sources.kubelet.fake import SHORT_POLICY, Cgroup, FakeKubelet, FakeKubelets
 

@@ -13,7 +13,6 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.exits import Exit
 from sources.recordings import reading
-from tests.bayplan.test_live_snapshot import api_server, kubeconfig  # noqa: F401  # fixtures
 from tests.recordings import PODS, SLO, VALUES, cluster, policy_text, record
 from tests.sources.http_fake import HttpFake, Reply, serve
 
@@ -190,7 +189,7 @@ def test_bad_input_ends_with_its_code(line, code, message):
     assert message in bayplan(line, code=code).stderr
 
 
-def test_record_keeps_annotations_out_and_prints_the_masked_names_of_the_policy(kubeconfig):  # noqa: F811
+def test_record_keeps_annotations_out_and_prints_the_masked_names_of_the_policy(kubeconfig):
     prometheus, line = HttpFake(), f"record r.jsonl --past 1m --policy new.yaml --kubeconfig {kubeconfig}"
     with serve(prometheus):
         Path("new.yaml").write_text(policy_text(signals={"prometheus": {"url": prometheus.url}}, slos=[SLO]))
@@ -204,7 +203,7 @@ def test_record_keeps_annotations_out_and_prints_the_masked_names_of_the_policy(
     assert f'"{tokens["app"]}":"{tokens["web"]}"' in Path("r.jsonl").read_text()
 
 
-def test_record_takes_the_policy_of_the_cluster_by_default(api_server, kubeconfig):  # noqa: F811
+def test_record_takes_the_policy_of_the_cluster_by_default(api_server, kubeconfig):
     prometheus, line = HttpFake(), f"record r.jsonl --past 1m --kubeconfig {kubeconfig}"
     path = "/api/v1/namespaces/bayplan-system/configmaps/bayplan-policy"
     assert "cannot be read from ConfigMap bayplan-system/bayplan-policy" in bayplan(line, code=Exit.USAGE).stderr

@@ -8,7 +8,7 @@ from policies.values.pods import SCALE_DOWN_DISABLED, SpreadConstraint
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from tests.builders import GIB, make_node, make_resources
 from tests.descheduler.consolidation.clusters import ANY_POD, HOST, ZONE, cluster_of, find, nodes_after, selector, term
-from tests.descheduler.consolidation.test_no_trouble import NO_MARGIN, ONLY_N1, SIGNALS, loads, preferring, zones
+from tests.descheduler.consolidation.surroundings import NO_MARGIN, ONLY_N1, SIGNALS, loads, preferring, zones
 
 GPU = "nvidia.com/gpu"
 KEPT = {"annotations": {SCALE_DOWN_DISABLED: "true"}}

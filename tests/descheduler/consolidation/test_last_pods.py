@@ -26,7 +26,7 @@ from tests.descheduler.consolidation.clusters import (
     term,
     under_karpenter,
 )
-from tests.descheduler.consolidation.test_no_trouble import ONLY_N1, preferring, zones
+from tests.descheduler.consolidation.surroundings import ONLY_N1, preferring, zones
 from tests.manifests import DEPLOY, documents
 
 LEAVE = {"consolidation": {"lastPods": "leave", "margin": 0}}

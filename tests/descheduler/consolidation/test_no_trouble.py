@@ -2,20 +2,17 @@
 
 from dataclasses import replace
 
-import numpy as np
 import pytest
 
 from descheduler.consolidation.recheck import check_moves
-from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
-from policies.buoyancy.expected_use import HISTORY_POINTS, ReplicaUse
+from descheduler.plans.measurements import NOTHING_MEASURED
 from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.consolidation import Move
 from policies.values.evictions import Landing
 from policies.values.handover import DELETION_CANDIDATE
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
+from policies.values.pods import Constraints, SpreadConstraint, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
-from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import TEMPLATE_HASH
 from policies.values.templates import PodTemplate
 from tests.builders import NOW, make_pod
@@ -33,33 +30,9 @@ from tests.descheduler.consolidation.clusters import (
     selector,
     term,
 )
-from tests.descheduler.site import CPU
+from tests.descheduler.consolidation.surroundings import NO_MARGIN, ONLY_N1, SIGNALS, loads, preferring, zones
 
-SIGNALS = {"resources": {"cpu": CPU}}
-ONLY_N1 = {"only": frozenset({"n1"})}
 THREE = {"n1": "web", "n2": "web", "n3": "web"}
-NO_MARGIN = {"margin": 0}
-
-
-def zones(**zone_of):
-    return {name: {"labels": {ZONE: zone}} for name, zone in zone_of.items()}
-
-
-def preferring(**preferences):
-    return {"constraints": Constraints(preferences=Preferences(**preferences))}
-
-
-def loads(scores, *, now=None, peak=None):
-    """Return CPU scores by node. With `now` and `peak`, each replica of `web` uses that many cores."""
-    standings = {
-        node: NodeStanding(node=node, confidence=Confidence.FULL, filter_buoyancy=1 - score, scores={"cpu": score})
-        for node, score in scores.items()
-    }
-    if now is None:
-        return LoadMeasurements(standings=standings)
-    history = np.array([[peak, *[now] * (HISTORY_POINTS - 1)]])
-    replicas = {"cpu": ReplicaUse.of({"default/web-rs": 0}, np.array([now]), history)}
-    return LoadMeasurements(standings=standings, replicas=replicas)
 
 
 @pytest.mark.parametrize(("peak", "nodes"), [(1.6, 1), (1.9, 0)])

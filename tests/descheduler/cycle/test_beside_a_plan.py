@@ -15,8 +15,8 @@ from simulator.kube.faults import Before, Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.acts import EVICTIONS, RECORDS
 from tests.descheduler.builders import make_policy
-from tests.descheduler.cycle.test_expected_overload import site_of
-from tests.descheduler.cycle.test_swapping import NODES, PODS
+from tests.descheduler.cycle.daily_load import site_of
+from tests.descheduler.cycle.swap_cluster import NODES, PODS
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import WIDE
 from tests.descheduler.surging import layout, single

@@ -14,9 +14,9 @@ from simulator.kube.objects import Failure, timestamp
 from simulator.kube.rbac import Grant, Rights
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import hot
-from tests.descheduler.moves.test_controls import forbid_leases, kill_extender, pause, reject
-from tests.descheduler.process.test_process_running import runner
+from tests.descheduler.process.parts import runner
 from tests.descheduler.site import CPU, OWN, Site, policy
+from tests.descheduler.stops import forbid_leases, kill_extender, pause, reject
 from tests.raw import raw_namespace, raw_node
 
 

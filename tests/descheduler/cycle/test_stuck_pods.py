@@ -6,42 +6,15 @@ from descheduler.reporting.decisions import DecisionKind
 from policies.scope import steered_nodes
 from policies.values.status import State
 from simulator.kube.objects import merged, timestamp
-from tests.descheduler.builders import make_policy
+from tests.descheduler.cycle.stuck_pods import add, alone, crash, fail
 from tests.descheduler.cycles import eviction_times, refusals
-from tests.descheduler.site import EXTENDER, OWN, WIDE, Site
+from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, single, surge
-from tests.raw import raw_pdb, raw_pod
+from tests.raw import raw_pdb
 
-CRASHING = {"restartCount": 7, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
 RESTARTS = {"tooManyRestarts": {"threshold": 5}}
 TOO_OLD = {"podLifetime": {"olderThan": "30m"}}
 FAILED = {"failedPods": {"olderThan": "10m"}}
-
-
-def alone(rules, **eviction):
-    eviction = {"mode": "enforce", "limits": WIDE} | eviction
-    site = Site(policy=make_policy(signals={"source": "none"}, rules=rules, eviction=eviction))
-    site.server.remove("leases", EXTENDER, OWN)
-    site.signals = None
-    return site
-
-
-def add(site, name, *nodes):
-    site.add(name, *nodes)
-    for pod in site.server.all("pods"):
-        site.edit("pods", pod["metadata"]["name"], {"spec": {"schedulerName": "default-scheduler"}})
-
-
-def crash(site, *names):
-    unready = {"type": "Ready", "status": "False", "lastTransitionTime": timestamp(site.clock.now())}
-    status = {"conditions": [unready], "containerStatuses": [{"name": "main", **CRASHING}]}
-    for name in names:
-        site.edit("pods", name, {"status": status})
-
-
-def fail(site, *names, workload="web"):
-    for name in names:
-        site.server.put(raw_pod(name, workload=workload, patch={"status": {"phase": "Failed", "conditions": []}}))
 
 
 def pods_of(site, app):

@@ -14,16 +14,14 @@ from policies.values.pods import NO_EVICT
 from simulator.kube.objects import merged
 from tests.builders import make_pod
 from tests.descheduler.builders import make_policy
-from tests.descheduler.cycle.test_expected_overload import site_of
+from tests.descheduler.cycle.daily_load import site_of
+from tests.descheduler.cycle.swap_cluster import NODES, PODS
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import CPU
 from tests.policies.eviction.scenes import scene
 from tests.policies.plans.making import make_entry
 from tests.policies.situations import make_record
 from tests.raw import raw_node
-
-NODES = {"n1": 1.1, "n2": 0.65, "n3": 0.88}
-PODS = {"big": ("n1", 1.5), "small": ("n2", 0.5), "middle": ("n2", 0.65)}
 
 
 def requested(site):

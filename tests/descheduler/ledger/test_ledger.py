@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from descheduler.ledger import store as ledger
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
+from descheduler.ledger.store import LedgerUnreadable
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
 from simulator.clock import START, ManualClock
 from simulator.kube.faults import After, Before, Fail, LostAnswer, LostRequest, Unconnected
@@ -18,19 +18,10 @@ from simulator.kube.server import ApiServer
 from sources.kube import api
 from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
+from tests.descheduler.ledger.stores import keeper, write
 
 RECORDS = "*/evictionrecords*"
 UNKNOWN = EvictionAnswer(AnswerKind.UNKNOWN, "2 s passed")
-
-
-def keeper(server: ApiServer, writer: str = "a") -> LedgerStore:
-    """Return the ledger's keeper in one process."""
-    return LedgerStore(server.connect(writer), namespace="bayplan-system", writer=writer, clock=server.clock)
-
-
-def write(keeper: LedgerStore, name: str = "uid-web-0", state: RecordState = RecordState.INTENT) -> EvictionRecord:
-    """Write a record and return it."""
-    return keeper.write(make_record(), name=name, state=state)
 
 
 def runs(answer: bool | None) -> Callable[[EvictionRecord], bool | None]:  # noqa: FBT001  # what it answers

@@ -7,7 +7,7 @@ from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from policies.values.evictions import Landing, RecordState, Verification
 from simulator.kube.faults import Unconnected
 from tests.descheduler.builders import make_record
-from tests.descheduler.ledger.test_ledger import keeper, write
+from tests.descheduler.ledger.stores import keeper, write
 
 OLD = 110
 

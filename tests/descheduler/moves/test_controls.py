@@ -1,46 +1,17 @@
 """A pause, a rejected policy and a dead extender each stop the next eviction, single or of a plan."""
 
-import math
-
 import pytest
 
 from descheduler.plans.requests import FAILURE, PlanRequest
-from policies.values.controls import Pause
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Fail
-from simulator.kube.objects import Failure, timestamp
+from simulator.kube.faults import After
 from sources.kube import leases
+from tests.descheduler.calls import at_call, calls_of_a_cycle, scene
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import attempts, released, started, two_victims
-from tests.descheduler.site import EXTENDER, OWN
-from tests.descheduler.test_every_call import at_call, calls_of_a_cycle, scene
-from tests.descheduler.test_meanwhile import BUSY
-
-
-def pause(site):
-    site.server.put(leases.encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
-
-
-def reject(site):
-    site.rejection = "eviction.pasued: unknown field"
-
-
-def heartbeat(site, *, age=0, schedulers=None):
-    lease = site.server.find("leases", EXTENDER, OWN)
-    lease["spec"] |= {"renewTime": timestamp(site.server.now() - age), "leaseDurationSeconds": 6}
-    lease["metadata"]["annotations"] = {} if schedulers is None else {leases.SCHEDULERS: schedulers}
-    site.server.put(lease)
-
-
-def kill_extender(site):
-    heartbeat(site, age=7)
-
-
-def forbid_leases(site):
-    fault = Fail(Failure(403, "Forbidden", "no right"))
-    site.server.faults.add(fault, method="GET", path="*/leases", times=math.inf)
-
+from tests.descheduler.site import OWN
+from tests.descheduler.stops import BUSY, forbid_leases, heartbeat, kill_extender, pause, reject
 
 HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extender, "unreadable": forbid_leases}
 

@@ -13,7 +13,7 @@ from simulator.scheduling.extenders import ExtenderError, WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
 from simulator.services import OWN, own_pod
 from sources.kube.api import ApiResponse, Unreachable
-from tests.descheduler.process.test_process import PolicyInMemory
+from tests.descheduler.process.parts import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
 
 TICK: Final = 0.1

@@ -13,9 +13,9 @@ from hypothesis import strategies as st
 from simulator.kube.faults import Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
 from tests.depth import depth
+from tests.descheduler.calls import Killed, asked_twice, uid_of
 from tests.descheduler.cycles import most_within
 from tests.descheduler.plans.site import Site, plan_policy
-from tests.descheduler.test_every_call import Killed, asked_twice, uid_of
 from tests.raw import raw_node, raw_pdb, raw_pod
 
 WINDOW: Final = 600.0

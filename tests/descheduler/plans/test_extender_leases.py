@@ -7,16 +7,8 @@ from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
+from tests.descheduler.plans.leases import OWN, renew
 from tests.raw import raw_lease
-
-OWN = "bayplan-system"
-
-
-def renew(server: ApiServer, name: str = "one", *, plan: str = "", dropped: str = "", at: float = 0.0) -> None:
-    notes = {"bayplan.dev/plan": plan, "bayplan.dev/plan-dropped": dropped}
-    lease = raw_lease(f"bayplan-extender-{name}", renewTime=str(at))
-    lease["metadata"]["annotations"] = notes
-    server.put(lease)
 
 
 def test_other_leases_are_no_replicas(server: ApiServer, replicas: Replicas) -> None:

@@ -25,7 +25,7 @@ from sources.kube.informers import ObjectChange
 from sources.signals.reader import Inventory
 from tests.descheduler.plans.site import OWN, Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, attempts, in_phase, started
-from tests.descheduler.process.test_process import PolicyInMemory
+from tests.descheduler.process.parts import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
 from tests.manifests import rights
 from tests.sources.waiting import eventually

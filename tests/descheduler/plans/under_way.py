@@ -60,3 +60,8 @@ def two_victims() -> Site:
 def attempts(site: Site, process: Process) -> PlanLoop:
     """Return the thread's work that takes the requests of a process."""
     return PlanLoop(queue=process.queue, planner=process.planner, policy=lambda: site.loaded, clock=site.clock)
+
+
+def other(site: Site) -> str:
+    """Return the workload whose pod has not been evicted."""
+    return "two" if site.evictions() == ["one-0"] else "one"

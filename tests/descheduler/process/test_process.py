@@ -8,52 +8,20 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
 
-from descheduler.process.service import DeschedulerConfig, NotLeading, Process
+from descheduler.process.service import NotLeading, Process
 from policies.model.loading import LoadedPolicy
-from policies.model.policy import Policy
 from simulator.kube.faults import After, Fail
 from simulator.kube.objects import Failure
 from sources.kube import api
 from sources.signals.probing import Report
-from sources.signals.reader import Inventory
 from tests.descheduler.cycles import hot
-from tests.descheduler.scripted import ScriptedSignals
+from tests.descheduler.process.parts import PolicyInMemory, Signals, setting
 from tests.descheduler.site import OWN, Site, policy
-from tests.manifests import rights
-
-
-@dataclass
-class PolicyInMemory:
-    """A policy that a test exchanges."""
-
-    current: LoadedPolicy
-    trouble: str | None = None
-    reloaded: int = 0
-    rejected: int = 0
-
-    def run(self, stop: threading.Event) -> None:
-        """Wait; a test changes the policy itself."""
-        stop.wait()
-
-
-@dataclass
-class Signals:
-    """Opens scripted readers and remembers for which policy and with which inventory."""
-
-    site: Site
-    opened: list[Policy] = field(default_factory=list)
-    inventory: Callable[[], Inventory] | None = None
-
-    def __call__(self, opened: Policy, inventory: Callable[[], Inventory]) -> ScriptedSignals:
-        """Return the site's signals."""
-        self.opened.append(opened)
-        self.inventory = inventory
-        return self.site.measured()
 
 
 @dataclass
@@ -75,16 +43,6 @@ class Run:
         ):
             detail = json.loads(answer.read())
         return detail
-
-
-def setting(
-    site: Site, *, name: str = "a", chosen: Policy | None = None
-) -> tuple[DeschedulerConfig, PolicyInMemory, Signals]:
-    """Return what a process runs with."""
-    source, signals = PolicyInMemory(LoadedPolicy(policy=chosen or site.policy, hash="first")), Signals(site)
-    api = site.server.connect(name, rights("descheduler"))
-    made = DeschedulerConfig(api=api, policy=source, open_signals=signals, namespace=OWN, holder=name, interval=0.05)
-    return made, source, signals
 
 
 def eventually(met: Callable[[], object]) -> None:

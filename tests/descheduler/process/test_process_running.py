@@ -1,12 +1,11 @@
 """Cycles one after the other: the loop survives a failing cycle, the single run ends with what it knows."""
 
 import math
-import threading
 from dataclasses import replace
 
 import pytest
 
-from descheduler.process.service import CycleRunner, NotLeading
+from descheduler.process.service import NotLeading
 from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
 from simulator.clock import SteppingEvent
@@ -15,22 +14,8 @@ from simulator.kube.objects import Failure
 from sources.kube.api import Forbidden
 from tests.builders import NOW
 from tests.descheduler.cycles import hot
-from tests.descheduler.site import Process, Site, policy
-
-
-def runner(process: Process, *, stop: threading.Event | None = None, interval: float | None = None) -> CycleRunner:
-    """Return what runs the cycles of a process."""
-    site = process.site
-    return CycleRunner(
-        cycle=process.cycle,
-        ledger_store=process.keeper,
-        elector=process.elector,
-        policy=lambda: LoadedPolicy(policy=site.policy, hash="abc"),
-        metrics=process.metrics,
-        clock=site.clock,
-        stop=stop or SteppingEvent(site.clock),
-        interval=interval,
-    )
+from tests.descheduler.process.parts import runner
+from tests.descheduler.site import Site, policy
 
 
 @pytest.mark.slow

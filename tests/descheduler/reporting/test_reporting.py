@@ -4,15 +4,15 @@ import math
 
 import pytest
 
-from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
+from descheduler.reporting.decisions import DecisionKind, EvictionDecision
 from descheduler.reporting.reporter import NAME, Reporter, last_run, updated_totals
 from policies.values.evictions import Landing
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.faults import Before, Fail, Unconnected
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
-from tests.builders import NOW, make_pod
-from tests.descheduler.builders import landed, make_record
+from tests.builders import make_pod
+from tests.descheduler.builders import landed, make_record, result
 
 
 def line(
@@ -21,18 +21,6 @@ def line(
     """Return the decision on one pod."""
     return EvictionDecision(
         kind=kind, rule="buoyancy", trouble="n1 hot", node="n1", pod=make_pod(), rail=rail, message=message
-    )
-
-
-def result(*lines: EvictionDecision, **changes: object) -> CycleResult:
-    """Return a cycle."""
-    return CycleResult(
-        at=NOW,
-        mode="enforce",
-        policy_hash="abc",
-        leading=True,
-        decisions=lines,
-        **changes,  # type: ignore[arg-type]  # any field
     )
 
 

@@ -30,3 +30,14 @@ def make_problem(items: Sequence[Item] = (), sites: Sequence[Site] = (), **chang
         "tiers": 1 + max((item.tier for item in items), default=0),
     }
     return Problem(**(defaults | changes))
+
+
+PAPER = make_problem(
+    [
+        make_item("pod1", node=0, requests=(600, 100, 1)),
+        make_item("pod2", node=1, requests=(400, 100, 1)),
+        make_item("pod3", node=1, requests=(400, 100, 1)),
+        make_item("pod4", requests=(600, 100, 1)),
+    ],
+    [make_site("n1"), make_site("n2")],
+)

@@ -12,10 +12,9 @@ from descheduler.solver.opening import GuardedSolver, in_process, open_solver, o
 from descheduler.solver.problem import Gang, Problem
 from descheduler.solver.solution import Options, Proof, Solution, doing_nothing
 from policies.model.plan import Plan
-from tests.descheduler.solver.builders import make_item, make_problem, make_site
+from tests.descheduler.solver.builders import PAPER, make_item, make_problem, make_site
 from tests.descheduler.solver.programs import write_program
 from tests.descheduler.solver.scripted import ScriptedSolver
-from tests.descheduler.solver.test_oracle import PAPER
 
 QUICK = Options(deterministic=0.2, workers=1)
 

@@ -9,19 +9,9 @@ from descheduler.solver import solution
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, doing_nothing
-from tests.descheduler.solver.builders import make_item, make_problem, make_site
+from tests.descheduler.solver.builders import PAPER
 from tests.descheduler.solver.oracle import allowed_plans, best_plan
 from tests.descheduler.solver.scattered import scattered, scattered_problems
-
-PAPER = make_problem(
-    [
-        make_item("pod1", node=0, requests=(600, 100, 1)),
-        make_item("pod2", node=1, requests=(400, 100, 1)),
-        make_item("pod3", node=1, requests=(400, 100, 1)),
-        make_item("pod4", requests=(600, 100, 1)),
-    ],
-    [make_site("n1"), make_site("n2")],
-)
 
 
 def test_papers_example_moves_one_pod() -> None:

@@ -12,8 +12,8 @@ from extender.http.app import LARGEST_BODY, create_app
 from extender.http.server import DirectWebhooks, ListenerConfig
 from extender.metrics import RequestMetrics
 from tests.extender.fakes import make_state
+from tests.extender.http.server_process import CA, CERTIFICATE, KEY, Process
 from tests.extender.http.small_server import LONGEST
-from tests.extender.http.test_server import CA, CERTIFICATE, KEY, Process
 from tests.sources.waiting import eventually
 
 

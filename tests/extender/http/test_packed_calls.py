@@ -9,28 +9,18 @@ from hypothesis import strategies as st
 from extender.http import codec
 from extender.http.app import VERBS, VerbCall
 from extender.http.packed_calls import filter_packed, score_packed
-from extender.http.packed_names import BETWEEN, IndexedNames, NodeTable
+from extender.http.packed_names import BETWEEN, IndexedNames
 from extender.metrics import RequestMetrics
 from policies.placement.filter import decide_filter
 from policies.placement.prioritize import decide_prioritize
 from tests.extender.fakes import make_judge
+from tests.extender.http.packed_requests import QUIET, packed, table_of
 from tests.policies.placement.cases import fleets, make_standing, make_view, requests
 from tests.policies.placement.planned import BIG, NODES, TIGHT
 from tests.policies.plans.making import look_at, pending
 from tests.raw import raw_pod
 
-QUIET = [make_standing(f"quiet-{'x' * at}") for at in range(30)]
 MANY = [f"ip-10-0-{at // 250}-{at % 250}.region.compute.invalid" for at in range(1500)]
-
-
-def table_of(standings, view):
-    table = NodeTable(one.node for one in standings)
-    table.rate_all(view.ratings)
-    return table
-
-
-def packed(names):
-    return IndexedNames.read(BETWEEN.join(map(str.encode, names)))
 
 
 def body(names, **more):

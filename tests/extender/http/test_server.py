@@ -3,7 +3,6 @@
 import contextlib
 import http.client
 import shutil
-import signal
 import socket
 import ssl
 import subprocess
@@ -15,49 +14,12 @@ from typing import Protocol
 import pytest
 
 from extender.http.server import ExtenderServer, ListenerConfig
+from tests.extender.http.server_process import CA, CERTIFICATE, KEY, ROOT, Process, _free_port
 from tests.extender.http.small_server import Traced
 from tests.sources.waiting import eventually
 
-ROOT = Path(__file__).parents[3]
-TLS = ROOT / "tests" / "sources" / "tls"
 REFUSED = (ssl.SSLError, ConnectionError, http.client.RemoteDisconnected)
 CLIENT_TLS = Path(__file__).parents[1] / "tls"
-CERTIFICATE, KEY, CA = TLS / "server.pem", TLS / "server-key.pem", TLS / "ca.pem"
-
-
-class Process:
-    """One server process and the traces that it leaves."""
-
-    def __init__(self, folder: Path, *files: Path) -> None:
-        self.folder = folder
-        self.port = _free_port()
-        program = Path(__file__).with_name("small_server.py")
-        arguments = [str(self.port), str(folder), *map(str, files)]
-        self._process = subprocess.Popen(
-            [sys.executable, str(program), *arguments], cwd=ROOT, env={"PYTHONPATH": str(ROOT)}
-        )
-        eventually(lambda: self.left("started") and _is_open(self.port))
-
-    def left(self, step: str) -> bool:
-        """Tell whether a step of the application's life was reached."""
-        return (self.folder / step).exists()
-
-    def reached_at(self, step: str) -> float:
-        """Return when a step was reached (monotonic seconds)."""
-        return float((self.folder / step).read_text())
-
-    def terminate(self) -> None:
-        """Send SIGTERM."""
-        self._process.send_signal(signal.SIGTERM)
-
-    def wait(self) -> int:
-        """Wait for the end and return the exit code."""
-        return self._process.wait(timeout=20)
-
-    def kill(self) -> None:
-        """End it in any case."""
-        self._process.kill()
-        self._process.wait()
 
 
 class Start(Protocol):
@@ -284,18 +246,6 @@ def _tls_client(
     if certificate is not None:
         context.load_cert_chain(*certificate)
     return contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=context))
-
-
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-    return port
-
-
-def _is_open(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 def test_what_is_served_is_made_after_the_fork_and_told_of_the_end(tmp_path: Path) -> None:

@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-import numpy as np
 import pytest
 
 from extender.caches import decode_report
@@ -12,26 +11,17 @@ from policies.eviction.context import EvictionContext
 from policies.placement.immovable_pods import Gathering, choose_pinned_node
 from policies.placement.saved_ranking import rank_snapshot
 from policies.scope import kind_of, workload_of
-from policies.values.tolerances import CurvePoint, Service, Tolerances
+from policies.values.tolerances import CurvePoint, Service
 from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
-from tests import recordings
 from tests.builders import NOW, make_cluster, make_resources
-from tests.extender.scores.test_ranking import PAST, POLICY, RESOURCES, Extender, pod
-
-PROTECTING = recordings.policy(signals={"resources": RESOURCES}, rules={"objectives": {"enabled": True}})
-STEADY = dict.fromkeys(PAST, np.ones(HISTORY_POINTS))
-
-
-def tolerances(limits, **changes):
-    services = {workload_of(pod(name)): Service(tolerates=limit) for name, limit in limits.items()}
-    return replace(Tolerances(at=NOW, services=services), **changes)
-
-
-def extender(cpu, limits, *, policy=PROTECTING, past=STEADY, **changes):
-    one = Extender(cpu, past=past, policy=policy)
-    one.board.tolerances = tolerances(limits, **changes)
-    one.board.age(now=NOW)
-    return one
+from tests.extender.scores.ranked import (
+    PAST,
+    POLICY,
+    PROTECTING,
+    extender,
+    pod,
+    tolerances,
+)
 
 
 def test_heavy_pod_avoids_the_emptiest_node_if_it_would_pass_a_residents_limit():

@@ -11,8 +11,8 @@ from simulator.kube.objects import timestamp
 from simulator.kube.rbac import rights_of
 from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.services import policy_file
-from tests.extender.scores.test_polling import FakeSource
-from tests.extender.test_service import OWN, PENDING, POLICY
+from tests.extender.replica_inputs import OWN, PENDING, POLICY
+from tests.extender.scores.polled import FakeSource
 from tests.manifests import rendered
 from tests.raw import raw_lease, raw_node, raw_pod
 from tests.sources.waiting import eventually

@@ -19,8 +19,8 @@ from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED
 from sources.kube.decode.pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.extender.scores.test_ranking import Extender
-from tests.extender.scores.test_ranking import pod as ranked_pod
+from tests.extender.scores.ranked import Extender
+from tests.extender.scores.ranked import pod as ranked_pod
 from tests.policies.situations import make_standing
 from tests.sources.kube.raw import raw_pod
 

@@ -12,9 +12,8 @@ from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from simulator.clock import ManualClock
 from tests.builders import NOW, make_node, make_pod
-from tests.extender.fakes import make_state
-from tests.extender.test_handler import CONGESTED, ONE_VICTIM
-from tests.policies.test_scope import make_record
+from tests.extender.fakes import CONGESTED, ONE_VICTIM, make_state
+from tests.policies.eviction_records import make_record
 
 
 class _Watched:

@@ -17,7 +17,7 @@ from simulator.clock import ManualClock
 from tests.builders import make_pod
 from tests.descheduler.builders import make_record
 from tests.extender.fakes import make_state
-from tests.extender.http.test_packed_calls import QUIET, packed, table_of
+from tests.extender.http.packed_requests import QUIET, packed, table_of
 from tests.policies.placement.cases import make_standing, make_view
 
 NODES = ["n2", "n3", "n4", "n5"]

@@ -15,7 +15,7 @@ from simulator.cluster import deployment
 from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
 from tests.builders import make_node, make_pod
-from tests.policies.placement.test_siblings import prefers_spot
+from tests.policies.preferring import prefers_spot
 
 OWNER = Owner("StatefulSet", "shop")
 FIRST = make_pod("shop-0", node=None, owner=OWNER)

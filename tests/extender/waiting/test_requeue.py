@@ -14,7 +14,7 @@ from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube import faults
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
 from tests.policies.plans.making import make_plan, make_quota
 from tests.raw import raw_pod
 

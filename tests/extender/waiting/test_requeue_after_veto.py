@@ -11,7 +11,7 @@ from simulator.kube.server import ApiServer, NonBlockingApi
 from sources.kube.api import ApiResponse
 from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import make_pod
-from tests.extender.scores.test_polling import make_memory
+from tests.extender.scores.polled import make_memory
 from tests.manifests import NAMESPACE, rendered
 from tests.raw import raw_pod
 

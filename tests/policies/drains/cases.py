@@ -4,9 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from policies.drains.holds import HoldState, next_step
 from policies.drains.surroundings import Surroundings
 from policies.model.policy import Policy
-from policies.values.cluster import Pdb
+from policies.values.cluster import Pdb, Taint
 from policies.values.controls import Controls, Pause
 from policies.values.drains import EvictionHold, HoldPhase, mark_of
 from policies.values.pods import Constraints, PodTerm
@@ -26,6 +27,8 @@ _POLICY = {
     "eviction": {"mode": "enforce"},
     "drains": {"enabled": True},
 }
+GONE = {"pod": None}
+DELETED = {"cluster": {"workloads": {}}}
 
 
 def table(columns, cases):
@@ -101,3 +104,12 @@ RECREATE = {"workload": {"strategy": Strategy(recreate=True)}}
 TWO = {"workload": {"wanted": 2}, "others": [SIBLING]}
 REFUSING = {"pdbs": [make_pdb()]}
 SHORT = {"pdbs": [make_pdb(healthy=1, desired_healthy=2)]}
+
+
+def tainted(*keys):
+    return make_node(taints=tuple(Taint(key, "", "NoSchedule") for key in keys))
+
+
+def hold_step(given):
+    state = HoldState(context=make_context(given), **given.get("state", {}))
+    return next_step(make_hold(**given.get("hold", {})), state)

@@ -6,14 +6,9 @@ import pytest
 
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer, longest_hold, slowdown_of
 from policies.model.drains import Drains
-from policies.values.cluster import Taint
 from policies.values.drains import Drainer
 from tests.builders import NOW, make_node
-from tests.policies.drains.cases import POD, REFUSING, make_context, make_hold, table
-
-
-def tainted(*keys):
-    return make_node(taints=tuple(Taint(key, "", "NoSchedule") for key in keys))
+from tests.policies.drains.cases import POD, REFUSING, make_context, make_hold, table, tainted
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 
 import pytest
 
-from policies.drains.holds import HoldState, as_record, expired_holds, next_step
+from policies.drains.holds import as_record, expired_holds
 from policies.values.controls import Controls
 from policies.values.drains import Drainer, HoldPhase, PassCause
 from policies.values.health import ContainerHealth, PodHealth
@@ -14,7 +14,9 @@ from policies.values.surges import Autoscaler, Cause, Detachment, Strategy
 from tests.builders import NOW
 from tests.policies.drains.cases import (
     BLIND,
+    DELETED,
     EXCLUDED,
+    GONE,
     MARKS,
     PAUSED,
     RECREATE,
@@ -23,7 +25,7 @@ from tests.policies.drains.cases import (
     SIBLING,
     TWO,
     apart,
-    make_context,
+    hold_step,
     make_hold,
     make_pdb,
     replacement,
@@ -34,8 +36,6 @@ from tests.policies.feasibility.places import HOST, ZONE
 
 DAY = 86_400
 KUBECTL, KARPENTER = {"drainer": Drainer.KUBECTL}, {"drainer": Drainer.KARPENTER}
-GONE = {"pod": None}
-DELETED = {"cluster": {"workloads": {}}}
 ON_HOST = {"node": {"cordoned": False}, "pod": {"node_volumes": (NodeVolume(name="data", host_path=True),)}}
 BY_A_RULE = {"pod": {"detached": Detachment(template_hash="abc", move="bayplan-system/uid-web-0")}}
 NO_QUOTA = {"state": {"failure": "no quota"}}
@@ -202,21 +202,16 @@ FIELDS = {
 }
 
 
-def step(given):
-    state = HoldState(context=make_context(given), **given.get("state", {}))
-    return next_step(make_hold(**given.get("hold", {})), state)
-
-
 @table(("given", "expected"), {f"{phase}: {name}": row for phase, rows in STEPS.items() for name, row in rows.items()})
 def test_transition(given, expected):
-    hold = step(given)
+    hold = hold_step(given)
 
     assert fnmatchcase(f"{hold.phase} {hold.cause or ''}".strip() + f": {hold.message}", expected)
 
 
 @table(("given", "expected"), FIELDS)
 def test_fields(given, expected):
-    hold = step(given)
+    hold = hold_step(given)
 
     assert {name: getattr(hold, name) for name in expected} == expected
 

@@ -4,8 +4,17 @@ import pytest
 
 from policies.drains.holds import why_waiting
 from tests.builders import NOW
-from tests.policies.drains.cases import MARKS, POD, make_context, make_hold, replacement, surging
-from tests.policies.drains.test_holds import DELETED, GONE, step
+from tests.policies.drains.cases import (
+    DELETED,
+    GONE,
+    MARKS,
+    POD,
+    hold_step,
+    make_context,
+    make_hold,
+    replacement,
+    surging,
+)
 from tests.policies.eviction.scenes import cases
 
 UNSIZED = {"workload": {"wanted": None}}
@@ -27,7 +36,7 @@ def ready_for(duration):
     }
 )
 def test_fields(given, expected):
-    hold = step(given)
+    hold = hold_step(given)
 
     assert {name: getattr(hold, name) for name in expected} == expected
 

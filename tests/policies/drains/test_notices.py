@@ -11,7 +11,7 @@ from policies.values.drains import Drainer
 from policies.values.pods import Constraints, Owner, Phase, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from tests.builders import NOW, make_node, make_pod, make_workload
-from tests.policies.drains.test_deadlines import tainted
+from tests.policies.drains.cases import tainted
 
 SPOT = {"karpenter.sh/capacity-type": "spot"}
 NOTICE = tainted("aws-node-termination-handler/spot-itn")

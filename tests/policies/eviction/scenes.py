@@ -4,10 +4,11 @@ Unless the row says otherwise, `web-0` runs on n1 as the only replica of `web`, 
 """
 
 from dataclasses import replace
+from typing import Any
 
-from policies.values.evictions import Action, RecordState, Victim, as_evidence
+from policies.values.evictions import Action, Landing, RecordState, Victim, as_evidence
 from policies.values.pods import Phase
-from policies.values.surges import Cause, Surge, SurgePhase
+from policies.values.surges import Autoscaler, Cause, Surge, SurgePhase
 from policies.values.templates import PodTemplate
 from simulator.kube.objects import merged
 from tests.builders import NOW, make_cluster, make_node, make_pod
@@ -29,6 +30,16 @@ REFUSED = {"state": RecordState.REFUSED}
 SURGES = {"eviction": {"surge": {"enabled": True}}}
 WEBHOOK = {"policy": {"steering": {"by": "webhook", "reserveDestination": True}}}
 UNREAD = {"cluster": {"workloads": {}}}
+SHAPE = {f"request.{name}": float(amount) for name, amount in make_pod().requests.amounts.items()}
+RETURNED: dict[str, Any] = {
+    "ago": 3600,
+    "landing": Landing.RETURNED,
+    "landed_on": "n1",
+    "alternatives": ("n2",),
+    "evidence": {"destination.headroom": 0.375, **SHAPE},
+}
+SPARE = make_pod("spare", workload="spare", node="n2", cpu=4000, priority=-10, pauses=True)
+HPA = {"autoscaler_of": lambda _: Autoscaler(name="web", max_replicas=9, memory_ratio=0.6)}
 
 
 def scene(given):

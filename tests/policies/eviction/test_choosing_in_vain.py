@@ -6,19 +6,12 @@ import pytest
 
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Landing
-from tests.builders import NOW, make_node, make_pod
+from tests.builders import NOW, make_node
+from tests.policies.eviction.scenes import RETURNED, SHAPE
 from tests.policies.field_cases.cases import Case, run
 from tests.policies.situations import chosen, make_record, refusals
 
 HOT = {"n1": {"web-0": 1.5, "ds": 2.9}, "n2": {"ds": 1.0}}
-SHAPE = {f"request.{name}": float(amount) for name, amount in make_pod().requests.amounts.items()}
-RETURNED: dict[str, Any] = {
-    "ago": 3600,
-    "landing": Landing.RETURNED,
-    "landed_on": "n1",
-    "alternatives": ("n2",),
-    "evidence": {"destination.headroom": 0.375, **SHAPE},
-}
 ELSEWHERE: dict[str, Any] = RETURNED | {
     "node": "n3",
     "landing": Landing.MOVED,

@@ -12,10 +12,10 @@ from policies.values.pods import Owner
 from policies.values.resources import LabelSelector
 from sources.kube.decode.pods import decode_lean_pod, decode_pod
 from tests.builders import make_cluster, make_node, make_pod
+from tests.policies.eviction.scenes import SPARE
 from tests.policies.situations import chosen, make_policy, make_proposal, make_replicas, make_situation, make_standings
 from tests.raw import raw_pod
 
-SPARE = make_pod("spare", workload="spare", node="n2", cpu=4000, priority=-10, pauses=True)
 VETOED = replace(SPARE, annotations={"bayplan.dev/no-evict": "true"})
 NODES = [make_node("n1"), make_node("n2")]
 POLICY = make_policy(placeholder_room=True)

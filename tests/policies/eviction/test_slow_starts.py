@@ -20,7 +20,7 @@ from policies.values.resources import NOTHING, ContainerRequests, RequestParts
 from policies.values.surges import Cause, Surge, SurgePhase
 from tests.builders import HOUR, NOW, make_pod
 from tests.policies.situations import make_record
-from tests.policies.surge.test_state_machine import UNREADY, state
+from tests.policies.surge.states import UNREADY, state
 
 WITH_INIT = RequestParts(
     containers=(ContainerRequests("fetch", NOTHING, ends=True), ContainerRequests("main", NOTHING))

@@ -1,7 +1,6 @@
 """Where a pod with DRA devices fits, from the objects of a dump."""
 
 import sys
-from collections import defaultdict
 from dataclasses import replace
 
 import pytest
@@ -11,7 +10,6 @@ from policies.consolidation.immovable import ImmovablePods
 from policies.eviction.context import preview_context
 from policies.feasibility.devices import selectors
 from sources.kube.decode.fields import rfc3339
-from sources.snapshots.from_objects import snapshot_from_objects
 from tests.builders import NOW
 from tests.devices import (
     DRIVER,
@@ -24,31 +22,15 @@ from tests.devices import (
     raw_slice,
     raw_taint_rule,
 )
-from tests.policies.feasibility.places import closed, occupied
-from tests.policies.plans.test_unheld import V2
-from tests.raw import raw_node, raw_pod
+from tests.policies.feasibility.device_clusters import GPU, answer, cluster_of
+from tests.policies.plans.waiting_pods import V2
+from tests.raw import raw_pod
 
 OWN, MEMORY = f"device.attributes['{DRIVER}']", f"device.capacity['{DRIVER}'].memory"
 LARGE, SMALL = f"{OWN}.model == 'A-80'", f"{OWN}.model == 'A-40'"
 MIXED = [raw_device(at, memory=40 if at < 2 else 80) for at in range(4)]
 SICK = {"taints": [{"key": "sick", "effect": "NoSchedule"}]}
 ALIKE = {"constraints": [{"matchAttribute": f"{DRIVER}/model"}]}
-GPU = "example.com/gpu"
-
-
-def cluster_of(*objects):
-    by_kind = defaultdict(list)
-    for raw in (raw_node("n1"), raw_node("n2"), raw_class(extendedResourceName=GPU), *objects):
-        by_kind[f"{raw['kind']}.{raw['apiVersion'].rpartition('/')[0]}".rstrip(".")].append(raw)
-    return snapshot_from_objects(dict(by_kind), saved_at=NOW).cluster
-
-
-def answer(*objects, about="new-0"):
-    """Return the other nodes on which a pod fits, or why its devices are not counted."""
-    cluster = cluster_of(*objects)
-    (pod,) = (one for one in cluster.pods.values() if one.name == about)
-    full = closed(pod, occupied(cluster.nodes.values(), cluster.pods.values()))
-    return pod.device_problem or sorted(cluster.nodes.keys() - full.keys() - {pod.node})
 
 
 def old(devices, *held):

@@ -13,9 +13,9 @@ from policies.values.plans import Plan, PlanCondition, PlanPhase
 from policies.values.pods import Constraints, SpreadConstraint
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.feasibility.places import labelled
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.situations import make_candidate, make_record, make_situation
 
 ZONE = "topology.kubernetes.io/zone"

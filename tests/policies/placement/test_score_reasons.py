@@ -3,8 +3,7 @@
 from policies.placement.filter import PlacementView
 from policies.placement.score_reasons import explain_scores
 from policies.placement.siblings import Siblings
-from tests.extender.scores.test_ranking import POLICY, pod
-from tests.extender.scores.test_slo_cost import extender
+from tests.extender.scores.ranked import POLICY, extender, pod
 
 
 def reasons(cpu, limits, *, siblings=(), more=()):

@@ -11,7 +11,8 @@ from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from sources.kube.decode.fields import pod_constraints
 from tests.builders import NOW, make_node, make_pod
-from tests.extender.scores.test_ranking import Extender
+from tests.extender.scores.ranked import Extender
+from tests.policies.preferring import prefers_spot
 
 NODES = ["n1", "n2", "n3", "n4", "unknown"]
 OWN = {"matchLabels": {"app": "shop"}}
@@ -40,11 +41,6 @@ def preferred(kind, selector, key=HOSTNAME):
 def soft_spread(key):
     rule = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "topologyKey": key, "labelSelector": OWN}
     return {"topologySpreadConstraints": [rule]}
-
-
-def prefers_spot():
-    term = {"weight": 1, "preference": {"matchExpressions": [{"key": "spot", "operator": "Exists"}]}}
-    return {"affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}}
 
 
 def test_siblings_count_by_node_and_zone_and_an_unknown_node_has_none():

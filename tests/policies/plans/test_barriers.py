@@ -5,8 +5,8 @@ import pytest
 from policies.plans.barriers import BarrierKind, barriers
 from policies.values.pods import Owner
 from tests.builders import make_cluster, make_node
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.plans.validity import BOTH, allows, situation_of, two_moves
 from tests.policies.situations import make_replicas
 

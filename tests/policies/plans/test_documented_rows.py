@@ -13,8 +13,8 @@ from policies.plans.reservations import node_reservations, plan_victim_uids, rem
 from policies.values.plans import PlanCondition, PlanPhase
 from policies.values.pods import Phase, Pod
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
+from tests.policies.plans.plan_policy import make_plan_policy
 
 TEXT = Path(__file__).with_name("worked_rows.md").read_text(encoding="utf-8")
 

@@ -8,27 +8,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.model.eviction import CoolDown
 from policies.plans.lifecycle import FINISHED_PLANS_KEPT, failed_plan_cool_downs, orphaned_plan_outcome, plans_to_prune
 from policies.plans.pod_tracker import PlanPodTracker, same_for_progress
 from policies.plans.progress import progress
 from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.plans import Plan, PlanCondition, PlanPhase
+from policies.values.plans import Plan, PlanPhase
 from policies.values.pods import Constraints, HostPort, Owner, Phase, Pod
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_resources, make_workload
-from tests.policies.eviction.rails.test_order import make_plan_policy
+from tests.policies.plans.ended_plans import POLICY, VALID, ended
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
 from tests.policies.plans.under_way import ALL_BOUND, BIG_BOUND
 
 PAIR = (WorkloadRef("Deployment", "default", "web"), "n2")
-POLICY = make_plan_policy(eviction={"cool_down": CoolDown(initial=100.0, factor=2.0, max=300.0)})
-VALID = PlanCondition(kind="Validated", met=True)
-
-
-def ended(phase: PlanPhase = PlanPhase.ABORTED, *, ago: float = 0.0, number: int = 1, **changes: Any) -> Plan:
-    """Return the paper's plan as it ended so many seconds ago, after it had been validated."""
-    defaults: dict[str, Any] = {"phase": phase, "finished_at": NOW - ago, "conditions": (VALID,)}
-    return the_papers_plan(name=f"plan-{number}", **(defaults | changes))
 
 
 @pytest.mark.parametrize("phase", [PlanPhase.INSTALLING, PlanPhase.EVICTING, PlanPhase.REALISING])

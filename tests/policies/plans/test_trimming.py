@@ -23,8 +23,8 @@ from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Group, Owner, Phase
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
-from tests.policies.plans.test_validation_steps import step
 from tests.policies.plans.under_way import scaled
+from tests.policies.plans.validity import step
 
 PAIRS: Final = ("a", "b", "c")
 

@@ -3,11 +3,9 @@
 from dataclasses import replace
 
 import pytest
-import yaml
 
 from descheduler.plans.solve.from_solution import entry_for
 from policies.eviction.context import preview_context
-from policies.model.loading import load
 from policies.plans.competing_pods import find_contests
 from policies.plans.failures import part_for
 from policies.plans.keepers import keepers_for
@@ -19,28 +17,17 @@ from policies.scope import PodScope
 from policies.values.plans import UNHELD, Plan
 from policies.values.resources import COUNTED, Resources
 from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.plans.ended_plans import POLICY, ended
 from tests.policies.plans.plan_builders import with_pods
-from tests.policies.plans.test_lifecycle import POLICY, ended
+from tests.policies.plans.waiting_pods import LARGE, V2, policy_with, waiting
 
 WEBHOOK = {"steering": {"by": "webhook"}, "scope": {"schedulerNames": ["default-scheduler"]}}
 VICTIMS = [make_pod(name, workload=name, cpu=1500) for name in ("left", "right")]
 
 
-def policy_with(**changes):
-    return load(yaml.safe_dump({"preset": "recommended-v2"} | changes), file="policy.yaml").policy
-
-
-def waiting(name, cpu, **changes):
-    usual = {"workload": name, "scheduler_name": "default-scheduler", "created_at": NOW - 9, "unschedulable_since": NOW}
-    return make_pod(name, node=None, cpu=cpu, **usual | changes)
-
-
 def plan_of(cluster, **targets):
     entries = (entry_for(cluster.pods[f"uid-{name}"], node, cluster, "") for name, node in targets.items())
     return Plan(name="plan", trigger=UNHELD, entries=tuple(entries))
-
-
-V2, LARGE = policy_with(), waiting("large", 2800)
 
 
 @pytest.mark.parametrize(

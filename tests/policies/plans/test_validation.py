@@ -12,8 +12,8 @@ from policies.values.cluster import Cluster
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Phase
 from tests.builders import make_cluster, make_node, make_pod, make_resources, make_workload
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.plans.under_way import GONE
 from tests.policies.plans.validity import BARE, changed, said, situation_of
 

@@ -9,13 +9,11 @@ from policies.plans.validation import validate_later_steps, validate_plan, valid
 from policies.values.evictions import Refusal
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.drains.cases import table
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.eviction.scenes import ENDED, SURGES, assert_says, scene
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node, with_pods
-from tests.policies.plans.test_validation_steps import step
-from tests.policies.plans.test_validation_targets import overloaded
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.plans.under_way import GONE, scaled
-from tests.policies.plans.validity import BARE, BOTH, changed, said, situation_of, two_moves
+from tests.policies.plans.validity import BARE, BOTH, changed, overloaded, said, situation_of, step, two_moves
 
 
 class Refusing(PlacePendingPods):

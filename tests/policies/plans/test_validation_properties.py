@@ -15,8 +15,8 @@ from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.situations import make_record, make_situation
 
 NODES: Final = ("n1", "n2", "n3")

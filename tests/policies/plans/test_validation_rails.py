@@ -6,8 +6,8 @@ from policies.model.eviction import Limit
 from policies.values.cluster import Cluster, Pdb, WorkloadRef
 from policies.values.resources import LabelSelector, Operator, Requirement
 from tests.builders import NOW, make_node
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node, with_pods
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.plans.validity import BOTH, said, two_moves
 from tests.policies.situations import make_record
 

@@ -3,20 +3,12 @@
 from dataclasses import replace
 from typing import Any
 
-from policies.plans.validation import validate_step
 from policies.values.cluster import Cluster
-from policies.values.plans import Plan
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node, with_pods
 from tests.policies.plans.under_way import GONE, scaled
-from tests.policies.plans.validity import BARE, BOTH, allows, situation_of, two_moves
+from tests.policies.plans.validity import BARE, BOTH, allows, step, two_moves
 from tests.policies.situations import make_record
-
-
-def step(plan: Plan, cluster: Cluster, at: int = 0, **changes: Any) -> str | None:
-    """Return in words why a step must not be taken."""
-    refusal = validate_step(plan, plan.disruptions[at], situation_of(cluster, **changes))
-    return None if refusal is None else str(refusal)
 
 
 def after_the_first(cluster: Cluster) -> tuple[Cluster, dict[str, Any]]:

@@ -8,13 +8,8 @@ from policies.plans.purposes.registry import purpose_of
 from policies.plans.validation import check_awaited_room, validate_later_steps, validate_plan, validate_step
 from policies.values.cluster import NodeCondition
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node
-from tests.policies.plans.validity import BOTH, situation_of, two_moves
+from tests.policies.plans.validity import BOTH, overloaded, situation_of, two_moves
 from tests.policies.rules.repair.repairs import policy_with
-from tests.policies.situations import make_standings
-
-
-def overloaded(cluster, node):
-    return situation_of(cluster, standings=make_standings(**dict.fromkeys(cluster.nodes, 1.0) | {node: 4.6}))
 
 
 def sick(cluster, node):

@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.builders import make_cluster, make_node, make_pod
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan
+from tests.policies.plans.plan_policy import make_plan_policy
 from tests.policies.plans.validity import said
 
 

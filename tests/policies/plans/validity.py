@@ -5,14 +5,14 @@ from typing import Any
 
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
-from policies.plans.validation import validate_plan
+from policies.plans.validation import validate_plan, validate_step
 from policies.values.cluster import Cluster, Pdb
 from policies.values.plans import Plan
 from policies.values.resources import LabelSelector, Operator, Requirement
 from tests.builders import make_cluster, make_node, make_pod
-from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import the_paper, with_pods
-from tests.policies.situations import make_situation
+from tests.policies.plans.plan_policy import make_plan_policy
+from tests.policies.situations import make_situation, make_standings
 
 BARE = make_pod("bare", node=None, owner=None, cpu=500)
 
@@ -52,3 +52,13 @@ def two_moves() -> Cluster:
 
 
 BOTH = {"web-0": "n2", "api-0": "n3"}
+
+
+def step(plan: Plan, cluster: Cluster, at: int = 0, **changes: Any) -> str | None:
+    """Return in words why a step must not be taken."""
+    refusal = validate_step(plan, plan.disruptions[at], situation_of(cluster, **changes))
+    return None if refusal is None else str(refusal)
+
+
+def overloaded(cluster, node):
+    return situation_of(cluster, standings=make_standings(**dict.fromkeys(cluster.nodes, 1.0) | {node: 4.6}))

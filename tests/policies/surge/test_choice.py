@@ -12,31 +12,16 @@ from policies.scope import confining_nodes
 from policies.values.evictions import Proposal, RecordState
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
-from policies.values.surges import SURGE, TEMPLATE_HASH, Strategy, Surge, SurgePhase
-from policies.values.templates import PodTemplate
+from policies.values.surges import SURGE, TEMPLATE_HASH, Surge, SurgePhase
 from policies.values.volumes import Attachment
-from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
+from tests.builders import NOW, make_pod
 from tests.policies.placement.cases import make_view
-from tests.policies.situations import make_candidate, make_policy, make_record, make_situation, make_standing
+from tests.policies.situations import make_policy, make_record, make_standing
+from tests.policies.surge.candidates import LABELS, situation
 
-LABELS = {"app": "web", TEMPLATE_HASH: "abc"}
 WEB = LabelSelector((Requirement("app", Operator.IN, ("web",)),))
 REVISION = LabelSelector((*WEB.requirements, Requirement(TEMPLATE_HASH, Operator.IN, ("abc",))))
-ZONES = {"n1": "a", "n2": "a", "n3": "b"}
 STANDINGS = {"n1": make_standing("n1", 4.6), "n2": make_standing("n2", 0.5), "n3": make_standing("n3", 0.5)}
-
-
-def situation(siblings=(), *, obstacle=None, policy=(), **pod):
-    pods = [make_pod(f"web-{at}", node=node, labels=LABELS, **pod) for at, node in enumerate(("n1", *siblings))]
-    cluster = make_cluster(
-        [make_node(name, labels={"zone": zone}) for name, zone in ZONES.items()],
-        pods,
-        [make_workload(wanted=len(pods), strategy=Strategy())],
-        templates={"uid-web-rs": PodTemplate(controller_uid="uid-web-rs", probed=True)},
-    )
-    policy = make_policy(surge={"enabled": True}, **dict(policy))
-    context = make_situation(cluster, policy=policy, surge_obstacle=lambda _: obstacle)
-    return make_candidate(pods[0], scores={"cpu": 0.3}), context
 
 
 def chosen(*args, **changes):

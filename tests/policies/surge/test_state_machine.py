@@ -7,45 +7,21 @@ import pytest
 from policies.eviction.reservations import with_reservation
 from policies.model.eviction import Steering
 from policies.surge import state_machine
-from policies.surge.state_machine import MoveState, after_refusal, is_stray, last_refusal, next_step
+from policies.surge.state_machine import after_refusal, is_stray, last_refusal, next_step
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
-from policies.values.evictions import RecordState, Refusal
-from policies.values.health import ContainerHealth, PodCondition, PodHealth
+from policies.values.evictions import Refusal
+from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import NO_EVICT, Constraints, Owner, Phase, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
-from policies.values.surges import SURGE, Cause, Detachment, Strategy, Surge, SurgePhase
-from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
-from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
+from policies.values.surges import SURGE, Cause, Detachment, Strategy, SurgePhase
+from tests.builders import NOW, make_pod
+from tests.policies.situations import make_candidate, make_policy, make_record
+from tests.policies.surge.states import BEGAN, ON, UNREADY, record, state, unready_with
 
 WEB = LabelSelector((Requirement("app", Operator.IN, ("web",)),))
-BEGAN = NOW - 100
-ON = {"enabled": True}
 
 
-def record(phase=SurgePhase.DETACHED, *, left=500, **changes):
-    surge = Surge(phase=phase, started_at=BEGAN, deadline=NOW + left, generation=7)
-    return make_record("old", state=RecordState.INTENT, surge=surge, **changes)
-
-
-def state(*, old=(), new=(), more=(), nodes=(), workload=(), unreadable=(), **context):
-    """Return a state in which the pod may be evicted, but for the changes. None leaves a pod out."""
-    pods, failure, troubled = [*more], context.pop("failure", None), context.pop("troubled", ())
-    if old is not None:
-        pods.append(make_pod("old", **({"detached": Detachment(template_hash="abc")} | dict(old))))
-    if new is not None:
-        pods.append(make_pod("new", **({"node": "n2", "created_at": BEGAN + 1, "ready_since": NOW - 30} | dict(new))))
-    cluster = make_cluster(
-        [make_node(name, **dict(nodes).get(name, {})) for name in ("n1", "n2", "n3")],
-        pods,
-        [make_workload(**({"wanted": 1, "strategy": Strategy(generation=7)} | dict(workload)))],
-        unreadable=dict(unreadable),
-    )
-    context = make_situation(cluster, **({"policy": make_policy(surge=ON)} | context))
-    return MoveState(context=context, failure=failure, troubled=troubled)
-
-
-UNREADY = {"ready": False, "ready_since": None}
 PENDING = {"node": None, **UNREADY}
 CORDONED = {"n1": {"cordoned": True}}
 
@@ -261,11 +237,6 @@ def test_surge_keeps_its_place_unless_the_limit_forbids_all_evictions(most, rail
     refusal = last_refusal(make_candidate(context.cluster.pods["uid-old"], replacement="uid-new"), context)
 
     assert (refusal and refusal.rail) == rail
-
-
-def unready_with(*conditions, containers=()):
-    conditions = tuple(PodCondition(type=name, status=status, since=since) for name, status, since in conditions)
-    return UNREADY | {"started_at": BEGAN + 2, "health": PodHealth(conditions=conditions, containers=containers)}
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ from tests.policies.eviction.scenes import (
     surged,
 )
 from tests.policies.situations import make_record
-from tests.policies.surge.test_state_machine import BEGAN, record, unready_with
+from tests.policies.surge.states import BEGAN, record, unready_with
 
 STEADY, STARTING = replacement(30), replacement()
 EDITED = {"strategy": Strategy(generation=1)}

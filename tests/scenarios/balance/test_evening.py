@@ -9,7 +9,7 @@ from simulator.controllers.workloads import active
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from sources.kube.custom_resources import decode_record
-from tests.scenarios.slo.test_situations import enforced
+from tests.scenarios.settings import LAYOUTS, enforced
 
 pytestmark = pytest.mark.slow
 
@@ -17,8 +17,6 @@ pytestmark = pytest.mark.slow
 WEB = {"name": "web", "replicas": 60, "requests": {"cpu": "100m", "memory": "128Mi"}, "readiness": {"probe": False}}
 PILED = WEB | {"startOn": ["node-1", "node-3"]}
 FEW = {"replicas": 12}
-OWN_SCHEDULER = {"scope": {"schedulerNames": ["default-scheduler"], "enrolment": False}}
-LAYOUTS = {"base": {}, "own scheduler": OWN_SCHEDULER, "webhook": OWN_SCHEDULER | {"steering": {"by": "webhook"}}}
 
 
 @pytest.fixture(autouse=True)

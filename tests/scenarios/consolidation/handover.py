@@ -13,6 +13,8 @@ from simulator.kube.objects import merged
 from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, SolvePace
+from sources.kube.api import Unreachable
+from sources.kube.leases import PAUSE
 from sources.kube.report.consolidation import decode_consolidation
 from sources.policy_file import PolicyFile
 from tests.manifests import DEPLOY, documents, rights
@@ -152,3 +154,25 @@ class SpareNode(Shop):
     def metric(self, name, **labels):
         """Return a metric of the descheduler."""
         return self.process.metrics.registry.get_sample_value(f"bayplan_descheduler_{name}", labels)
+
+
+def pause(site):
+    site.server.put(
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": OWN, "name": PAUSE}}
+    )
+
+
+class Kill:
+    """A fault that cuts a process off as if it had been killed, a number of writes after it has closed a node."""
+
+    def __init__(self, writes):
+        self.done, self._left, self._counting = False, writes, False
+
+    def meet(self, call, serve, **_):
+        """Serve the call unless the process is dead."""
+        if self.done:
+            raise Unreachable("the process is dead")
+        self._counting |= (call.verb, call.resource) == ("patch", "nodes")
+        if self._counting and call.method != "GET" and call.resource not in {"leases", "events"}:
+            self.done, self._left = self._left == 0, self._left - 1
+        return serve()

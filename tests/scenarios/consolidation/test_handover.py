@@ -23,11 +23,9 @@ from simulator.kube.objects import Failure, merged
 from simulator.kube.writes import evict
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import OWN
-from sources.kube.api import Unreachable
-from sources.kube.leases import PAUSE
 from tests.depth import depth
-from tests.scenarios.consolidation.handover import PINNED, POLICY, QUICK, SpareNode
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.consolidation.handover import PINNED, POLICY, QUICK, Kill, SpareNode, pause
+from tests.scenarios.plans.outcomes import plans
 
 HOST = "kubernetes.io/hostname"
 NODE_PATCH = {"method": "PATCH", "path": "/api/v1/nodes/*"}
@@ -152,12 +150,6 @@ def test_pod_that_would_not_run_there_opens_nothing(site, cores):
     site.run(3)
 
     assert site.is_closed()
-
-
-def pause(site):
-    site.server.put(
-        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": OWN, "name": PAUSE}}
-    )
 
 
 def pin(site):
@@ -297,22 +289,6 @@ def test_policy_without_consolidation_neither_reads_nor_writes_a_single_node(sit
 
     assert [call for call in site.server.calls.of(resource="nodes") if "fieldSelector" in call.query] == []
     assert (site.server.calls.of("patch", "nodes"), site.report()) == ([], None)
-
-
-class Kill:
-    """A fault that cuts a process off as if it had been killed, a number of writes after it has closed a node."""
-
-    def __init__(self, writes):
-        self.done, self._left, self._counting = False, writes, False
-
-    def meet(self, call, serve, **_):
-        """Serve the call unless the process is dead."""
-        if self.done:
-            raise Unreachable("the process is dead")
-        self._counting |= (call.verb, call.resource) == ("patch", "nodes")
-        if self._counting and call.method != "GET" and call.resource not in {"leases", "events"}:
-            self.done, self._left = self._left == 0, self._left - 1
-        return serve()
 
 
 @pytest.mark.slow

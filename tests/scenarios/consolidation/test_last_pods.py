@@ -8,8 +8,7 @@ from policies.values.pods import CLOSED_UNTIL
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import budget, deployment, node
 from simulator.services import OWN
-from tests.scenarios.consolidation.handover import QUICK, SpareNode
-from tests.scenarios.consolidation.test_handover import Kill
+from tests.scenarios.consolidation.handover import QUICK, Kill, SpareNode
 
 
 class WithAddOns(SpareNode):

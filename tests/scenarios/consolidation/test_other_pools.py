@@ -5,7 +5,8 @@ import pytest
 from simulator.cluster import node
 from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED, SpareNode
-from tests.scenarios.plans.test_surges import ENFORCE, SURGE, plans
+from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import ENFORCE, SURGE
 from tests.scenarios.shop import Shop
 
 IN_POOL = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}

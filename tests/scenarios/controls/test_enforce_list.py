@@ -17,9 +17,9 @@ from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.services import SimulatedDescheduler, policy_file
 from tests.depth import depth
-from tests.scenarios.balance.test_evening import LAYOUTS
-from tests.scenarios.load.test_swaps import plans
+from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.settings import LAYOUTS
 
 pytestmark = pytest.mark.slow
 

@@ -14,9 +14,8 @@ from simulator.kube.objects import Failure, merged
 from simulator.services import OWN, SimulatedDescheduler
 from sources.kube.custom_resources import decode_record, encode_record
 from sources.policy_file import PolicyFile
-from tests.scenarios.consolidation.handover import PINNED, SpareNode, rights_with
-from tests.scenarios.consolidation.test_handover import pause
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.consolidation.handover import PINNED, SpareNode, pause, rights_with
+from tests.scenarios.plans.outcomes import plans
 
 POLICY = {
     "preset": "recommended",

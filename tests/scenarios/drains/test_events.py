@@ -7,11 +7,7 @@ from descheduler.reporting.events import EventWriter
 from policies.values.drains import EvictionHold
 from sources.kube.api import ApiError
 from tests.builders import make_cluster
-
-
-def told(site, kind="Deployment"):
-    events = (one for one in site.server.all("events") if one["involvedObject"]["kind"] == kind)
-    return {one["reason"]: one["message"] for one in events}
+from tests.scenarios.drains.views import told
 
 
 @pytest.mark.slow

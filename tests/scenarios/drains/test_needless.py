@@ -7,7 +7,7 @@ from simulator.cluster import node
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.listing import list_cluster
-from tests.scenarios.drains.test_preview import preview
+from tests.scenarios.drains.views import preview
 
 AWS = {"eks.amazonaws.com/capacityType": "SPOT"}
 AZURE = {"kubernetes.azure.com/priority": "spot"}

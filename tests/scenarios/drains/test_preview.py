@@ -4,9 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.drains.preview import DrainPreviewer, kubectl_flags
-from policies.eviction.context import EvictionContext
-from policies.model.loading import load_preset
+from policies.drains.preview import kubectl_flags
 from policies.values.pods import NodeVolume, Owner
 from simulator.cluster import budget, node
 from simulator.kube.objects import merged
@@ -15,6 +13,7 @@ from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.drains.cases import POD, add_on, make_context, table
+from tests.scenarios.drains.views import preview
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
@@ -43,12 +42,6 @@ CASES = {
     "pinned": ({"pod": PINNED}, "gap", "gap", "fits on no other node"),
     "pair": ({"pod": PINNED, "replicas": 2, "pdb": {"maxUnavailable": 1}}, "hangs", "hangs", "stays Pending"),
 }
-
-
-def preview(cluster, policy=None, **how):
-    context = EvictionContext(cluster=cluster, policy=policy or load_preset("standalone").policy, observing=False)
-    previewer = DrainPreviewer(context, occupancy=context.new_occupancy(), **how)
-    return [previewer.preview(pod) for pod in cluster.pods.values() if pod.node != "n2"]
 
 
 @pytest.mark.slow

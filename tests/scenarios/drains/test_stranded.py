@@ -4,9 +4,9 @@ import pytest
 
 from simulator.cluster import deployment, node
 from sources.kube.listing import list_cluster
-from tests.scenarios.drains.test_events import told
-from tests.scenarios.drains.test_misjudging import RECREATE
-from tests.scenarios.drains.test_preview import preview
+from tests.scenarios.drains.views import preview, told
+
+RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 
 pytestmark = pytest.mark.slow
 WHY = "fits on no other node, and may be down until the drain ends"

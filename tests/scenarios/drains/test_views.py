@@ -1,13 +1,10 @@
 """What the commands and the page say about drains, before, during and after one."""
 
-import json
 import threading
 from contextlib import nullcontext
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from bayplan.explain.inputs import LiveInputs
 from extender.caches import CompiledPolicy
 from extender.page.drains import HoldWatch
@@ -20,45 +17,17 @@ from simulator.kube.rbac import rights_of
 from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import OWN
-from sources.kube.api import ApiResponse, Forbidden, NotFound
+from sources.kube.api import Forbidden, NotFound
 from sources.kube.listing import list_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.bayplan.status.test_command import DEPLOYMENT, listed
 from tests.builders import NOW
 from tests.manifests import DEPLOY, documents
 from tests.policies.drains.cases import make_hold
+from tests.scenarios.drains.views import Desk
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
-
-
-class Desk:
-    """Runs commands against a site. A path with a word of `failures` fails."""
-
-    def __init__(self, site):
-        self.site, self.failures = site, {}
-
-    def request(self, method, path, **options):
-        """Answer as the site's API server, with the objects of an installation."""
-        for word, failure in self.failures.items():
-            if word in path:
-                raise failure
-        if path == "/version" or "configmaps" in path:
-            return ApiResponse(200, {"data": {"policy.yaml": dump(self.site.policy.current.policy)}})
-        if path.endswith(f"{OWN}/deployments"):
-            return ApiResponse(200, listed(DEPLOYMENT))
-        if path.endswith("/serviceaccounts"):
-            return ApiResponse(200, listed({"metadata": {"name": "bayplan-descheduler", "namespace": OWN}}))
-        return self.site.server.request(method, path, **options)
-
-    def __call__(self, command):
-        """Return a command's output, without its padding."""
-        result = CliRunner().invoke(main, command.split(), catch_exceptions=False)
-        assert result.exit_code == 0, result.output
-        if "-ojson" in command:
-            return json.loads(result.stdout)
-        return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
 
 
 @pytest.fixture

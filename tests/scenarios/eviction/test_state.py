@@ -9,8 +9,9 @@ from simulator.kube.objects import merged
 from simulator.replay.objects import supporting_objects
 from tests.copies.cluster import full_snapshot
 from tests.scenarios.consolidation.handover import PINNED, SpareNode
-from tests.scenarios.load.test_moves_for_load import install, wait
-from tests.scenarios.plans.test_surges import ENFORCE, SURGE, plans
+from tests.scenarios.load.installing import install, wait
+from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import ENFORCE, SURGE
 from tests.scenarios.shop import Shop
 
 

@@ -8,7 +8,8 @@ from evaluation.stage import Stage, make_node, recommended
 from simulator.loads import Profile
 from simulator.memory import MemoryEnforcer
 from tests.scenarios.consolidation.handover import PINNED, QUICK, SpareNode
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import FOR_LOAD
 
 pytestmark = pytest.mark.slow
 
@@ -18,12 +19,6 @@ SLOW = QUICK | {
 _ELSEWHERE = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["n2"]}]}
 NOT_N2 = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_ELSEWHERE]}}}
 PLANS = {"plan": {"trigger": "scheduling-failure", "mode": "enforce"}}
-FOR_LOAD = {
-    "preset": "recommended",
-    "scope": {"enrolment": False},
-    "signals": {"source": "prometheus", "resources": {"memory": None, "io": None}},
-    "buoyancy": {"descheduleAfter": "30s"},
-}
 
 
 class Emptying(SpareNode):

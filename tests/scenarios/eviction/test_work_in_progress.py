@@ -16,7 +16,7 @@ from simulator.services import policy_file
 from tests.scenarios.combinations.installation import Installation
 from tests.scenarios.combinations.setups import Setup
 from tests.scenarios.consolidation.handover import QUICK, SpareNode
-from tests.scenarios.drains.test_views import Desk
+from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ from bayplan.explain.inputs import LiveInputs
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
 from sources.prometheus.responses import QueryRefused
-from tests.scenarios.drains.test_views import Desk
+from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

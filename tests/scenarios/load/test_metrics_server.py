@@ -19,9 +19,9 @@ from sources.signals.factory import open_signals
 from tests import recordings
 from tests.builders import GIB
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
-from tests.scenarios.slo.test_latency_annotation import LINE, crowd, warnings
-from tests.simulator.scenarios.test_scenarios import run, shipped
-from tests.sources.signals.test_metrics_server_history import Metrics
+from tests.scenarios.slo.services import LINE, crowd, warnings
+from tests.simulator.scenarios.trials import run, shipped
+from tests.sources.signals.metrics_server_fake import Metrics
 
 pytestmark = pytest.mark.slow
 SOURCE = {"preset": "recommended-v2", "signals": {"source": "metrics-server"}}

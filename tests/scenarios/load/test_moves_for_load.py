@@ -1,10 +1,10 @@
 """Only load that is still there moves a pod, and only a pod that matters, under the preset `recommended`."""
 
 import pytest
-import yaml
 
 from policies.values.pods import NO_EVICT
 from simulator.kube.objects import kind_named
+from tests.scenarios.load.installing import install, wait
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -16,26 +16,6 @@ PINNED = {NO_EVICT: "true"}
 def shop():
     with Shop() as shop:
         yield shop
-
-
-def wait(shop, seconds):
-    for _ in range(seconds // 3):
-        shop.cluster.step()
-        shop.cluster.clock.advance(3)
-
-
-def install(shop, *, window="1m", rules=None):
-    policy = {
-        "preset": "recommended",
-        "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
-        "signals": {"resources": {"cpu": {"rateWindow": window}, "memory": None, "io": None}},
-        "eviction": {"mode": "enforce", "surge": {"withoutProbe": True}},
-        "rules": rules or {},
-    }
-    shop.cluster.install(yaml.safe_dump(policy))
-    shop.cluster.descheduler.on_cycle(
-        lambda result: shop.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
-    )
 
 
 @pytest.mark.parametrize("window", [300, 600])

@@ -9,7 +9,7 @@ from simulator.cluster import node
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_record
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.shop import Shop
 
 SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}

@@ -12,7 +12,7 @@ from simulator.services import policy_file
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.reader import Inventory, TraceScope
 from tests.builders import make_node
-from tests.scenarios.drains.test_views import Desk
+from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 

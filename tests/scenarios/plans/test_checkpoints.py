@@ -11,7 +11,7 @@ from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans, told
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
@@ -39,10 +39,6 @@ def arrive(shop):
 def ending(shop):
     assert shop.until(lambda: any(plan.phase.ended for plan in plans(shop)), 600), told(shop)
     return [plan.reason for plan in plans(shop)]
-
-
-def told(shop):
-    return " ".join(one["message"] for one in shop.server.all("events", "shop") if one["reason"] == "NoPlan")
 
 
 @pytest.mark.parametrize(

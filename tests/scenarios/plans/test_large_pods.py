@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.scenarios.plans.outcomes import said
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
@@ -16,10 +17,6 @@ def seats(shop, policy, seconds=120, **requests):
     shop.wait(30)
     shop.deploy("large", None, uses=0.2, spec=pod_spec(requests=requests))
     return shop.until(lambda: None not in shop.places("large"), seconds)
-
-
-def said(shop):
-    return " ".join(one.get("note") or one["message"] for one in shop.server.all("events") if one["reason"] == "NoPlan")
 
 
 @pytest.mark.parametrize(("policy", "requests"), [(V2, {"cpu": "7700m"}), (OLDER, {"cpu": "1", "memory": "31Gi"})])

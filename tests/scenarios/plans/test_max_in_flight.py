@@ -8,7 +8,7 @@ from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from simulator.services import OWN
 from sources.kube.custom_resources import decode_plan, decode_slot
-from tests.scenarios.plans.test_large_pods import said
+from tests.scenarios.plans.outcomes import said
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

@@ -11,7 +11,7 @@ from simulator.kube.store import key_of
 from simulator.scenarios.gaps import GapMeter
 from sources.kube.custom_resources import decode_plan
 from sources.kube.decode.pods import decode_pod
-from tests.scenarios.plans.test_checkpoints import told
+from tests.scenarios.plans.outcomes import told
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

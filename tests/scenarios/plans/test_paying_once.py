@@ -16,12 +16,11 @@ from simulator.prometheus import simulated_reader
 from simulator.services import OWN
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import dump_snapshot
-from tests.scenarios.plans.test_checkpoints import told
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans, told
 from tests.scenarios.recommended import RecommendedShop, pod_spec
+from tests.scenarios.settings import WEBHOOK
 
 pytestmark = pytest.mark.slow
-WEBHOOK = {"steering": {"by": "webhook"}, "scope": {"enrolment": False, "schedulerNames": ["default-scheduler"]}}
 
 
 @contextmanager

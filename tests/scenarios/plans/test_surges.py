@@ -10,15 +10,9 @@ from policies.values.pods import NO_EVICT
 from policies.values.surges import DETACHED
 from simulator.cluster import node
 from simulator.kube.writes import is_ready
-from sources.kube.custom_resources import decode_plan
+from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import ENFORCE, SURGE
 from tests.scenarios.shop import Shop
-
-SURGE = {"surge": {"enabled": True, "withoutProbe": True}}
-ENFORCE = {"mode": "enforce"}
-
-
-def plans(shop):
-    return [decode_plan(raw) for raw in shop.server.all("placementplans")]
 
 
 def run_without_gap(shop, seconds, *apps):

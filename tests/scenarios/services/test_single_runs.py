@@ -13,9 +13,9 @@ from policies.values.status import State
 from simulator.services import OWN
 from sources.policy_file import PolicyFile
 from sources.signals.factory import open_signals
-from tests.scenarios.plans.test_paying_once import WEBHOOK
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import RecommendedShop, pod_spec
+from tests.scenarios.settings import WEBHOOK
 
 
 class CronShop(RecommendedShop):

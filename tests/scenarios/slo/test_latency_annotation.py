@@ -12,16 +12,9 @@ from simulator.prometheus import SimulatedPrometheus
 from sources.kube.report.slo_limits import decode_tolerances
 from sources.signals.slo.latency_queries import title_of
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.slo.services import LINE, crowd, warnings
 
 pytestmark = pytest.mark.slow
-LINE = "p99 <= 250ms"
-
-
-def crowd(shop, line=None, *, latency=0.03):
-    """Put a service that can move on a node at 84 %."""
-    shop.deploy("base", "n1", uses=5.7, annotations=PINNED)
-    shop.deploy("web", "n1", uses=1, spec=pod_spec(), annotations={LATENCY: line} if line else {})
-    shop.use["web"] = replace(shop.use["web"], latency=latency)
 
 
 def add_namesake(shop, kind):
@@ -32,11 +25,6 @@ def add_namesake(shop, kind):
     spec = {"replicas": 1, "selector": {"matchLabels": labels}, "template": template}
     stateful_set = manifest("statefulsets", namespace="shop", name="web") | {"spec": spec}
     shop.server.put(as_job(stateful_set, completions=1) if kind == "Job" else stateful_set)
-
-
-def warnings(shop):
-    told = (one for one in shop.server.all("events") if one["reason"].startswith("Objective"))
-    return {one["involvedObject"]["name"]: (one["reason"], one["count"], one["message"]) for one in told}
 
 
 @pytest.mark.parametrize("where", ["template", "workload", "policy"])

@@ -7,7 +7,7 @@ from bayplan.policy.command import load_preset
 from bayplan.trials.commands import _consolidating, _enforcing
 from simulator.scenarios.model import read_scenario
 from simulator.scenarios.trial import ScenarioTrial
-from tests.simulator.scenarios.test_scenarios import run
+from tests.simulator.scenarios.trials import run
 
 pytestmark = pytest.mark.slow
 

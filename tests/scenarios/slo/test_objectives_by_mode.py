@@ -10,7 +10,7 @@ from policies.values.evictions import RecordState, Verdict
 from policies.values.pods import LATENCY
 from sources.kube.report.slo_limits import decode_tolerances
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
-from tests.scenarios.slo.test_tolerances import deploy_database
+from tests.scenarios.slo.services import deploy_database
 
 pytestmark = pytest.mark.slow
 

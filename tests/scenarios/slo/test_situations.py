@@ -8,14 +8,14 @@ from typing import NamedTuple
 import pytest
 import yaml
 
-from policies.model.loading import load
 from simulator.loads import NodeDemand
 from simulator.prometheus import running
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.trials.outcome import OutcomeCollector, TrialOutcome
 from tests.scenarios.recommended import PINNED
-from tests.simulator.scenarios.test_scenarios import shipped
+from tests.scenarios.settings import enforced
+from tests.simulator.scenarios.trials import shipped
 
 pytestmark = pytest.mark.slow
 
@@ -52,11 +52,6 @@ def scenario_of(situation):
         }
         | {key: situation[key] for key in ("events", "autoscaler") if key in situation}
     )
-
-
-def enforced(**more):
-    text = yaml.safe_dump({"preset": "recommended-v2", "eviction": {"mode": "enforce"}} | more)
-    return load(text, file="policy.yaml").policy
 
 
 def play(trial):

@@ -1,21 +1,14 @@
 """What a service tolerates outlives a process, and judges and restrains the shipped services' moves."""
 
-from dataclasses import replace
-
 import pytest
 
 from policies.eviction.benefit import verdict_of
 from policies.values.evictions import Verdict
 from sources.kube.report.slo_limits import decode_tolerances
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.slo.services import deploy_database
 
 pytestmark = pytest.mark.slow
-
-
-def deploy_database(shop):
-    """Start a pod on n1 that cannot move, and tolerates 70%."""
-    shop.deploy("db", "n1", uses=2, annotations=PINNED | {"bayplan.dev/latency": "p99 <= 180ms"})
-    shop.use["db"] = replace(shop.use["db"], latency=0.03)
 
 
 def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_evidence():

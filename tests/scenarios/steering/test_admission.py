@@ -4,39 +4,21 @@ import math
 
 import pytest
 
-from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import RecordState
 from policies.values.steering import GATE, STEERED_TO
 from policies.values.surges import Surge, SurgePhase
 from simulator.kube.faults import Fail
-from simulator.kube.objects import merged, too_many_requests
-from simulator.services import OWN
-from sources.kube.custom_resources import encode_record
+from simulator.kube.objects import too_many_requests
 from sources.kube.decode.pods import decode_pod
 from sources.kube.gates import lift_gate, list_gated
+from tests.scenarios.steering.admission_requests import open_move, request_for
 from tests.scenarios.steering.site import GATE_ROLES, GATES, ROLES
 
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
-DETACHED = Surge(phase=SurgePhase.DETACHED)
-
-
-def open_move(site, name="move", *, destination="calm", surge=DETACHED, **more):
-    pod = decode_pod(site.pods("web")[0])
-    record = EvictionRecord(
-        name=name, pod_uid=pod.uid, pod=pod.name, namespace="shop", node="hot", rule="memory", reason="", at=0,
-        controller=WorkloadRef(pod.owner.kind, "shop", pod.owner.name), destination=destination, surge=surge, **more,
-    )  # fmt: skip
-    site.server.put(encode_record(record.noting(reserved_for=60), OWN))
-    site.run(1)
 
 
 def destinations(site):
     return [pod["metadata"]["annotations"][STEERED_TO] for pod in site.steered()]
-
-
-def request_for(site, **more):
-    pod = merged(site.pods("web")[0], {"spec": {"nodeName": None}})
-    return {"kind": {"kind": "Pod"}, "namespace": "shop", "object": pod} | more
 
 
 def test_each_move_takes_one_pod_of_a_scale_up(site):

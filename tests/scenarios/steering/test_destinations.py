@@ -3,7 +3,7 @@
 import pytest
 
 from tests.scenarios.consolidation.handover import PINNED, QUICK, SpareNode
-from tests.scenarios.eviction.test_urgency import FOR_LOAD
+from tests.scenarios.settings import FOR_LOAD
 
 pytestmark = pytest.mark.slow
 

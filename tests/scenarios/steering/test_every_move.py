@@ -13,7 +13,7 @@ from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.memory import MemoryGrowth
 from simulator.prometheus import SimulatedPrometheus, SourceUnreachable
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 GIB = 2**30

@@ -5,7 +5,7 @@ import pytest
 from policies.values.surges import Cause, SurgePhase
 from simulator.kube import writes
 from simulator.kube.objects import merged
-from tests.scenarios.steering.test_admission import open_move, request_for
+from tests.scenarios.steering.admission_requests import open_move, request_for
 
 IN_POOL = {"matchExpressions": [{"key": "pool", "operator": "NotIn", "values": ["payments"]}]}
 POOL = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [IN_POOL]}}}

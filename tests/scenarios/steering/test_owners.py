@@ -7,7 +7,7 @@ import pytest
 
 from simulator.kube.objects import merged
 from sources.kube.api import ApiResponse, Forbidden
-from tests.bayplan.explain.test_command import explain
+from tests.bayplan.explain.commands import explain
 from tests.scenarios.steering.site import SteeredSite
 
 pytestmark = pytest.mark.slow

@@ -6,9 +6,9 @@ from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from simulator.replay.trial import ReplayTrial
 from tests import recordings
+from tests.recordings import surging
 from tests.scenarios.steering.site import policy_text
-from tests.simulator.replay.test_replay import surging
-from tests.simulator.scenarios.test_scenarios import run, shipped
+from tests.simulator.scenarios.trials import run, shipped
 
 
 @pytest.mark.parametrize(

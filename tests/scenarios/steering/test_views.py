@@ -3,7 +3,6 @@
 import json
 import threading
 from contextlib import nullcontext
-from dataclasses import replace
 from http.client import HTTPConnection
 
 import pytest
@@ -12,42 +11,20 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.cluster.schedulers import GKE_SCHEDULER
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
-from extender.service import ExtenderService
 from policies.values.steering import GATE, STEERED_TO
-from simulator.kube.rbac import rights_of
-from simulator.services import OWN, NonBlockingApi, SimulatedExtender, policy_file
 from sources.kube.api import NotFound
 from sources.kube.extender_proxy import AdminPage
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
-from tests.bayplan.explain.test_command import Api
-from tests.bayplan.status.test_command import listed
+from tests.bayplan.explain.commands import Api
+from tests.bayplan.status.installation import listed
 from tests.builders import make_cluster, make_node, make_pod
-from tests.manifests import DEPLOY, documents
 from tests.pages import served
 from tests.raw import raw_pod
+from tests.scenarios.steering.page_process import service_pod, start_page
 from tests.scenarios.steering.site import SteeredSite, policy_text
 
 OBSERVING = {"eviction": {"mode": "observe"}}
-
-
-def service_pod(service):
-    labels = {"app.kubernetes.io/name": "bayplan", "app.kubernetes.io/component": service}
-    pod = raw_pod(service, namespace=OWN, labels=labels, owner=None, node="calm", scheduler_name="default-scheduler")
-    pod["spec"]["containers"][0] |= {"name": service, "ports": [{"name": "admin", "containerPort": 1}]}
-    return pod
-
-
-def start_page(site, **changes):
-    """Run the page's process for a minute, with its shipped rights."""
-    rights = rights_of(documents(DEPLOY / "components/page-deployment/rbac.yaml"), "bayplan-extender", namespace=OWN)
-    usual = SimulatedExtender(site.server, site.cluster.scraper, policy_file(policy_text(**changes)), name="page")
-    api = NonBlockingApi(site.server, "page", rights)
-    service = ExtenderService(replace(usual.service._deps, api=api, page=True, admin_port=0))
-    for _ in range(4):
-        site.run(15)
-        service.step()
-    return service
 
 
 def connect(monkeypatch, site, **changes):

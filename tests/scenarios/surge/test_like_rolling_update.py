@@ -3,7 +3,7 @@
 import pytest
 
 from simulator.kube.writes import is_ready
-from tests.bayplan.assess.test_signs_of_state import app
+from tests.bayplan.assess.saved_workload import app
 from tests.scenarios.recommended import PINNED, RecommendedShop
 
 pytestmark = pytest.mark.slow

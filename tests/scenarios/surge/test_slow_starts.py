@@ -8,7 +8,7 @@ from simulator.drains import SimulatedDrain
 from simulator.kube.encoding import manifest
 from sources.kube.decode.pods import decode_pod
 from sources.kube.holds import decode_hold
-from tests.scenarios.plans.test_surges import plans
+from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow

@@ -6,8 +6,9 @@ from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED
-from tests.scenarios.load.test_moves_for_load import install, wait
-from tests.scenarios.plans.test_surges import ENFORCE, SURGE, plans
+from tests.scenarios.load.installing import install, wait
+from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import ENFORCE, SURGE
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow

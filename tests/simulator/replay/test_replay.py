@@ -11,7 +11,6 @@ from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import POD_GROUP, POD_GROUP_KINDS, Constraints, Group, NodeVolume, Owner
 from policies.values.resources import LabelSelector
-from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Attachment
 from simulator.controllers.workloads import active
@@ -26,8 +25,8 @@ from sources.kube.listing import list_cluster
 from sources.recordings.reading import read_recording
 from tests.builders import NOW, make_pod, make_workload
 from tests.descheduler.builders import make_record
-from tests.recordings import PODS, SLO, VALUES, cluster, policy, record, recorder
-from tests.sources.snapshots.test_masking import secretive
+from tests.recordings import PODS, SLO, VALUES, cluster, policy, record, recorder, surging
+from tests.sources.snapshots.secretive import secretive
 
 NO_EVICTIONS = {"eviction": {"paused": True}}
 
@@ -98,14 +97,6 @@ def test_a_recorded_template_protects_its_pods(file, masked):
     found = replay(record(file, state, masked=masked))
 
     assert (found.rails, found.outcome.evictions) == ({"template"}, [])
-
-
-def surging(**strategy):
-    """Return a cluster whose only replica of `web` may surge, unless its strategy forbids it."""
-    pod = replace(PODS[0], labels={"pod-template-hash": "rs"})
-    template = PodTemplate(controller_uid=pod.owner.uid, labels=pod.labels, probed=True)
-    state = cluster([pod], [make_workload(wanted=1, strategy=Strategy(generation=7, **strategy))])
-    return replace(state, templates={template.controller_uid: template})
 
 
 @pytest.mark.slow

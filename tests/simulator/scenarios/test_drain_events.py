@@ -12,7 +12,7 @@ from bayplan.trials.commands import _default_policy
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from tests.pages import recording_in
-from tests.simulator.scenarios.test_scenarios import run
+from tests.simulator.scenarios.trials import run
 
 HEAD = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "nodes": {"count": 2}}
 

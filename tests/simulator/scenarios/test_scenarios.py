@@ -1,6 +1,5 @@
 """The shipped scenarios do what they say, and faulty ones are reported like policies."""
 
-from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -14,11 +13,11 @@ from simulator.replay.trial import ReplayTrial
 from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.services import policy_file
-from simulator.trials.outcome import OutcomeCollector
 from sources.kube.listing import list_cluster
 from sources.recordings.recorder import PrometheusSampler
 from tests.descheduler.builders import make_policy
 from tests.recordings import record
+from tests.simulator.scenarios.trials import run, shipped
 
 FAULTY = """\
 apiVersion: bayplan.dev/v1alpha1
@@ -34,19 +33,6 @@ events:
 - {at: 1m}
 - {at: 1m, for: 1m, loseNode: node-1}
 """
-
-
-def shipped(name, policy=None, *, installed=True, **changes):
-    scenario = read_scenario(shipped_scenarios()[name]).model_copy(update=changes)
-    return ScenarioTrial(scenario, policy or _default_policy(), installed=installed)
-
-
-def run(trial):
-    with closing(trial.cluster):
-        collector = OutcomeCollector(trial, name="policy", policy=trial.policy)
-        for _ in trial.steps():
-            pass
-        return collector.finish()
 
 
 @pytest.mark.slow

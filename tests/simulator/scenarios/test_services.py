@@ -9,7 +9,7 @@ from policies.model.document import PolicyErrors
 from simulator.prometheus import running
 from simulator.scenarios.model import read_scenario
 from simulator.scenarios.trial import ScenarioTrial
-from tests.simulator.scenarios.test_scenarios import run, shipped
+from tests.simulator.scenarios.trials import run, shipped
 
 LATENCY = {"idle": "30ms", "atMost": "100ms"}
 

@@ -4,17 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from simulator.traces.files import TraceWorkload, WorkloadTrace
 from simulator.traces.playback import TracePlayback
+from tests.simulator.traces.fragmented import fragmented
 
 POLICY = (Path(__file__).parents[3] / "tools/evaluation/placement/policy.yaml").read_text()
-
-
-def fragmented(**batch):
-    """Return two nodes with 400m each; 700m more are wanted from second 10 to 50 of 60."""
-    web = TraceWorkload(name="web", arrival=0, departure=90, replicas=2, milli_cpu=400, memory_bytes=0)
-    fields = {"name": "batch", "arrival": 10, "departure": 50, "milli_cpu": 700, "memory_bytes": 0} | batch
-    return WorkloadTrace(kind="Trace", seconds=60, nodes=2, workloads=(web, TraceWorkload(**fields)))
 
 
 def test_a_pod_that_never_runs_counts_until_its_deletion_but_not_for_the_paper():

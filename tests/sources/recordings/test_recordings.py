@@ -21,7 +21,7 @@ from sources.recordings.recorder import MetricsServerSampler, NoSignalsError, Re
 from sources.snapshots.reading import SnapshotErrors
 from tests.builders import NOW, make_pod
 from tests.recordings import PODS, SLO, VALUES, cluster, policy, record, recorder
-from tests.sources.snapshots.test_masking import secretive
+from tests.sources.snapshots.secretive import secretive
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from sources.signals.prober import NOT_YET, Prober, probe_in_child
 from sources.signals.probing import Report, Targets, probe_prometheus
 from tests.builders import make_node, make_pod
 from tests.sources.http_fake import HttpFake, Reply, serve
-from tests.sources.signals.prometheus.test_scrape_intervals import MOMENTS, QUICK, SLOW, TOP, told
+from tests.sources.signals.prometheus.scrapes import MOMENTS, QUICK, SLOW, TOP, told
 from tests.sources.signals.source_fake import AT, FakeSource, policy_of
 
 POLICY = policy_of(cpu={"node": "use", "age": "age", "pod": "sum(pods)", "workload": "workloads"})

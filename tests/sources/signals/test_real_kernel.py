@@ -3,7 +3,6 @@
 import json
 from contextlib import closing
 from dataclasses import replace
-from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -21,24 +20,17 @@ from sources.signals.queries import all_queries, newest_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.buoyancy.histories import make_grid, make_history, make_times
+from tests.policies.preset_queries import policy
 from tests.policies.rules.worlds import make_policy, rails, steady
-from tests.policies.test_presets import policy, run_promtool
+from tests.promtool import run_promtool
 from tests.sources.kubelet.fake import POLICY
+from tests.sources.signals.kernel_samples import FOLDER, NODE, SPAN, as_input
 
-FOLDER = Path(__file__).parents[2] / "cases" / "kernels"
 EXPECTED = yaml.safe_load((FOLDER / "expected.yaml").read_text())
-NODE, SPAN = "node-1", 120
 
 
 def read(story):
     return json.loads((FOLDER / f"{story}.json").read_text())
-
-
-def as_input(series, *, start):
-    """Return a series for promtool, with a place for every second."""
-    labels = ",".join(f'{name}="{value}"' for name, value in series["metric"].items())
-    samples = {round(at - start): value for at, value in series["values"]}
-    return {"series": f"{{{labels}}}", "values": " ".join(samples.get(second, "_") for second in range(SPAN + 1))}
 
 
 @pytest.mark.promtool

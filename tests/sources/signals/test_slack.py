@@ -14,8 +14,6 @@ import pytest
 from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
-from policies.model.scope import Selector
-from policies.model.signals import Prometheus, Signals
 from policies.model.slos import Slo
 from policies.values.pods import Phase, Pod
 from simulator.clock import ManualClock
@@ -25,21 +23,12 @@ from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator, serve_requests
 from tests.builders import make_pod
 from tests.sources.http_fake import HttpFake, Reply
+from tests.sources.signals.slo_policies import policy_with, slo
 from tests.sources.signals.source_fake import AT, FakeSource
 from tests.sources.waiting import eventually
 
 QUERY = "/api/v1/query"
-WEB = Selector(match_labels={"app": "web"})
 Folding = Callable[..., SlackPoller]
-
-
-def slo(**changes: Any) -> Slo:
-    return Slo(**({"name": "p99", "selector": WEB, "indicator": "slow", "at_most": 1.0, "window": 0.0} | changes))
-
-
-def policy_with(*slos: Slo, url: str = "http://127.0.0.1:1", **changes: Any) -> Policy:
-    signals = Signals(prometheus=Prometheus(url=url, timeout=1.0), step=1.0, stale_after=5.0)
-    return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", signals=signals, slos=slos, **changes)
 
 
 def pod(name: str, node: str | None = "n1", **changes: Any) -> Pod:

@@ -15,7 +15,7 @@ import yaml
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
 from tests.raw import raw_dump, raw_namespace, raw_pdb
-from tests.sources.snapshots.test_kubectl import LOGS, NODES, PODS, WORKLOAD, listed, read, timeless, typed_lists
+from tests.sources.snapshots.kubectl_output import LOGS, NODES, PODS, WORKLOAD, listed, read, timeless, typed_lists
 
 CLUSTER = {"cluster.json": json.dumps(raw_dump([*NODES, *WORKLOAD])).encode()}
 BUDGETS = json.dumps(listed([raw_pdb("web")]), indent=4).encode()

@@ -15,7 +15,7 @@ from sources.snapshots.kubectl import parse_objects
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
 from tests.builders import NOW
 from tests.raw import raw_claim, raw_node, raw_pod, raw_volume, raw_workload
-from tests.sources.snapshots.test_kubectl import NODES, OBJECTS, PODS, WORKLOAD, listed, read, timeless, typed_lists
+from tests.sources.snapshots.kubectl_output import NODES, OBJECTS, PODS, WORKLOAD, listed, read, timeless, typed_lists
 
 TWO_WORKLOADS = json.dumps(listed([*OBJECTS, *raw_workload("api", nodes=("n1", "n2"))]))
 NUMBERS = count()

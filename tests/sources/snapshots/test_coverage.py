@@ -12,7 +12,7 @@ from policies.values.pods import Owner
 from simulator.kube.objects import merged
 from tests.builders import NOW
 from tests.raw import raw_claim, raw_namespace, raw_node, raw_object, raw_pod, raw_volume, raw_workload
-from tests.sources.snapshots.test_kubectl import listed, read
+from tests.sources.snapshots.kubectl_output import listed, read
 
 KUBELET = {"status": {"nodeInfo": {"containerRuntimeVersion": "containerd://2.0.0", "kubeletVersion": "v1.33.0"}}}
 NODES = [raw_node(name, patch=KUBELET) for name in ("n1", "n2", "n3")]

@@ -3,7 +3,6 @@
 import copy
 import json
 import threading
-from dataclasses import replace
 
 import pytest
 import yaml
@@ -11,39 +10,20 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from sources.snapshots.reading import SnapshotErrors, read_kubectl_files, read_snapshot
-from tests.raw import raw_namespace, raw_node, raw_pdb, raw_pod, raw_workload
+from tests.raw import raw_node, raw_pdb, raw_pod
+from tests.sources.snapshots.kubectl_output import (
+    LOGS,
+    NODES,
+    OBJECTS,
+    PODS,
+    listed,
+    read,
+    timeless,
+    typed_lists,
+)
 
-NODES = [raw_node("n1"), raw_node("n2")]
-WORKLOAD = raw_workload("web", nodes=("n1", "n1", "n2"))
-PODS = [one for one in WORKLOAD if one["kind"] == "Pod"]
-OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web")]
-LOGS = "==== START logs for container a of pod b/c ====\n{cut off\n==== END logs for container a of pod b/c ====\n"
 WARNINGS = "Warning: v1 X is deprecated: use Y\nW0102 10:00:00.1  7 gcp.go:120] old plugin\nTo learn more, read on\n"
 CLOSING = "Cluster info dumped to standard output\n"
-
-
-def listed(objects):
-    return {"apiVersion": "v1", "items": objects, "kind": "List"}
-
-
-def typed_lists():
-    """Return one list for each kind, whose items do not name their kind, as in a dump."""
-    lists = {}
-    for one in OBJECTS:
-        head = {"kind": f"{one['kind']}List", "apiVersion": one["apiVersion"], "items": []}
-        lists.setdefault(one["kind"], head)["items"].append(
-            {key: one[key] for key in one.keys() - {"kind", "apiVersion"}}
-        )
-    return lists
-
-
-def read(folder, content, name="saved"):
-    (folder / name).write_bytes(content if isinstance(content, bytes) else content.encode())
-    return read_snapshot(folder / name)
-
-
-def timeless(snapshot):
-    return replace(snapshot.cluster, now=0.0)
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from sources.kube.decode.fields import rfc3339
 from sources.snapshots.reading import SnapshotErrors, read_kubectl_files, read_snapshot
 from tests.builders import NOW
 from tests.raw import raw_namespace, raw_node, raw_workload
-from tests.sources.snapshots.test_kubectl import NODES, OBJECTS, PODS, WORKLOAD, listed, read
+from tests.sources.snapshots.kubectl_output import NODES, OBJECTS, PODS, WORKLOAD, listed, read
 
 DAY = 86400
 SYSTEM = raw_namespace("kube-system")

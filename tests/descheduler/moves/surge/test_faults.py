@@ -13,7 +13,7 @@ from simulator.kube.objects import Failure, merged
 from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
 from tests.descheduler.acts import EVICTIONS, RECORDS
-from tests.descheduler.moves.surge.test_runner import Move
+from tests.descheduler.moves.surge.steps import Move
 from tests.descheduler.site import EXTENDER, OWN
 from tests.descheduler.surging import layout, pods
 from tests.policies.drains.cases import make_hold

@@ -10,7 +10,7 @@ from simulator.kube.objects import Failure
 from simulator.kube.rbac import Rights
 from tests.builders import make_pod
 from tests.descheduler.builders import WEB
-from tests.descheduler.moves.surge.test_patches import FENCE
+from tests.descheduler.moves.surge.steps import FENCE
 from tests.descheduler.surging import surge_rights
 from tests.policies.drains.cases import POD, table
 from tests.raw import raw_object, raw_pod, raw_replica_set

@@ -10,17 +10,11 @@ from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, M
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT
 from sources.kube.api import ACCESS_PATH, Conflict
 from tests.builders import NOW, make_pod
+from tests.descheduler.moves.surge.steps import FENCE
 from tests.policies.drains.cases import POD, make_hold
 from tests.raw import owner_reference, raw_deployment, raw_object, raw_pod, raw_replica_set
 
 STAND_IN = owner_reference(raw_deployment())
-FENCE = raw_object(
-    "admissionregistration.k8s.io/v1",
-    "ValidatingAdmissionPolicy",
-    "bayplan-surge",
-    namespace=None,
-    annotations={"bayplan.dev/fence": "extended"},
-)
 UNCOUNTING = {DAEMON_POD: "true", UNCOUNTED: "true"}
 
 

@@ -2,14 +2,13 @@
 
 import pytest
 
-from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import draft_record
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.model.drains import Drains
 from policies.values.controls import Pause
 from policies.values.drains import HoldPhase
-from policies.values.evictions import RecordState, Refusal
+from policies.values.evictions import Refusal
 from policies.values.surges import MOVE, Autoscaler, Cause, SurgePhase
 from simulator.kube.faults import Fail, Unconnected
 from simulator.kube.objects import Failure, merged
@@ -17,36 +16,11 @@ from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
 from sources.kube.leases import encode_pause
 from tests.descheduler.acts import victim
+from tests.descheduler.moves.surge.steps import Move
 from tests.descheduler.site import OWN
-from tests.descheduler.surging import layout, pods, single
+from tests.descheduler.surging import layout, pods
 from tests.policies.drains.cases import make_hold
 from tests.raw import raw_object
-
-
-class Move:
-    """The recorded surge of a replica, by default the only one."""
-
-    def __init__(self, replicas=1):
-        self.site = site = single(replicas=replicas)
-        site.rights = None
-        self.process = site.process()
-        self.mover = self.process.cycle.moves.surge_runner
-        chosen = victim(decode_lean_pod(pods(site)[0]))
-        self.candidate, self.draft = chosen.candidate, draft_record(chosen, policy_hash="")
-        prepared = self.mover.prepare(self.draft, self.candidate)
-        self.record = self.process.keeper.write(prepared, name=prepared.name, state=RecordState.INTENT)
-
-    def start(self, barred=None):
-        """Try to detach the pod, and return whether that was done."""
-        self.record, answer = self.mover.start(self.record, self.candidate, barred=lambda: barred)
-        return answer.kind is AnswerKind.DETACHED
-
-    def finish(self, recheck=lambda *_: None):
-        """Return the phase after the step that should evict the pod."""
-        assert self.start()
-        self.process.pause(35)
-        self.record = self.mover.advance(self.record, recheck=recheck)
-        return self.record.surge.phase
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from simulator.kube.faults import Before, Fail
 from simulator.kube.rbac import Rights
 from simulator.kube.writes import Failure
 from sources.kube.api import Forbidden
-from tests.descheduler.moves.surge.test_whole_cycles import CHANGES, POD, is_controlled, started, undoer, unready
+from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, started, undoer, unready
 from tests.descheduler.site import OWN
 from tests.descheduler.surging import extend_fence, layout, names, pods, single, surge
 from tests.raw import raw_pdb

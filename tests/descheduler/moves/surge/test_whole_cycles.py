@@ -5,39 +5,19 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.moves.surge.undo import Undoer
 from descheduler.reporting.decisions import DecisionKind
-from simulator.controllers.standard import set_ready
 from simulator.kube.encoding import manifest
 from simulator.kube.faults import Before, Fail, LostAnswer
 from simulator.kube.writes import Failure
-from tests.descheduler.site import OWN, policy
+from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, started, undoer, unready
+from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, pods, single, surge
 from tests.manifests import rights
 from tests.raw import raw_pdb
 
-POD = "/api/v1/namespaces/default/pods/*"
-
-
-def started(**changes):
-    site = single(**changes)
-    process = site.process()
-    (decision,) = process.run().decisions
-    assert decision.kind is DecisionKind.SURGING, decision
-    return site, process
-
-
-def unready(site, pod):
-    with site.server.writing() as writer:
-        set_ready(("default", pod["metadata"]["name"]), writer, ready=False)
-
 
 def pod_writes(site):
     return [call for call in site.server.calls.of("patch", "pods") if "dryRun" not in call.query]
-
-
-def is_controlled(pod):
-    return pod["metadata"]["ownerReferences"][0]["controller"] and not pod["metadata"].get("annotations")
 
 
 def test_single_replica_is_evicted_only_after_its_replacement_has_been_ready():
@@ -160,20 +140,6 @@ def test_move_waits_for_a_budget_and_gives_up_at_the_deadline():
     assert (len(layout(site)), surge(site)["cause"], site.evictions()) == (1, "refused", [])
 
 
-CHANGES = {
-    "observing": lambda site: setattr(site, "policy", policy(mode="observe", surge={"enabled": True})),
-    "surging off": lambda site: setattr(site, "policy", policy()),
-    "paused": lambda site: setattr(site, "policy", policy(paused=True, surge={"enabled": True})),
-    "rejected": lambda site: setattr(site, "rejection", "bad"),
-    "cordoned": lambda site: site.edit("nodes", "n1", {"spec": {"unschedulable": True}}),
-    "edited": lambda site: site.edit("deployments", "web", {"spec": {"paused": True}, "metadata": {"generation": 2}}),
-    "record deleted": lambda site: (
-        site.server.remove("evictionrecords", pods(site)[0]["metadata"]["uid"], namespace=OWN),
-        setattr(site, "policy", policy()),
-    ),
-}
-
-
 @pytest.mark.parametrize("change", CHANGES)
 def test_pod_is_given_back_at_once(change):
     site, process = started()
@@ -246,10 +212,6 @@ def test_eviction_without_a_response_is_found_to_have_happened():
     process.run(after=5)
 
     assert (layout(site), surge(site)["phase"], len(site.evictions())) == (["n2"], "Done", 1)
-
-
-def undoer(site, process):
-    return Undoer(site.server, ledger_store=process.keeper, clock=site.clock, namespace=OWN, leads=lambda: True)
 
 
 def test_eviction_that_arrives_after_a_give_back_fails():

@@ -13,7 +13,7 @@ from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.encoding import manifest
 from simulator.kube.faults import Fail
 from simulator.kube.writes import Failure
-from tests.descheduler.moves.surge.test_whole_cycles import CHANGES, POD, is_controlled, started
+from tests.descheduler.moves.surge.steps import CHANGES, POD, autoscale, is_controlled, started
 from tests.descheduler.surging import extend_fence, layout, names, pods, single, surge
 
 DAY = 86_400
@@ -83,19 +83,6 @@ def test_after_two_interrupted_surges_a_plain_eviction_is_preferred(replicas, ki
         edit(site, paused=False)
 
     assert process.run(after=700).decisions[0].kind is kind
-
-
-def autoscale(site, *, use=68, resource="memory", most=10):
-    def metrics(side, value):
-        return [{"type": "Resource", "resource": {"name": resource, side: {"averageUtilization": value}}}]
-
-    spec = {
-        "scaleTargetRef": {"kind": "Deployment", "name": "web"},
-        "maxReplicas": most,
-        "metrics": metrics("target", 80),
-    }
-    status = {"currentMetrics": metrics("current", use)}
-    site.server.put(manifest("horizontalpodautoscalers", name="web") | {"spec": spec, "status": status})
 
 
 @pytest.mark.parametrize(

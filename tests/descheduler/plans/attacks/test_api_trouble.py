@@ -6,12 +6,12 @@ import pytest
 
 from simulator.kube.faults import Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
-from tests.descheduler.plans.execution.test_ends import told
-from tests.descheduler.plans.execution.test_every_call import at_call, calls_of_a_plan
+from tests.descheduler.calls import writes
+from tests.descheduler.plans.execution.calls import at_call, calls_of_a_plan
+from tests.descheduler.plans.execution.endings import told
 from tests.descheduler.plans.execution.ways import EVICTING, INSTALLING, REALISING
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import in_phase, released, started, two_victims
-from tests.descheduler.test_every_call import writes
 
 ODD: Final[dict[str, InjectedFault]] = {
     "409": Fail(Failure(409, "Conflict", "no")),

@@ -10,8 +10,8 @@ from simulator.clock import ManualClock
 from simulator.kube.faults import After, Before, Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
+from tests.descheduler.plans.leases import OWN, renew
 from tests.descheduler.plans.site import paper, plan_policy
-from tests.descheduler.plans.test_extender_leases import OWN, renew
 from tests.descheduler.plans.under_way import in_phase, released, started, two_victims
 
 

@@ -6,43 +6,25 @@ reserved; every workload is back to its replicas in the end.
 
 import contextlib
 from collections.abc import Callable
-from functools import cache
 from typing import Any, Final
 
 import pytest
 
 from simulator.kube.faults import After, Before, InjectedFault, RecordedCall
-from tests.descheduler.plans.site import Process, Site, paper
-from tests.descheduler.plans.under_way import started
-from tests.descheduler.test_every_call import (
+from tests.descheduler.calls import (
     PROVES_NOTHING,
     PROVES_THAT_NOTHING_HAPPENED,
     Killed,
     asked_twice,
     first_of_each,
-    nothing,
     uid_of,
     writes,
 )
+from tests.descheduler.plans.execution.calls import at_call, calls_of_a_plan
+from tests.descheduler.plans.site import Process, Site, paper
+from tests.descheduler.plans.under_way import started
 
 pytestmark = pytest.mark.slow
-
-
-@cache
-def calls_of_a_plan() -> tuple[str, ...]:
-    """Return the calls of a process that carries out a plan undisturbed, numbered in their order."""
-    site = paper(grace=2)
-    process = started(site)
-    before = len(site.server.calls)
-    assert process.attempt().outcome == "Completed"
-    calls = [call for call in list(site.server.calls)[before:] if call.user == "a"]
-    return tuple(f"{at}: {call.verb} {call.resource}" for at, call in enumerate(calls))
-
-
-def at_call(site: Site, name: str, fault: InjectedFault) -> None:
-    """Let the call of process `a` with this number, from now on, meet a fault."""
-    site.server.faults.add(Before(nothing), user="a", times=int(name.partition(":")[0]))
-    site.server.faults.add(fault, user="a")
 
 
 def kill(site: Site, process: Process) -> Callable[[], None]:

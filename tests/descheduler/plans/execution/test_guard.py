@@ -11,12 +11,9 @@ from descheduler.plans.execution.guard import (
     AbortWatcher,
     BlockingSolveStop,
     GuardedEvictor,
-    PlanEvictions,
-    PlanGuard,
     RepairStop,
     retry_transient,
 )
-from descheduler.plans.execution.installation import install
 from descheduler.plans.outcome import StopReason
 from policies.plans.trimming import ABSENT
 from policies.values.controls import Pause
@@ -24,36 +21,9 @@ from policies.values.plans import PlanPhase
 from simulator.kube.faults import After, Fail, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
 from sources.kube.leases import encode_pause
-from tests.builders import make_pod
-from tests.descheduler.plans.site import OWN, paper
+from tests.descheduler.plans.execution.guarded import VICTIM, evict, word
+from tests.descheduler.plans.site import OWN
 from tests.descheduler.plans.under_way import abort
-from tests.policies.plans.plan_builders import make_plan
-
-VICTIM = make_pod("pod3-0", workload="pod3", node="n2")
-
-
-@pytest.fixture
-def site():
-    return paper()
-
-
-@pytest.fixture
-def guard(site):
-    deps = site.process().deps
-    plan = make_plan(deps.reader.consistent(), move={"pod3-0": "n1"}, place={"pod4-0": "n2"}, uid="")
-    guard = PlanGuard(deps, deps.store.create(plan), site.policy_hash)
-    assert deps.gate.enter(guard.plan.name)
-    assert install(guard) is None
-    assert guard.check_all() is None
-    return guard
-
-
-def word(stop_reason):
-    return stop_reason and stop_reason.word + " for now" * stop_reason.passing
-
-
-def evict(site, guard):
-    return PlanEvictions(guard.deps, guard.plan, site.loaded, guard=guard).evict(guard.plan.disruptions[0], VICTIM)
 
 
 def test_state_of_the_process_stops_the_plan_and_its_solver(site, guard):

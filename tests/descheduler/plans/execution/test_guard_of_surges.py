@@ -1,6 +1,6 @@
 """A plan's surge asks the rails again before it evicts."""
 
-from tests.descheduler.plans.execution.test_surges import one_move
+from tests.descheduler.plans.execution.surge_site import one_move
 from tests.raw import raw_object
 
 

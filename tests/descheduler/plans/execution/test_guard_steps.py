@@ -32,16 +32,14 @@ from simulator.kube.faults import Unconnected
 from simulator.kube.objects import merged
 from sources.kube.leases import encode_pause
 from tests.builders import make_pod
-from tests.descheduler.plans.execution.test_guard import VICTIM, evict, guard, site, word
-from tests.descheduler.plans.execution.test_surges import one_move
+from tests.descheduler.plans.execution.guarded import VICTIM, evict, word
+from tests.descheduler.plans.execution.surge_site import one_move
 from tests.descheduler.plans.site import OWN
 from tests.descheduler.plans.under_way import abort
 from tests.policies.drains.cases import MARKS
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.situations import make_candidate, make_record, make_situation
 from tests.raw import raw_namespace
-
-__all__ = ["guard", "site"]  # fixtures
 
 
 class Outdated(PlacePendingPods):

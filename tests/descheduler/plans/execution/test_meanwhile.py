@@ -7,15 +7,10 @@ import pytest
 
 from simulator.kube.faults import After
 from tests.descheduler.plans.site import OWN, Process, Site, plan_policy
-from tests.descheduler.plans.under_way import MERGE, released, started, two_victims
+from tests.descheduler.plans.under_way import MERGE, other, released, started, two_victims
 from tests.raw import raw_csi_node, raw_deployment, raw_node, raw_pdb, raw_pod, raw_template
 
 pytestmark = pytest.mark.slow
-
-
-def other(site: Site) -> str:
-    """Return the workload whose pod has not been evicted."""
-    return "two" if site.evictions() == ["one-0"] else "one"
 
 
 def observe(site: Site) -> None:

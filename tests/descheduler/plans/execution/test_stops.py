@@ -6,10 +6,9 @@ import pytest
 
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import After, Before, Delayed, LostAnswer
-from tests.descheduler.plans.execution.test_meanwhile import other
 from tests.descheduler.plans.execution.ways import BUDGET
 from tests.descheduler.plans.site import OWN, Site, paper
-from tests.descheduler.plans.under_way import MERGE, abort, in_phase, released, started, two_victims
+from tests.descheduler.plans.under_way import MERGE, abort, in_phase, other, released, started, two_victims
 from tests.raw import raw_pdb, raw_pod
 
 

@@ -4,9 +4,8 @@ import pytest
 
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import After, Before, Delayed
-from tests.descheduler.plans.execution.test_meanwhile import other
 from tests.descheduler.plans.site import paper
-from tests.descheduler.plans.under_way import MERGE, in_phase, released, started, two_victims
+from tests.descheduler.plans.under_way import MERGE, in_phase, other, released, started, two_victims
 from tests.raw import raw_pdb
 
 

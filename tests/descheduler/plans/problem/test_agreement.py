@@ -17,7 +17,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
 from policies.values.plans import Plan
 from tests.descheduler.plans.problem.paper import TEMPLATE, make_policy, make_situation, solution
-from tests.descheduler.plans.problem.test_any_cluster import UNGAINFUL, answers, busy_clusters
+from tests.descheduler.plans.problem.strategies import UNGAINFUL, answers, busy_clusters
 
 OPTIONS = Options(evict_for_count=True)
 POLICY = make_policy(max_disruptions=500, evict_for_count=True)

@@ -17,7 +17,7 @@ from policies.values.pods import Pod
 from policies.values.volumes import Attachment, Claim, CsiNode, StorageClass, Volume, VolumeAttachment
 from tests.builders import make_cluster, make_node, make_pod
 from tests.descheduler.plans.problem.paper import make_policy, make_situation, placing
-from tests.descheduler.plans.problem.test_any_cluster import answers
+from tests.descheduler.plans.problem.strategies import answers
 
 FAST, SLOW = "fast.example.invalid", "slow.example.invalid"
 SHARED = frozenset({"ReadWriteMany"})

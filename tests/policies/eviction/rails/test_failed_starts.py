@@ -16,6 +16,7 @@ from policies.values.evictions import Landing, RecordState, Scope
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import Phase
 from tests.builders import NOW, make_cluster, make_pod, make_workload
+from tests.policies.eviction.rails.replacements import new
 from tests.policies.rules.repair.repairs import policy_with
 from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
 
@@ -58,11 +59,6 @@ def test_repeated_crashes_count_as_broken(container, pod, why):
     health = PodHealth(containers=(ContainerHealth(**{"restarts": 3, "exit_code": 1} | container),))
 
     assert why_broken(make_pod(**{"ready": False, "health": health} | pod), NOW) == why
-
-
-def new(name="new", *, age=590, ready_for=None, **changes):
-    since = None if ready_for is None else NOW - ready_for
-    return make_pod(name, created_at=NOW - age, ready=since is not None, ready_since=since, **changes)
 
 
 IN_DOUBT = {"state": RecordState.UNKNOWN}

@@ -10,7 +10,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Landing, Scope, as_evidence
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import MARKS, WEB
-from tests.policies.eviction.rails.test_failed_starts import new
+from tests.policies.eviction.rails.replacements import new
 from tests.policies.eviction.scenes import ENDED, REFUSED, REPAIR, UNREAD, UNREADY, assert_says, cases, scene, surged
 from tests.policies.situations import make_record
 

@@ -23,7 +23,7 @@ from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.drains.cases import make_pdb, table
 from tests.policies.eviction.scenes import assert_says, cases
 from tests.policies.situations import make_candidate, make_record, make_situation, with_objects
-from tests.policies.surge.test_state_machine import BEGAN, record, state
+from tests.policies.surge.states import BEGAN, record, state
 
 # These pods have no template that could show a probe.
 V2 = load("{preset: recommended-v2, eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy

@@ -9,21 +9,15 @@ from hypothesis import strategies as st
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS, RefusalDuration, first_plan_refusal, under_plan, under_plan_rules
 from policies.model.eviction import Limit
-from policies.model.plan import Plan, PlanEviction
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Victim
 from policies.values.pods import Pod
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
-from tests.policies.situations import make_candidate, make_policy, make_record, make_replicas, make_situation
+from tests.policies.plans.plan_policy import make_plan_policy
+from tests.policies.situations import make_candidate, make_record, make_replicas, make_situation
 
 WEB = WorkloadRef("Deployment", "default", "web")
-
-
-def make_plan_policy(*, eviction: dict[str, Any] | None = None, **plan: Any) -> Policy:
-    """Return an enforcing policy; fields of `plan` by name, those of `plan.eviction` as `eviction`."""
-    changes = {"plan": Plan(eviction=PlanEviction(**(eviction or {})), **plan)}
-    return make_policy().model_copy(update=changes)
 
 
 def make_plan_situation(*pods: Pod, policy: Policy | None = None, **changes: Any) -> EvictionContext:

@@ -6,10 +6,11 @@ from policies.eviction.rails import surge, workload
 from policies.eviction.rails.two_copies import why_not_covered
 from policies.values.pods import Owner
 from policies.values.sightings import Sightings
-from policies.values.surges import Autoscaler, Strategy
+from policies.values.surges import Strategy
 from tests.builders import NOW, make_cluster, make_pod
 from tests.policies.drains.cases import MARKS, POD, SIBLING, WEB, make_pdb
 from tests.policies.eviction.scenes import (
+    HPA,
     OPTIONAL,
     REPAIR,
     RESTART,
@@ -30,7 +31,6 @@ STATEFUL = {"workload": {"ref": replace(WEB.ref, kind="StatefulSet")}}
 OTHER_SCHEDULER = {"template": {"scheduler_name": "other"}}
 SELECTING = {"policy": {"scope": {"podSelector": {"matchLabels": {"team": "a"}}}}}
 JUST_BOUND = {"bound_at": NOW - 1}
-HPA = {"autoscaler_of": lambda _: Autoscaler(name="web", max_replicas=9, memory_ratio=0.6)}
 
 
 @cases(

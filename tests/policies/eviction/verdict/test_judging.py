@@ -14,7 +14,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Refusal
 from tests.builders import make_pod
-from tests.policies.eviction.test_choosing_in_vain import RETURNED
+from tests.policies.eviction.scenes import RETURNED
 from tests.policies.situations import (
     make_calm_cluster,
     make_candidate,

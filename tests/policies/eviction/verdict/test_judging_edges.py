@@ -25,6 +25,7 @@ from tests.policies.eviction.scenes import (
     OPTIONAL,
     REPAIR,
     RESTART,
+    SPARE,
     SURGES,
     WEBHOOK,
     assert_says,
@@ -32,7 +33,6 @@ from tests.policies.eviction.scenes import (
     scene,
     victim,
 )
-from tests.policies.eviction.test_placeholders import SPARE
 from tests.policies.situations import make_proposal, make_standings
 
 NO = Refusal("own", "no")

@@ -14,8 +14,7 @@ from policies.values.pods import Constraints, PodTerm
 from policies.values.signals import Confidence
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import SIBLING
-from tests.policies.eviction.scenes import REFUSED, RESTARTED, assert_says, cases, scene, victim
-from tests.policies.eviction.test_choosing_in_vain import RETURNED, SHAPE
+from tests.policies.eviction.scenes import REFUSED, RESTARTED, RETURNED, SHAPE, assert_says, cases, scene, victim
 from tests.policies.feasibility.places import HOST, labelled
 from tests.policies.rules.repair.repairs import evenly
 from tests.policies.situations import make_record, make_standing, make_standings

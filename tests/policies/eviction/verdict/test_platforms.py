@@ -16,7 +16,7 @@ from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Surge, SurgePhase
 from tests.builders import NOW, make_node, make_pod
 from tests.descheduler.plans.problem import paper
-from tests.descheduler.test_one_verdict import SETTINGS, SINGLE_MOVES, Scene
+from tests.descheduler.verdict_scene import SETTINGS, SINGLE_MOVES, Scene
 from tests.policies.situations import make_candidate, make_record
 
 ARCH, OS = "kubernetes.io/arch", "kubernetes.io/os"

@@ -9,7 +9,7 @@ from policies.eviction.verdict.surge_or_evict import surge_or_evict
 from policies.values.evictions import Action, Refusal, Victim
 from policies.values.surges import SURGE
 from tests.policies.situations import make_policy
-from tests.policies.surge.test_choice import situation
+from tests.policies.surge.candidates import situation
 
 PLAIN_FIRST, FLOOR = {"surge_first": False}, {"plain": "ready-floor"}
 OPTS_OUT = {"pod": {"annotations": {SURGE: "false"}}}

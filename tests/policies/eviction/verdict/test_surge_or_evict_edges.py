@@ -14,8 +14,7 @@ from policies.eviction.verdict.surge_or_evict import (
 from policies.values.evictions import Refusal, Victim
 from tests.builders import HOUR, NOW, make_pod
 from tests.policies.drains.cases import SIBLING, WEB, make_pdb
-from tests.policies.eviction.rails.test_workload_edges import HPA
-from tests.policies.eviction.scenes import SURGES, UNREAD, WEBHOOK, cases, scene
+from tests.policies.eviction.scenes import HPA, SURGES, UNREAD, WEBHOOK, cases, scene
 
 SPARE = {"others": [SIBLING, make_pod("web-2")]}
 QUOTA = {"context": {"surge_obstacle": lambda _: "quota"}}

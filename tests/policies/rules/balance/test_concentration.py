@@ -15,8 +15,7 @@ from policies.values.tolerances import Service, Tolerances
 from tests.builders import HOUR, NOW, make_node
 from tests.policies.drains.cases import table
 from tests.policies.preferring import ZONE, near, on_nodes, preferring
-from tests.policies.rules.balance.test_even_out import EVENED, NEW, Evening, pile, sized
-from tests.policies.rules.balance.test_soft_placement import PREFERS_SSD, SSD, nodes, zones
+from tests.policies.rules.balance.uneven import EVENED, NEW, PREFERS_SSD, SSD, Evening, nodes, pile, sized, zones
 from tests.policies.situations import make_record, make_standings
 
 IN_ZONE_A = preferring(nodes=[on_nodes(ZONE, "a")])

@@ -1,6 +1,5 @@
 """Which piles `evenOut` spreads, how far, and which it leaves alone."""
 
-from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -14,66 +13,29 @@ from policies.rules.balance.replica_counts import count_heaps
 from policies.rules.balance.skew import ReplicaSkew
 from policies.scope import steered_nodes
 from policies.values.cluster import Cluster, Pdb, Taint
-from policies.values.evictions import as_evidence
 from policies.values.handover import DELETION_CANDIDATE, NODE_POOL
 from policies.values.indexer import Indexer
 from policies.values.pods import NO_EVICT
 from policies.values.resources import Resources
-from policies.values.surges import TEMPLATE_HASH, Strategy
-from policies.values.templates import PodTemplate
+from policies.values.surges import Strategy
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import table
 from tests.policies.eviction.scenes import surged
 from tests.policies.preferring import near, of_app, preferring
-from tests.policies.rules.balance.test_soft_placement import ON_SSD, PREFERS_SSD, SSD, nodes, replicas, zones
-from tests.policies.rules.settling import Settling
+from tests.policies.rules.balance.uneven import (
+    EVENED,
+    NEW,
+    OLD_RESIDENT,
+    ON_SSD,
+    PREFERS_SSD,
+    SSD,
+    Evening,
+    nodes,
+    pile,
+    sized,
+    zones,
+)
 from tests.policies.situations import make_candidate, make_record, make_situation
-
-SMALL = Resources({"cpu": 100, "pods": 1})
-EVENED = {"rule": "evenOut", "evidence": as_evidence(evens_out=True, is_optional=True)}
-
-
-def sized(cores, **more):
-    return {"allocatable": Resources({"cpu": 1000 * cores, "memory": cores * 2**32, "pods": 110} | more)}
-
-
-def pile(*counts, app="web", **fields):
-    return replicas(*counts, app=app, **{"labels": {"app": app, TEMPLATE_HASH: "abc"}, "requests": SMALL} | fields)
-
-
-OLD_RESIDENT, NEW = pile(0, 1, app="old"), {"bound_at": NOW - 900}
-
-
-class Evening(Settling):
-    """Deployments that can surge, and a minute between cycles. `second` holds fields of n2."""
-
-    def __init__(self, pods=None, *, second=(), among=None, probed=True, eviction=(), rule=(), **more):
-        pods, eviction = pods or pile(6, 0, 6), {"surge": {"enabled": True}, **dict(eviction)}
-        super().__init__(among or nodes({}, second, {}), pods, {"evenOut": dict(rule)}, eviction=eviction, **more)
-        wanted = Counter(self.cluster.workload_of.values())
-        self.cluster = replace(
-            self.cluster,
-            workloads={
-                ref: replace(one, wanted=wanted[ref], strategy=Strategy(max_surge=3))
-                for ref, one in self.cluster.workloads.items()
-            },
-            templates={
-                pod.owner.uid: PodTemplate(
-                    controller_uid=pod.owner.uid,
-                    probed=probed,
-                    selector=of_app(pod.labels["app"]),
-                    labels=pod.labels,
-                    constraints=pod.constraints,
-                )
-                for pod in pods
-            },
-        )
-
-    def cycle(self):
-        """Run one cycle."""
-        victims = super().cycle()
-        self.cluster = replace(self.cluster, now=self.cluster.now - HOUR + 60)
-        return victims
 
 
 @pytest.mark.slow

@@ -12,13 +12,11 @@ from policies.values.pods import Constraints, Owner, Toleration
 from tests.builders import NOW, make_node, make_pod
 from tests.policies.eviction import scenes
 from tests.policies.preferring import HOST, SPOT, ZONE, away_from, near, on_nodes, preferring, spread
+from tests.policies.rules.balance.uneven import ON_SSD, PREFERS_SSD, SSD, nodes, replicas, zones
 from tests.policies.rules.settling import Settling
 from tests.policies.situations import make_situation
 
-SSD = {"labels": {"disk": "ssd"}}
 RESERVED = {"taints": (Taint("reserved", "", "NoSchedule"),)}
-PREFERS_SSD = preferring(nodes=[on_nodes("disk", "ssd")])
-ON_SSD = {"constraints": Constraints(node_selector=(("disk", "ssd"),))}
 ALL = {
     name: {}
     for name in (
@@ -30,20 +28,6 @@ ALL = {
     )
 }
 either_way = pytest.mark.parametrize("steered", [True, False], ids=["extender", "no extender"])
-
-
-def nodes(*fields):
-    return [make_node(f"n{at + 1}", **dict(one)) for at, one in enumerate(fields)]
-
-
-def zones(names):
-    return nodes(*({"labels": {ZONE: name}} for name in names))
-
-
-def replicas(*counts, app="web", **fields):
-    """Return so many pods of one workload on n1, n2, and so on."""
-    places = [f"n{at + 1}" for at, count in enumerate(counts) for _ in range(count)]
-    return [make_pod(f"{app}-{at}", node=node, workload=app, **fields) for at, node in enumerate(places)]
 
 
 PLAIN = nodes({}, {}, {})

@@ -11,7 +11,7 @@ from sources.kube.decode.pods import decode_lean_pod, decode_pod
 from sources.kube.decode.trimming import trimmed_list
 from sources.kube.surge.quotas import quota_shortfall
 from tests.builders import GIB, NOW
-from tests.policies.feasibility.test_devices import answer, cluster_of
+from tests.policies.feasibility.device_clusters import answer, cluster_of
 from tests.raw import raw_pod, raw_workload
 
 AMOUNTS = {"cpu": "2", "memory": "1Gi"}

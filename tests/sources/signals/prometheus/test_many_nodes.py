@@ -17,7 +17,7 @@ from sources.signals.queries import resource_queries, selectors, without_any_val
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.policies.test_presets import policy
+from tests.policies.preset_queries import policy
 
 NODES = {f"n{number}": make_node(f"n{number}") for number in range(1_000)}
 POLICY = policy("recommended")

@@ -10,17 +10,8 @@ from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.reader import Inventory
 from sources.signals.stores import ParentStore
 from tests.builders import make_node
+from tests.sources.signals.prometheus.scrapes import MOMENTS, QUICK, SLOW, TOP, told
 from tests.sources.signals.source_fake import AT, FakeSource, policy_of
-
-TOP = "topk by (job) (1, use)"
-SLOW = {"__name__": "use", "job": "slow", "path": 'a"b'}
-QUICK = {"__name__": "use", "job": "quick"}
-MOMENTS = r'timestamp({__name__="use",job="slow",path="a\"b"}) or timestamp({__name__="use",job="quick"})'
-
-
-def told(every: int) -> dict[float, float]:
-    """Return when the newest sample was taken, every 5 s."""
-    return {AT - back: AT - back - (AT - back) % every for back in range(0, 600, 5)}
 
 
 @pytest.fixture

@@ -1,0 +1,51 @@
+"""A healthy installation of the descheduler, and a way to run `bayplan status` on it."""
+
+import json
+from contextlib import nullcontext
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.status.printing import MOST_LINES
+from sources.kube.decode.fields import rfc3339
+from tests.bayplan.explain.commands import Api
+from tests.builders import NOW
+
+POD = {"spec": {"containers": [{"name": "descheduler"}]}}
+CRON_JOB = {"metadata": {"name": "d"}, "spec": {"schedule": "*/5 * * * *", "jobTemplate": {"spec": {"template": POD}}}}
+DEPLOYMENT = {"metadata": {"name": "d"}, "spec": {"replicas": 2, "template": POD}, "status": {"readyReplicas": 1}}
+REPORT = {
+    "state": "acting",
+    "cause": "eviction.mode is enforce",
+    "staleAt": rfc3339(NOW + 600),
+    "lastRun": {"at": rfc3339(NOW - 20), "summary": "0 of 0 evictable"},
+}
+
+
+def listed(*items):
+    return {"metadata": {}, "items": list(items)}
+
+
+@pytest.fixture
+def api(monkeypatch):
+    """Serve a healthy installation of the descheduler alone, as a CronJob."""
+    made = Api()
+    made.answers |= {
+        "/version": {},
+        "cronjobs": listed(CRON_JOB),
+        "configmaps": {"data": {"policy.yaml": "preset: standalone"}},
+        "deschedulerreports": {"status": REPORT},
+    }
+    monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
+    monkeypatch.setattr("bayplan.status.command.cluster_connection", lambda _: nullcontext(made))
+    return made
+
+
+def status(*options, code=0):
+    result = CliRunner().invoke(main, ["status", *options], catch_exceptions=False)
+    assert result.exit_code == code, result.output
+    if options:
+        return json.loads(result.output)
+    assert len(result.output.partition("\nWhat may act")[0].splitlines()) <= MOST_LINES
+    return "\n".join(" ".join(line.split()) for line in result.output.splitlines())

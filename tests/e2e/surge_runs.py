@@ -1,0 +1,66 @@
+"""Plays surges side by side against the real controllers, with a policy and a descheduler for them."""
+
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from controlplane.objects import UNREADY
+from tests.e2e.components import component
+from tests.e2e.placing import granted
+from tests.e2e.services import Services
+from tests.e2e.surging import USER, name_of
+
+STARTING = {"template": {"metadata": {"annotations": dict.fromkeys(UNREADY)}}}  # its pods become Ready by themselves
+VETO = "karpenter.sh/do-not-disrupt"
+
+
+def policy(**eviction):
+    usual = {"mode": "enforce", "minPodAge": "0s", "surge": {"enabled": True}, "maxUnusableNodes": "100%"}
+    return {"preset": "standalone", "eviction": usual | eviction}
+
+
+@contextmanager
+def fenced(plane, fence):
+    """Install a fence. The basic one gets the right to delete beside it, as from the component `enrolment`."""
+    with ExitStack() as stack:
+        if fence == "basic":
+            plane.kubectl("create", "clusterrole", "deleting", "--verb=delete", "--resource=pods")
+            plane.kubectl("create", "clusterrolebinding", "deleting", "--clusterrole=deleting", f"--user={USER}")
+            stack.callback(plane.kubectl, "delete", "clusterrole,clusterrolebinding", "deleting")
+        stack.enter_context(component(plane, "surge" if fence == "basic" else "surge-extended"))
+        yield
+
+
+@contextmanager
+def playing(stage, fence, plays, **eviction):
+    """Play each function on a case of its own, side by side, and yield the cases with the results."""
+    plane = stage.plane
+    with ExitStack() as stack:
+        cases = [stack.enter_context(stage.case(plane)) for _ in plays]
+        stack.enter_context(fenced(plane, fence))
+        rights = granted(plane, "descheduler")
+        stack.enter_context(Services(plane).descheduler(policy(**eviction), kubeconfig=rights, interval="2s"))
+        with ThreadPoolExecutor(len(plays)) as pool:
+            results = list(pool.map(lambda play, case: play(case), plays, cases))
+        yield list(zip(cases, results, strict=True))
+
+
+def annotate(case, pod, key, value):
+    case.api.patch(case.path(pod), {"metadata": {"annotations": {key: str(value)}}})
+
+
+def taint(case):
+    """Let the old pod, and no sibling, leave the source. Return the siblings."""
+    siblings = [pod for pod in case.pods() if name_of(pod) != name_of(case.old)]
+    for pod in siblings:
+        annotate(case, pod, VETO, "true")
+    case.node()
+    case.api.patch(f"/api/v1/nodes/{case.source}", {"spec": {"taints": [{"key": "reserved", "effect": "NoSchedule"}]}})
+    return siblings
+
+
+def bayplan(stage, *words):
+    result = CliRunner().invoke(main, [*words, f"--kubeconfig={stage.plane.admin_kubeconfig}"])
+    assert result.exit_code == 0, result.output

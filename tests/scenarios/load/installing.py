@@ -1,0 +1,23 @@
+"""Installs Bayplan in a shop with load, and lets time pass."""
+
+import yaml
+
+
+def wait(shop, seconds):
+    for _ in range(seconds // 3):
+        shop.cluster.step()
+        shop.cluster.clock.advance(3)
+
+
+def install(shop, *, window="1m", rules=None):
+    policy = {
+        "preset": "recommended",
+        "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+        "signals": {"resources": {"cpu": {"rateWindow": window}, "memory": None, "io": None}},
+        "eviction": {"mode": "enforce", "surge": {"withoutProbe": True}},
+        "rules": rules or {},
+    }
+    shop.cluster.install(yaml.safe_dump(policy))
+    shop.cluster.descheduler.on_cycle(
+        lambda result: shop.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+    )

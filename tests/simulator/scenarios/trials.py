@@ -1,0 +1,21 @@
+"""Sets up a shipped scenario as a trial, and runs it."""
+
+from contextlib import closing
+
+from bayplan.trials.commands import _default_policy
+from simulator.scenarios.model import read_scenario, shipped_scenarios
+from simulator.scenarios.trial import ScenarioTrial
+from simulator.trials.outcome import OutcomeCollector
+
+
+def shipped(name, policy=None, *, installed=True, **changes):
+    scenario = read_scenario(shipped_scenarios()[name]).model_copy(update=changes)
+    return ScenarioTrial(scenario, policy or _default_policy(), installed=installed)
+
+
+def run(trial):
+    with closing(trial.cluster):
+        collector = OutcomeCollector(trial, name="policy", policy=trial.policy)
+        for _ in trial.steps():
+            pass
+        return collector.finish()
