@@ -67,7 +67,8 @@ def field_values(field: str, low: int, high: int) -> list[int]:
     for part in field.split(","):
         span, _, step = part.partition("/")
         first, _, last = (f"{low}-{high}" if span == "*" else span).partition("-")
-        start, end = int(first), int(last or (high if step else first))
+        start = int(first)
+        end = int(last or (high if step else first))
         if not low <= start <= end <= high or int(step or 1) < 1:
             raise ValueError(field)
         found.update(range(start, end + 1, int(step or 1)))

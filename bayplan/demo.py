@@ -143,8 +143,10 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     if importlib.util.find_spec("ortools") is None:
         raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
-    out, stop = console(), stop_on_signals()
-    alone, ours = ScenarioRun(None), ScenarioRun(scenario.demo_policy())
+    out = console()
+    stop = stop_on_signals()
+    alone = ScenarioRun(None)
+    ours = ScenarioRun(scenario.demo_policy())
     _run_scenario(alone, _BASELINE_TITLE, out, plain=plain, stop=stop)
     out.print()
     _run_scenario(ours, _BAYPLAN_TITLE, out, plain=plain, stop=stop)
@@ -220,7 +222,8 @@ class _Tables:
 
     def __init__(self, title: str, live: Live) -> None:
         self.told: list[str] = []
-        self._title, self._live = title, live
+        self._title = title
+        self._live = live
 
     def show(self, frame: ScenarioFrame) -> None:
         """Redraw the tables."""

@@ -105,7 +105,8 @@ class _Kubeconfig(click.Path):
 
     def __init__(self, *, only_with: str | None, unless: str | None) -> None:
         super().__init__(exists=True, dir_okay=False, path_type=Path)
-        self._only_with, self._unless = only_with, unless
+        self._only_with = only_with
+        self._unless = unless
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:  # noqa: ANN401  # click's signature
         """Validate the path and return it unchanged."""

@@ -109,7 +109,8 @@ def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool
         server = AdminServer(create_forwarding_app(forwarder), host=_HOST, port=port)
     except OSError as error:
         raise click.ClickException(f"cannot listen on {_HOST} port {port}; omit --port to use any free port") from error
-    stop, url = stop_on_signals(), f"http://{_HOST}:{server.port}/page/"
+    stop = stop_on_signals()
+    url = f"http://{_HOST}:{server.port}/page/"
     echo(f"The page of {forwarder.replica} is at {url} (press Ctrl-C to stop)")
     if not no_browser:
         # In a thread, because some browsers' commands return only when their window is closed.

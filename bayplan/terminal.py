@@ -155,7 +155,8 @@ _PROGRESS: Final = _ProgressLine()
 @contextmanager
 def progress(title: str) -> Iterator[Task]:
     """Show what the block is doing once it takes long, if standard error is a terminal. Blocks may be nested."""
-    task, ended = Task(title), threading.Event()
+    task = Task(title)
+    ended = threading.Event()
     if not _PROGRESS.tasks and sys.stderr.isatty() and os.environ.get("TERM") != "dumb":
         threading.Thread(target=_PROGRESS.redraw_until, args=(ended,), name="progress", daemon=True).start()
     _PROGRESS.tasks.append(task)

@@ -123,7 +123,8 @@ class Gauges(Collector):
         yield ages
 
     def _nodes(self) -> Iterator[Metric]:
-        memory, ratings = self._memory, self._memory.scores.ratings
+        memory = self._memory
+        ratings = self._memory.scores.ratings
         nodes = GaugeMetricFamily(
             "bayplan_extender_nodes", "Number of nodes by how complete their signals are.", labels=["confidence"]
         )
@@ -238,7 +239,8 @@ class Gauges(Collector):
         yield places
 
     def _pinned_nodes(self) -> Iterator[Metric]:
-        index, text = self._memory.pins.index, "Pinned nodes that are preferred for pods that can never move."
+        index = self._memory.pins.index
+        text = "Pinned nodes that are preferred for pods that can never move."
         count = None if index is None else len(index.weights)
         yield GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
 

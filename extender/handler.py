@@ -191,7 +191,8 @@ class ExtenderHandler:
 
     def pack(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
         """Score the nodes so that a pod is packed. Return None for an exempt pod, or if no pod is packed."""
-        pins, packing = self._state.pins, self.packing(pod)
+        pins = self._state.pins
+        packing = self.packing(pod)
         if pins is None or packing is None or self._state.compiled_policies.current.scope.exemption(pod):
             return None
         return self._favour(pod, names, pins, packing=packing)
@@ -228,7 +229,8 @@ class ExtenderHandler:
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
-        nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
+        nodes = self._state.nodes
+        exempt = self._state.compiled_policies.current.scope.exemption(pod) is not None
         if exempt:
             return None
         return score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_after_wait)
@@ -292,7 +294,8 @@ class ExtenderHandler:
 
     def view(self, pod: Pod) -> PlacementView:
         """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
-        state, section = self._state, self._state.compiled_policies.current.policy.plan
+        state = self._state
+        section = self._state.compiled_policies.current.policy.plan
         plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
         kept_room = state.kept_room(pod) if section.keep_room else ()
         reserved = state.reservations.view(pod, now=state.clock.now())
@@ -314,8 +317,10 @@ class ExtenderHandler:
         reserved: ReservedNodes = NOTHING_RESERVED,
     ) -> PlacementView:
         """Build the state needed to decide on a pod. The keyword arguments may be omitted for scoring."""
-        state, compiled = self._state, self._state.compiled_policies.current
-        waiting, records = state.waiting_pods.of(_key(pod)), state.ledger.of(owners(pod))
+        state = self._state
+        compiled = self._state.compiled_policies.current
+        waiting = state.waiting_pods.of(_key(pod))
+        records = state.ledger.of(owners(pod))
         return PlacementView(
             scope=compiled.scope,
             buoyancy=compiled.policy.buoyancy,
@@ -340,7 +345,8 @@ class ExtenderHandler:
         return self._state.siblings.siblings_after_wait(pod, now=self._state.clock.monotonic())
 
     def _replaces_last(self, pod: Pod) -> bool:
-        records, now = self._state.ledger.of(owners(pod)), self._state.clock.now()
+        records = self._state.ledger.of(owners(pod))
+        now = self._state.clock.now()
         evicted = {one.pod_uid for one in records if one.state in STEERING_STATES and now < one.gone_by + SETTLES_AFTER}
         return self._state.replicas.replaces_last(pod, evicted=evicted, now=now)
 
@@ -349,11 +355,9 @@ class ExtenderHandler:
 
         The delay lasts at most `plan.beforePreemption`.
         """
-        policy, plans, now = (
-            self._state.compiled_policies.current.policy,
-            self._state.plans,
-            self._state.clock.monotonic(),
-        )
+        policy = self._state.compiled_policies.current.policy
+        plans = self._state.plans
+        now = self._state.clock.monotonic()
         if not policy.plan.before_preemption or not plan_may_come(
             policy, leader_silent_for=plans.leader_silent_for(now)
         ):
@@ -384,7 +388,8 @@ class ExtenderHandler:
 
         The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
         """
-        compiled, now = self._state.compiled_policies.current, self._state.clock.monotonic()
+        compiled = self._state.compiled_policies.current
+        now = self._state.clock.monotonic()
         until = now + self._hold_left(pod, compiled)
         ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
         wakes = min([until, *(now + left for left in ends)])
@@ -426,7 +431,8 @@ def explain(
     with handler.lock:
         view = replace(handler.view(pod), gathering=handler.gathering(pod), packing=handler.packing(pod))
         answer = ask_filter(pod, names, view, standings.get)
-        plan, promises = _plan(view.plan), _promises(view.plan)
+        plan = _plan(view.plan)
+        promises = _promises(view.plan)
     described = describe_placement(answer, objects or {name: Node(name=name) for name in names}, standings.get)
     for row in described["nodes"]:
         row["promised"] = promises.get(row["node"])

@@ -74,8 +74,11 @@ class ReplicaState:
     @staticmethod
     def under(compiled: CompiledPolicy) -> "ReplicaState":
         """Return the initial state of a replica under this policy."""
-        compiled_policies, cache, nudged = CompiledPolicyCache(compiled), PodAndNodeCache(), threading.Event()
-        scores, plans = NodeScoreCache(cache, compiled_policies, freed=nudged), PlanTracker(cache, nudged=nudged)
+        compiled_policies = CompiledPolicyCache(compiled)
+        cache = PodAndNodeCache()
+        nudged = threading.Event()
+        scores = NodeScoreCache(cache, compiled_policies, freed=nudged)
+        plans = PlanTracker(cache, nudged=nudged)
         return ReplicaState(compiled_policies=compiled_policies, cache=cache, scores=scores, plans=plans, nudged=nudged)
 
 

@@ -223,7 +223,8 @@ class ExtenderService:
 
     def use_policy(self, loaded: LoadedPolicy) -> None:
         """Apply a changed policy: reopen its signal sources and recompute all scores."""
-        old, before = self._poller.sources, self.memory.compiled_policies.current.policy
+        old = self._poller.sources
+        before = self.memory.compiled_policies.current.policy
         if not keeps_reader(before, loaded.policy):
             self._poller.sources = self._open(loaded)
         self.memory.compiled_policies.current = self._compile(loaded)
@@ -320,7 +321,8 @@ class ExtenderService:
         deps = self._deps
         if not deps.scheduler_lease:
             return None
-        pod, use = (deps.namespace, deps.identity), self._standby.use
+        pod = (deps.namespace, deps.identity)
+        use = self._standby.use
         return SchedulerLease(self._api, deps.scheduler_lease, own_pod=pod, clock=deps.clock, on_handover=use)
 
     def _step_plans(self, stop: threading.Event) -> None:

@@ -235,7 +235,8 @@ def sick_nodes(nodes: Mapping[str, Node], policy: Policy) -> frozenset[str]:
     sick = set[str]()
     for rule in policy.rules.values():
         if rule.enabled and isinstance(rule, NodeConditionsRule):
-            named, covered = {(one.type, one.status) for one in rule.conditions}, rule.scope.node_selector.compiled()
+            named = {(one.type, one.status) for one in rule.conditions}
+            covered = rule.scope.node_selector.compiled()
             having = (node for node in nodes.values() for one in node.conditions if (one.type, one.status) in named)
             sick.update(node.name for node in having if covered.matches(node.labels))
     return frozenset(sick)

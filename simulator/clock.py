@@ -126,7 +126,8 @@ class CooperativeThreads:
         The clock evaluates `ready` itself, which avoids switching threads for each check.
         """
         turn = self._turns[threading.get_ident()]
-        ring, ends = turn.alarm(), self._clock.monotonic() + at_most
+        ring = turn.alarm()
+        ends = self._clock.monotonic() + at_most
 
         def check() -> None:
             if ready() or self._clock.monotonic() >= ends:
@@ -165,7 +166,8 @@ class _CooperativeThread:
 
     def __init__(self, name: str, run: Callable[[], None]) -> None:
         self._run = run
-        self._go, self._back = threading.Lock(), threading.Lock()
+        self._go = threading.Lock()
+        self._back = threading.Lock()
         self._go.acquire()
         self._back.acquire()
         self._thread = threading.Thread(target=self._main, name=name, daemon=True)
@@ -202,7 +204,8 @@ class _CooperativeThread:
         self._go.release()
         self._back.acquire()
         if self._error is not None:
-            error, self._error = self._error, None
+            error = self._error
+            self._error = None
             raise error
 
     def _main(self) -> None:

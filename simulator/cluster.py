@@ -260,7 +260,8 @@ class SimulatedCluster:
             return
         self.extender = SimulatedExtender(self.server, self.scraper, self._policy, monitoring=self.monitoring)
         webhooks = self._installed()
-        webhooks.app, webhooks.down = self.extender.service.app, False
+        webhooks.app = self.extender.service.app
+        webhooks.down = False
 
     def lose_scrapes(self, node: str, seconds: float) -> None:
         """Drop the samples of a node and its pods for `seconds`."""

@@ -14,11 +14,13 @@ CURVES: Final = {
     "redis-low-requests": {11: 6.0, 29: 14.9, 47: 29.4, 66: 55.1, 75: 59.8, 85: 130.2, 91: 438.4},
 }
 # Not measured: beyond the last point, latency doubles with each such step of demand, up to a time-out.
-_DOUBLES_EVERY, _MOST_DOUBLINGS = 5.0, 6.0
+_DOUBLES_EVERY = 5.0
+_MOST_DOUBLINGS = 6.0
 
 
 def slowdown(curve: str, demand: float) -> float:
     """Return a server's p99 on a node with this demand, as a multiple of that on a quiet node."""
-    uses, logs = [*CURVES[curve]], [*map(math.log2, CURVES[curve].values())]
+    uses = [*CURVES[curve]]
+    logs = [*map(math.log2, CURVES[curve].values())]
     beyond = min(max(0.0, 100 * demand - uses[-1]) / _DOUBLES_EVERY, _MOST_DOUBLINGS)
     return math.exp2(float(np.interp(100 * demand, uses, logs)) - logs[0] + beyond)

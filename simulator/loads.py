@@ -25,9 +25,11 @@ _TAIL: Final = 1.5
 # Cap on contention in the queueing formula, to keep latency finite under overload.
 _BUSIEST: Final = 0.97
 # Tasks begin to wait for a CPU before all are busy.
-_WAITING_FROM, _WAITING_SLOPE = 0.85, 2.0
+_WAITING_FROM = 0.85
+_WAITING_SLOPE = 2.0
 # The miss ratio of a program with the cache to itself, and the increase that a full cache causes.
-_MISSES, _CROWDED = 0.1, 0.5
+_MISSES = 0.1
+_CROWDED = 0.5
 _SWAY: Final = 0.04
 
 
@@ -98,7 +100,8 @@ class DemandModel:
 
     def of(self, pod: str, app: str, moment: float) -> Profile:
         """Return a pod's demand at `moment` (Unix seconds)."""
-        usual, more = self.profiles.get(app, self.idle), self.surges.get(pod, self.idle)
+        usual = self.profiles.get(app, self.idle)
+        more = self.surges.get(pod, self.idle)
         factor = demand_oscillation(pod, moment, share=usual.sways)
         return Profile(
             cores=usual.cores * factor + more.cores,

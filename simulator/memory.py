@@ -68,7 +68,8 @@ class MemoryModel:
 
     def of(self, pod: RunningPod, now: float) -> float:
         """Return a pod's memory in bytes, without cache. A pod counts as started when it is first measured."""
-        started, usual = self.started.setdefault(pod.name, now), self.profiles.get(pod.app, _NO_MEMORY)
+        started = self.started.setdefault(pod.name, now)
+        usual = self.profiles.get(pod.app, _NO_MEMORY)
         growth = self.growth.get(pod.name, ())
         size = usual.size + sum(one.size * _progress(now - one.since, one.over) for one in growth)
         leaked = sum(one.leak * (now - max(started, one.since)) for one in growth)
@@ -80,7 +81,8 @@ class MemoryModel:
         if self.profiles or self.growth:
             sizes = np.array([self.of(pod, now) for pod in targets.pods], np.float64)
             cached = np.array([self.profiles.get(pod.app, _NO_MEMORY).cache for pod in targets.pods], np.float64)
-        allocatable, used = {raw["metadata"]["name"]: _allocatable(raw) for raw in nodes}, targets.by_node(sizes)
+        allocatable = {raw["metadata"]["name"]: _allocatable(raw) for raw in nodes}
+        used = targets.by_node(sizes)
         free = np.array([allocatable[name] for name in targets.nodes], np.float64) - used - self.system
         cache = np.minimum(targets.by_node(cached), np.maximum(free, 0.0))
         return {
@@ -117,13 +119,16 @@ class MemoryEnforcer:
     """
 
     def __init__(self, server: ApiServer, model: MemoryModel) -> None:
-        self._server, self._model = server, model
+        self._server = server
+        self._model = model
         self.evicted: list[str] = []
         self.killed: list[str] = []
         self._check()
 
     def _check(self) -> None:
-        server, model, now = self._server, self._model, self._server.clock.now()
+        server = self._server
+        model = self._model
+        now = self._server.clock.now()
         by_node: dict[str, list[tuple[Raw, float]]] = defaultdict(list)
         for raw in server.peek("pods"):
             for pod in running([raw]):
@@ -151,7 +156,8 @@ class MemoryEnforcer:
         writer.store.replace(PODS, pod | {"status": status | {"phase": "Failed", "reason": "Evicted"}})
 
     def _kill(self, pod: Raw, writer: Writer) -> None:
-        key, name = key_of(pod), "/".join(key_of(pod))
+        key = key_of(pod)
+        name = "/".join(key_of(pod))
         self.killed.append(name)
         self._model.started[name] = writer.clock.now()
         container = {"name": pod["spec"]["containers"][0]["name"], "restartCount": self.killed.count(name)}

@@ -17,7 +17,8 @@ from sources.signals.reader import InventoryProvider, OpenReader
 
 def metrics_server_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider) -> OpenReader:
     """Return the reader of a policy that keeps metrics-server's usage, with simulated objectives."""
-    rest, clock = policy.without_load(), scraper.server.clock
+    rest = policy.without_load()
+    clock = scraper.server.clock
     return CombinedReader(
         policy,
         KeptUsageReader(policy, _MetricsApi(scraper), inventory),

@@ -50,7 +50,9 @@ class PageRecorder:
         self._stride = 1
         self._summaries: list[Json] = []
         self._decisions: dict[str, Json] = {}
-        self._pods, self._plans, self._outcomes = _VersionedRows(), _VersionedRows(), _VersionedRows()
+        self._pods = _VersionedRows()
+        self._plans = _VersionedRows()
+        self._outcomes = _VersionedRows()
         self._findings = _VersionedRows()
 
     def capture(self, events: Iterable[str] = ()) -> None:

@@ -160,7 +160,8 @@ class Scraper:
         for names, vectors in groupby((one.vector(metric) for one in scrapes), key=itemgetter(0)):
             where = np.array([columns.setdefault(name, len(columns)) for name in names], np.intp)
             blocks.append((where, [samples for _, samples in vectors]))
-        values, first = np.full((len(scrapes), len(columns)), np.nan), 0
+        values = np.full((len(scrapes), len(columns)), np.nan)
+        first = 0
         for where, rows in blocks:
             values[first : first + len(rows), where] = rows
             first += len(rows)
@@ -188,14 +189,17 @@ class Scraper:
 
     def measure(self, now: float) -> SimulatedScrape:
         """Sample every node and pod at `now`. No task ever waits for IO or for memory."""
-        targets, machine = self._targets_at(now), self.machine
+        targets = self._targets_at(now)
+        machine = self.machine
         by_node = [one for here in targets.neighbours if here for one in self.loads.together(here, machine, now)]
         demands = [by_node[at] for at in targets.positions]
         cores = np.array([one.cores for one in demands], np.float64)
         cache = np.array([one.cache for one in demands], np.float64)
         bandwidth = np.array([one.bandwidth for one in demands], np.float64)
         services = [at for at, one in enumerate(demands) if one.latency is not None]
-        nodes, pods, cpu = targets.nodes, targets.names, targets.by_node(cores) / machine.cores
+        nodes = targets.nodes
+        pods = targets.names
+        cpu = targets.by_node(cores) / machine.cores
         exact = {
             f"{CPU}.node": (nodes, cpu),
             f"{CPU}.pressure": (nodes, cpu_pressure(cpu)),
@@ -216,7 +220,8 @@ class Scraper:
 
     def _targets_at(self, now: float) -> ScrapeTargets:
         names = (raw["metadata"]["name"] for raw in self.server.peek("nodes"))
-        nodes, version = [name for name in names if self.silent.get(name, 0.0) <= now], self.server.changed(PODS)
+        nodes = [name for name in names if self.silent.get(name, 0.0) <= now]
+        version = self.server.changed(PODS)
         if self._targets is None or (nodes, version) != (self._targets.nodes, self._pods_version):
             self._targets = ScrapeTargets(nodes, self._running.of(self.server.peek("pods")))
             self._pods_version = version
@@ -318,7 +323,8 @@ class SimulatedPrometheus:
         resource, _, measured = signal.rpartition(".")
         if (query := self.policy.signals.queries(resource).get(measured)) is None:
             return []  # the kernel's memory is not simulated
-        times, sign = np.array([at - offset, at]), -1 if measured == "available" else 1
+        times = np.array([at - offset, at])
+        sign = -1 if measured == "available" else 1
         return [
             Series(one.labels, [at], [sign * (one.values[1] - one.values[0]) if len(one.values) > 1 else np.inf])
             for one in self._evaluate(query, times)
@@ -380,7 +386,9 @@ class _QuerySpec:
         workload = signals.namespace_label[0], signals.workload_label[0]
         by_field |= {"workload": (workload, "workload"), "history": (workload, "history")}
         labels, measured = by_field.get(field, ((signals.node_label[0],), field))
-        window, age, labelled = signals.resources[resource].rate_window, is_age(name), _labelled(*labels)
+        window = signals.resources[resource].rate_window
+        age = is_age(name)
+        labelled = _labelled(*labels)
         if not is_working_set(resource, signals.resources[resource]):
             return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=age, labels=labelled)
         lookback = window if window and not age else _LOOKBACK_DELTA  # as the presets' `last_over_time`
@@ -395,16 +403,19 @@ def _labelled(*labels: str) -> Callable[[str], dict[str, str]]:
 def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
     """Simulate a rate: return the mean of the samples in each window, or NaN if there are none."""
     totals = np.zeros((len(times), 2, values.shape[1]))
-    first, last = np.searchsorted(moments, times - window, side="right"), np.searchsorted(moments, times, side="right")
+    first = np.searchsorted(moments, times - window, side="right")
+    last = np.searchsorted(moments, times, side="right")
     known = np.isfinite(values)
     # A last row of zeros stands for the scrapes beyond a window's end.
     terms = np.zeros((len(values) + 1, 2, values.shape[1]))
-    terms[:-1, 0], terms[:-1, 1] = np.where(known, values, 0.0), known
+    terms[:-1, 0] = np.where(known, values, 0.0)
+    terms[:-1, 1] = known
     rows = first + np.arange((last - first).max(initial=0))[:, None]
     # One addition per scrape of a window, because matrix products round differently across machines.
     for scrapes in np.where(rows < last, rows, -1):
         totals += terms[scrapes]
-    sums, counts = totals[:, 0], totals[:, 1]
+    sums = totals[:, 0]
+    counts = totals[:, 1]
     found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
     return found
 

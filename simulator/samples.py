@@ -63,7 +63,8 @@ class Samples(Mapping[str, float]):
     """One metric's samples by the name of the measured object."""
 
     def __init__(self, names: list[str], samples: Floats) -> None:
-        self.names, self.samples = names, samples
+        self.names = names
+        self.samples = samples
 
     @cached_property
     def _by_name(self) -> dict[str, float]:
@@ -84,7 +85,8 @@ class ScrapeTargets:
 
     def __init__(self, nodes: list[str], pods: Iterable[RunningPod]) -> None:
         rows = {name: at for at, name in enumerate(nodes)}
-        self.nodes, self.pods = nodes, [pod for pod in pods if pod.node in rows]
+        self.nodes = nodes
+        self.pods = [pod for pod in pods if pod.node in rows]
         self.names = [pod.name for pod in self.pods]
         self.places = {pod.name: pod.node for pod in self.pods}
         self._node_of = np.array([rows[pod.node] for pod in self.pods], np.intp)

@@ -85,17 +85,20 @@ class WatchPollTrigger:
 
     def __init__(self, server: ApiServer) -> None:
         self._server = server
-        self._seen, self._at = -1, 0.0
+        self._seen = -1
+        self._at = 0.0
         self._newest = self._urgent = -1  # the versions of the last write, and of the last one that triggers a poll
 
     def any(self) -> bool:
         """Return whether a poll is due, and if so mark it as done."""
         if (newest := self._server.version) != self._newest:
             self._newest, self._urgent = newest, max(map(self._server.changed, _URGENT))
-        version, now = self._urgent, self._server.monotonic()
+        version = self._urgent
+        now = self._server.monotonic()
         if version == self._seen and now - self._at < _IDLE_POLL_INTERVAL:
             return False
-        self._seen, self._at = version, now
+        self._seen = version
+        self._at = now
         return True
 
 
@@ -112,7 +115,8 @@ class SimulatedExtender:
         page: bool = False,
         monitoring: Monitoring | None = None,
     ) -> None:
-        self._scraper, self._trigger = scraper, WatchPollTrigger(server)
+        self._scraper = scraper
+        self._trigger = WatchPollTrigger(server)
         server.put(own_pod(name))
         self.service = ExtenderService(
             ExtenderDependencies(
@@ -138,7 +142,8 @@ class SimulatedExtender:
         self.service.stop()
 
     def _open(self, opening: SignalSourceConfig) -> Sources:
-        policy, clock = opening.policy, opening.clock
+        policy = opening.policy
+        clock = opening.clock
         signals = (
             metrics_server_reader(policy, self._scraper, opening.inventory)
             if policy.signals.keeps_usage
@@ -170,7 +175,9 @@ class SimulatedDescheduler:
         monitoring: Monitoring | None = None,
     ) -> None:
         self._pace = pace or SolvePace()
-        self._clock, self._scraper, self._trigger = server.clock, scraper, WatchPollTrigger(server)
+        self._clock = server.clock
+        self._scraper = scraper
+        self._trigger = WatchPollTrigger(server)
         self._turns = CooperativeThreads(server.clock)
         self.process = Process(
             DeschedulerConfig(
@@ -192,7 +199,8 @@ class SimulatedDescheduler:
 
     def step(self) -> None:
         """Poll watches and run the periodic tasks that are due; the first call starts both loops."""
-        plans, holds = self._parts.plans, self.process.holds
+        plans = self._parts.plans
+        holds = self.process.holds
         if self._trigger.any():
             self._parts.watch.step(self._turns.stop)
             if holds and (holds.reflector.synced or self.process.setting.policy.current.policy.drains.enabled):

@@ -46,7 +46,8 @@ class Shards:
             self._follow(change.now, active=change.type != "DELETED" and is_active(change.now))
 
     def _follow(self, pod: Raw, *, active: bool) -> None:
-        name, metadata = "/".join(key_of(pod)), pod["metadata"]
+        name = "/".join(key_of(pod))
+        metadata = pod["metadata"]
         workload = f"{metadata['namespace']}/{(metadata.get('labels') or {}).get('app')}"
         if active:
             shard = self._shards.get(name) or next(reversed(self._vacant[workload]), None) or Shard(name)
@@ -57,7 +58,8 @@ class Shards:
             if not any(shard.copies.values()) and (donor := next(iter(self._doubled[workload]), None)):
                 # After an undone surge, the ReplicaSet has deleted this sibling and kept the replacement.
                 spare, counted = donor.copies.popitem()
-                self._shards[spare], shard.copies[spare] = shard, counted
+                self._shards[spare] = shard
+                shard.copies[spare] = counted
                 self._update(donor, workload)
         else:
             return
@@ -70,8 +72,10 @@ class Shards:
                 listed[shard] = None
             else:
                 listed.pop(shard, None)
-        before, shard.pod = shard.pod, next(iter(shard.copies), shard.pod)
-        demand, growth = self._cluster.loads.surges, self._cluster.memory.growth
+        before = shard.pod
+        shard.pod = next(iter(shard.copies), shard.pod)
+        demand = self._cluster.loads.surges
+        growth = self._cluster.memory.growth
         if shard.pod != before and before in demand:
             demand[shard.pod] = demand.pop(before)
         if shard.pod != before and before in growth:

@@ -26,7 +26,8 @@ class SimulatedWebhook:
         deps = ReviewerDependencies(api=api, policy=policy, namespace=OWN, pod_name=name, clock=server.clock)
         self.registry = deps.registry
         self.reviewer = route.reviewer(deps)
-        self._server, self._trigger = server, WatchPollTrigger(server)
+        self._server = server
+        self._trigger = WatchPollTrigger(server)
         self._replicas = server.eviction_webhooks if route is DRAINS else server.pod_webhooks
         self.step()
         self._replicas.append(self.review)

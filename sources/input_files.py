@@ -129,14 +129,17 @@ def _within_limits(events: Iterable[yaml.Event]) -> Iterator[yaml.Event]:
             anchors[event.anchor] = 1, 0
         elif isinstance(event, yaml.CollectionStartEvent):
             parents.append((event.anchor, total, deepest))
-            total, deepest = total + 1, len(parents)
+            total = total + 1
+            deepest = len(parents)
         elif isinstance(event, yaml.CollectionEndEvent):
             anchor, before, outer = parents.pop()
             anchors[anchor] = total - before, deepest - len(parents)
             deepest = max(deepest, outer)
         elif isinstance(event, yaml.AliasEvent):
             values, levels = anchors.get(event.anchor, (0, 0))
-            total, aliased, deepest = total + values, aliased + values, max(deepest, len(parents) + levels)
+            total = total + values
+            aliased = aliased + values
+            deepest = max(deepest, len(parents) + levels)
             if any(event.anchor == parent[0] for parent in parents):
                 problem = f"the alias *{event.anchor} refers to itself"
             elif aliased > _MOST_ALIASED:

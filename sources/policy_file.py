@@ -83,7 +83,9 @@ class PolicyFile:
             return False
         digest = _digest(content)
         if digest == self._in_force:
-            self._seen, self._trouble = digest, None  # an invalid change was reverted
+            # an invalid change was reverted
+            self._seen = digest
+            self._trouble = None
             return False
         if digest == self._seen:
             return False
@@ -110,7 +112,10 @@ class PolicyFile:
             _LOG.info("policy %s replaced by %s", self._current.hash, loaded.hash)
             _log_warnings(loaded)
             self.reloaded += 1
-        self._current, self._seen, self._in_force, self._trouble = loaded, digest, digest, None
+        self._current = loaded
+        self._seen = digest
+        self._in_force = digest
+        self._trouble = None
         return changed
 
     def _reject(self, seen: str, errors: PolicyErrors) -> None:

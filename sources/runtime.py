@@ -25,7 +25,9 @@ _LONGEST_PAUSE: Final = 30.0
 _SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure resets the back-off
 _RETURNED: Final = "the task returned unexpectedly"
 
-_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
+# glibc's malloc.h
+_M_TRIM_THRESHOLD = -1
+_M_MMAP_THRESHOLD = -3
 
 
 class Clock(Protocol):

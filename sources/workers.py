@@ -163,7 +163,8 @@ class _ParentConnection(Connection):
 
     def send(self, obj: object) -> None:
         """Send a reply."""
-        total, message = METER.total, io.BytesIO()
+        total = METER.total
+        message = io.BytesIO()
         pickle.dump(obj, message)
         if total != self._reported:
             pickle.dump(total.since(self._reported), message)
@@ -191,12 +192,14 @@ class ParentLine:
     """A worker's sending side, for all its threads."""
 
     def __init__(self, connection: Connection) -> None:
-        self._connection, self._lock = connection, threading.Lock()
+        self._connection = connection
+        self._lock = threading.Lock()
         self._told_at = 0.0
 
     def answer(self, respond: Callable[[], object]) -> bool:
         """Send the reply, if there is one, and return whether there was. Meanwhile, report that queries are ending."""
-        self._told_at, PROGRESS.listener = time.monotonic(), self._tell_progress
+        self._told_at = time.monotonic()
+        PROGRESS.listener = self._tell_progress
         try:
             reply = respond()
         finally:

@@ -77,9 +77,11 @@ def _put(value: object, parent: _Open, event: yaml.Event) -> None:
             if not isinstance(merged, dict):
                 raise _invalid("expected mappings after <<", event)
             parent.value.update(merged | parent.value)
-        parent.key, parent.has_merged = _NO_KEY, True
+        parent.key = _NO_KEY
+        parent.has_merged = True
     else:
-        parent.value[parent.key], parent.key = value, _NO_KEY
+        parent.value[parent.key] = value
+        parent.key = _NO_KEY
 
 
 class _Values:

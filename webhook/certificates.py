@@ -37,7 +37,8 @@ class Identity:
 
 def issue_identity(hosts: Collection[str], *, now: float, lifetime: float) -> Identity:
     """Return a new certificate under a new CA. The CA's key is dropped, so it can sign nothing else."""
-    signer, key = ec.generate_private_key(ec.SECP256R1()), ec.generate_private_key(ec.SECP256R1())
+    signer = ec.generate_private_key(ec.SECP256R1())
+    key = ec.generate_private_key(ec.SECP256R1())
     issuer = _subject(f"bayplan-webhook-ca-{secrets.token_hex(4)}")
     common = x509.CertificateBuilder(
         issuer_name=issuer,

@@ -18,7 +18,8 @@ class Connection(web.RequestHandler):
     def data_received(self, data: bytes) -> None:
         """Note that a call is under way."""
         if data:  # aiohttp passes nothing to resume its parser
-            self.calling, self.found_idle = True, False
+            self.calling = True
+            self.found_idle = False
         super().data_received(data)
 
 

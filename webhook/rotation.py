@@ -77,14 +77,16 @@ class OwnCertificates:
         retired = served is not None and is_known(newest) and not is_known(served)
         if served is None or retired or not served.is_valid(hosts, self._now()) or self._polls >= _SERVE_AFTER:
             self._tls.present(served := newest)
-        was_trusted, self.trusted = self.trusted, is_known(served)
+        was_trusted = self.trusted
+        self.trusted = is_known(served)
         self._publish(raw, (served.authority, newest.authority))
         self.trusted |= was_trusted  # a bundle that was repaired at once is no reason to leave the Service
 
     def _renew(self, hosts: Collection[str]) -> Identity:
         """Return the Secret's certificate, after replacing it if it is unusable or in the last third of its life."""
         raw = self._api.request("GET", self._secret).body
-        stored, now = _decode_secret(raw), self._now()
+        stored = _decode_secret(raw)
+        now = self._now()
         if stored is not None and stored.is_valid(hosts, now) and stored.expires_at - now > self._lifetime / 3:
             return stored
         new = issue_identity(hosts, now=now, lifetime=self._lifetime)

@@ -71,7 +71,8 @@ async def serve(service: WebhookService, listeners: Listeners, stop: asyncio.Eve
 async def _listening(
     handler: _Handler, listeners: Listeners, port: int, tls: ssl.SSLContext | None
 ) -> AsyncIterator[web.Server]:
-    server, loop = web.Server(handler), asyncio.get_running_loop()
+    server = web.Server(handler)
+    loop = asyncio.get_running_loop()
     connect = partial(
         Connection,
         server,

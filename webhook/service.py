@@ -133,9 +133,11 @@ class WebhookService:
         pause = 0.0
         while not stop.wait(pause):
             try:
-                pause, trouble = self._certificates.refresh(), ""
+                pause = self._certificates.refresh()
+                trouble = ""
             except (ApiError, OSError, ValueError) as error:
-                pause, trouble = _RETRY_AFTER, f"failed to refresh the certificate: {error}"
+                pause = _RETRY_AFTER
+                trouble = f"failed to refresh the certificate: {error}"
                 if trouble != self._certificate_trouble:
                     _LOG.warning("%s", trouble)
             self._certificate_trouble = trouble

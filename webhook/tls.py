@@ -28,7 +28,8 @@ class ServerTls:
             return
         context = self._new_context()
         _load_chain(context, identity.key + b"\n" + identity.certificate)
-        self._current, self.identity = context, identity
+        self._current = context
+        self.identity = identity
         _LOG.info("serving a new certificate for %s", ", ".join(sorted(identity.hosts)))
 
     def _new_context(self) -> ssl.SSLContext:

@@ -57,7 +57,8 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     if layout.name is Layout.ALONE:
         yield f"preset: standalone  # {layout.why}"
         return
-    minor, preset = minor_of(layout.version), assessment.writes
+    minor = minor_of(layout.version)
+    preset = assessment.writes
     yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
     if preset != PRESET:
         yield f"# For the newer preset, which may do more, write this file with --policy {PRESET}."
@@ -121,7 +122,9 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         instead = assessment.layout.instead
         remedy = f"assess it again with --layout {instead}" if instead else "upgrade the cluster, then assess it again"
         return [f"# {obstacle}", f"# {remedy}"]
-    layout, chosen, namespace = assessment.layout, assessment.judged_by, given.namespace
+    layout = assessment.layout
+    chosen = assessment.judged_by
+    namespace = given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
     flags += [shlex.join(["--set-file", f"policyText={written}"])] * bool(written)
     has_mode = written is not None and assessment.writes != PRESET
@@ -171,7 +174,8 @@ def _opening_prometheus(layout: LayoutChoice, given: Invocation) -> Iterator[str
 def _preparing(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     yield from (f"# {line}" for line in layout.platform.first)
     if layout.name is Layout.HOST and layout.platform.enforces_pod_security:  # which refuses the host's network
-        kubectl, namespace = f"kubectl{given.cluster_options()}", f"namespace {given.namespace}"
+        kubectl = f"kubectl{given.cluster_options()}"
+        namespace = f"namespace {given.namespace}"
         yield f"{kubectl} get {namespace} 2>/dev/null || {kubectl} create {namespace}"
         yield f"{kubectl} label --overwrite {namespace} pod-security.kubernetes.io/enforce=privileged"
 
@@ -186,7 +190,8 @@ def _scheduler_step(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
 
 def _namespaces(assessment: Assessment) -> list[str]:
     """Return the namespaces whose pods caused overload or wait, or else those with the most pods that may move."""
-    pods, held = assessment.layout.pods, {name for one in assessment.mobility.holds for name in one.names}
+    pods = assessment.layout.pods
+    held = {name for one in assessment.mobility.holds for name in one.names}
     served = _by_namespace(pods)
     causes = (cause.workload for one in assessment.overloads for cause in one.causes)
     troubled = _by_namespace((*causes, *(one.pod for one in assessment.waiting)))
@@ -198,8 +203,10 @@ def _namespaces(assessment: Assessment) -> list[str]:
 
 
 def _enrollable(names: Iterable[str], layout: LayoutChoice) -> set[str]:
-    signals, reserved = layout.signals, (*_OF_THE_PLATFORM, *layout.platform.own_namespaces)
-    scope, url = load_preset(PRESET).policy.scope.namespaces, signals.url or signals.latency_url
+    signals = layout.signals
+    reserved = (*_OF_THE_PLATFORM, *layout.platform.own_namespaces)
+    scope = load_preset(PRESET).policy.scope.namespaces
+    url = signals.url or signals.latency_url
     protected = url and Prometheus(url=url).namespace
     return {name for name in names if scope.cover(name) and name != protected and not name.startswith(reserved)}
 

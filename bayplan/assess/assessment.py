@@ -164,33 +164,42 @@ class _Assessor:
     def __init__(
         self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None, all_nodes: bool
     ) -> None:
-        self._inputs, self._cluster, self._chosen, self._namespace = inputs, inputs.cluster, chosen, namespace
+        self._inputs = inputs
+        self._cluster = inputs.cluster
+        self._chosen = chosen
+        self._namespace = namespace
         self._knows_room = inputs.has_nodes and not inputs.partial and not inputs.missing_nodes
         self._occupancy, self._workloads = Occupancy(ClusterIndex(self._cluster, ())), Workloads(self._cluster)
         self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
         self._layout = choose_layout(
             inputs, pods_wait=bool(self._waiting), asked=asked, namespace=namespace, all_nodes=all_nodes
         )
-        self._policy, self._unknown = self._policy_of(chosen), [*inputs.unknown]
+        self._policy = self._policy_of(chosen)
+        self._unknown = [*inputs.unknown]
         self._verdicts = self._judge_pods(chosen)
 
     def _policy_of(self, chosen: ChosenPolicy) -> Policy:
         """A Prometheus that is kept for objectives protects its namespace too."""
-        policy, url = policy_of(chosen, self._inputs), self._layout.signals.latency_url
+        policy = policy_of(chosen, self._inputs)
+        url = self._layout.signals.latency_url
         return with_prometheus(policy, url=url) if url and chosen.origin is Origin.PRESET else policy
 
     def assess(self, past: float, writes: str) -> Assessment:
         """Run all steps."""
-        inputs, cluster, has_all_pods = self._inputs, self._cluster, not self._inputs.partial
+        inputs = self._inputs
+        cluster = self._cluster
+        has_all_pods = not self._inputs.partial
         use = self._read_nodes(past)
         with progress("checking the pods"):
             # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
             misplaced = [*find_misplaced(cluster, has_all_pods=self._knows_room)] if inputs.has_nodes else []
-            mobility, proposals = self._verdicts.count(), self._propose_settings(writes)
+            mobility = self._verdicts.count()
+            proposals = self._propose_settings(writes)
             drains = self._preview_drains()
         overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
-        gain, samples = None, {}
+        gain = None
+        samples = {}
         try:
             overloads = self._with_causes(overloads, use)
             gain = self._estimate(use, estimated_for) if any(one.resource == CPU for one in overloads) else None
@@ -198,7 +207,8 @@ class _Assessor:
         except QueryError as error:
             self._unknown.append(f"the pods' use cannot be read: {error}")
         advice = RequestAdvice(overloads, self._workloads, self._occupancy, knows_room=self._knows_room)
-        occupancy, fewer = self._occupancy if self._knows_room else None, self._find_fewer_nodes(use)
+        occupancy = self._occupancy if self._knows_room else None
+        fewer = self._find_fewer_nodes(use)
         table = WorkloadTable(self._verdicts, drains, occupancy=occupancy, requests=advice)
         doubt = why_requests_mislead(fewer, cluster) if fewer else None
         settings = self._policy.plan.consolidation
@@ -268,10 +278,12 @@ class _Assessor:
         )
 
     def _judge_pods(self, chosen: ChosenPolicy) -> PodVerdicts:
-        layout, served = self._layout, None
+        layout = self._layout
+        served = None
         if layout.name.has_extender and not self._chosen.installed:
             served = {*layout.served, *self._policy.scope.scheduler_names}
-        policy, enrolled = self._policy_of(chosen), not chosen.installed
+        policy = self._policy_of(chosen)
+        enrolled = not chosen.installed
         cluster = with_missing_nodes(self._cluster) if self._inputs.missing_nodes else self._cluster
         verdicts = PodVerdicts(cluster, policy, namespace=self._namespace, enrolled=enrolled, served=served)
         verdicts.assume_use({CPU: self._cores_of_workers})
@@ -335,7 +347,8 @@ class _Assessor:
         if self._inputs.basis == "requests":
             return {}
         with progress("reading the workloads' use"):
-            source, pods = self._inputs.source, len(self._cluster.pods)
+            source = self._inputs.source
+            pods = len(self._cluster.pods)
             return {one: sample_workloads(source, use, self._workloads, resource=one, pods=pods) for one in RESOURCES}
 
     def _find_fewer_nodes(self, use: NodeUse) -> Consolidation | None:

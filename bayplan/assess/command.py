@@ -293,7 +293,8 @@ def _read(
                 unused = f"the policy of the installation in {name_some(chosen.installations)}"
                 echo(f"warning: files are judged by a preset, not {unused}; pass that with --policy", err=True)
             return inputs, chosen
-        api, namespace = stack.enter_context(cluster_connection(whence.kubeconfig)), whence.namespace
+        api = stack.enter_context(cluster_connection(whence.kubeconfig))
+        namespace = whence.namespace
         inputs, chosen = read_cluster(api, stack, namespace=namespace, given=given, prometheus=prometheus)
         inputs = with_server_version(inputs, api)
     except QueryError as error:
@@ -303,7 +304,8 @@ def _read(
 
 def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
     """Return the next commands if the cluster has Bayplan, where installing it anew would replace its policy."""
-    chosen, namespace = assessment.judged_by, given.namespace
+    chosen = assessment.judged_by
+    namespace = given.namespace
     if not chosen.installed and namespace not in chosen.installations:
         return [f"bayplan assess{given.cluster_options()} -n {one}" for one in chosen.installations]
     if given.wrote_values:

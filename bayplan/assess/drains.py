@@ -62,14 +62,18 @@ def preview_drains(  # all but two by keyword
     provider: str | None = None,
 ) -> DrainOutlook:
     """Preview the drain of every node. A replacement is taken to fit unless the input shows otherwise."""
-    saved, cluster = cluster, with_missing_nodes(cluster) if has_nodes else cluster
+    saved = cluster
+    cluster = with_missing_nodes(cluster) if has_nodes else cluster
     lacks_nodes = cluster is not saved
     context = preview_context(cluster, policy, observing=True, own_namespace=namespace)
     under = partial(
         _Upgrade, provider=provider, has_nodes=has_nodes, lacks_nodes=lacks_nodes, has_all_pods=has_all_pods
     )
-    upgrade, if_named = under(context), cache(lambda: under(_naming_every_namespace(context)))
-    held, plain, troubled = Counter[Outcome](), Counter[Outcome](), []
+    upgrade = under(context)
+    if_named = cache(lambda: under(_naming_every_namespace(context)))
+    held = Counter[Outcome]()
+    plain = Counter[Outcome]()
+    troubled = []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is None or pod.node not in cluster.nodes:
             continue
@@ -90,7 +94,8 @@ def preview_drains(  # all but two by keyword
                     needs_naming=left_out and if_named().preview(pod, node)[0].held.outcome is Outcome.SURGES,
                 )
             )
-    rank, halt = [*Outcome].index, find_drain_halt(policy, context.controls)
+    rank = [*Outcome].index
+    halt = find_drain_halt(policy, context.controls)
     return DrainOutlook(
         enabled=policy.drains.enabled,
         why_off=None if halt is None else halt.message,
@@ -125,9 +130,12 @@ class _Upgrade:
     def __init__(
         self, context: EvictionContext, provider: str | None, *, has_nodes: bool, lacks_nodes: bool, has_all_pods: bool
     ) -> None:
-        self._provider, self._has_nodes, self._lacks_nodes = provider, has_nodes, lacks_nodes
+        self._provider = provider
+        self._has_nodes = has_nodes
+        self._lacks_nodes = lacks_nodes
         self._is_whole = has_all_pods and not lacks_nodes
-        unseen, today = () if has_all_pods else _with_unseen_siblings(context), context.new_occupancy()
+        unseen = () if has_all_pods else _with_unseen_siblings(context)
+        today = context.new_occupancy()
         self._trusting = DrainPreviewer(context, siblings_unknown=unseen)
         self._checking = DrainPreviewer(context, occupancy=today, siblings_unknown=unseen)
         self._growing = DrainPreviewer(context, occupancy=today, siblings_unknown=unseen, added=AddedNodes(today))

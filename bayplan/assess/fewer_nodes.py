@@ -66,7 +66,8 @@ def why_requests_mislead(answer: Consolidation, cluster: Cluster) -> str | None:
     """Say so if a saving goes by requests that many pods lack: of all, of those that move, or of those they join."""
     if answer.by_load or not (answer.moves or (answer.gains and not answer.nodes)):
         return None
-    unsized, targets = find_unsized(cluster), {one.target for one in answer.moves}
+    unsized = find_unsized(cluster)
+    targets = {one.target for one in answer.moves}
     moved = [unsized.get(one.uid, False) for one in answer.moves]
     joined = [lacks for uid, lacks in unsized.items() if cluster.pods[uid].node in targets]
     if all(sum(some) <= _FEW_UNSIZED * len(some) for some in ([*unsized.values()], moved, joined)):
@@ -79,7 +80,8 @@ def consolidate_inputs(
     inputs: AssessInputs, chosen: ChosenPolicy, search: Search, *, use: NodeUse | None
 ) -> Consolidation:
     """Return the nodes that could go. `use` comes from the inputs' source, and may be None unless `needs_use`."""
-    policy, known = policy_of(chosen, inputs), inputs.snapshot or Snapshot(cluster=inputs.cluster)
+    policy = policy_of(chosen, inputs)
+    known = inputs.snapshot or Snapshot(cluster=inputs.cluster)
     if why := why_not_judged(inputs):
         return Consolidation(at=inputs.cluster.now, margin=policy.plan.consolidation.margin, notes=(why,))
     if not inputs.has_nodes:
@@ -103,7 +105,8 @@ def find_fewer_nodes(
     search: Search | None = None,
 ) -> Consolidation:
     """Search with the records and load that are `known`. With `use`, each node counts at its highest."""
-    search, snapshot = search or Search(gains=False), known or Snapshot(cluster=cluster)
+    search = search or Search(gains=False)
+    snapshot = known or Snapshot(cluster=cluster)
     if use is not None:
         snapshot = replace(snapshot, standings=peak_standings(use, policy))
     if search.time_limit is not None:

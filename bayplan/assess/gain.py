@@ -115,7 +115,8 @@ def _hot_and_some(columns: Indices, shares: Floats) -> list[int]:
     if len(columns) <= _MOST_NODES:
         return [*map(int, columns)]
     ranked = columns[np.argsort(-(shares[:, columns] > HOT).sum(axis=0), kind="stable")]
-    hot, others = ranked[: _MOST_NODES // 4], ranked[_MOST_NODES // 4 :]
+    hot = ranked[: _MOST_NODES // 4]
+    others = ranked[_MOST_NODES // 4 :]
     return sorted(map(int, (*hot, *others[:: math.ceil(len(others) / (_MOST_NODES - len(hot)))])))
 
 
@@ -138,8 +139,10 @@ def _history(
         [[in_base_units(r, present.cluster.nodes[n].allocatable[r]) for r in _FITTED] for n in nodes]
     )
     requests = np.array([[in_base_units(r, one.requests[r]) if one else 0.0 for r in _FITTED] for one in examples])
-    node, values = np.array([column[one.node] for one in pods]), np.array([one.values for one in pods])
-    exists, demand = np.isfinite(values), np.nan_to_num(values)
+    node = np.array([column[one.node] for one in pods])
+    values = np.array([one.values for one in pods])
+    exists = np.isfinite(values)
+    demand = np.nan_to_num(values)
     allowed[workload, node] = True
     background = shares * allocatable[:, 0]
     np.subtract.at(background.T, node, demand)

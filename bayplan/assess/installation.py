@@ -19,7 +19,8 @@ _PARALLEL_REQUESTS: Final = 8
 
 def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolicy, *, namespace: str) -> AssessInputs:
     """Add what `bayplan status` and `bayplan explain` go by, so that all three agree."""
-    policy, cluster = chosen.policy, inputs.cluster
+    policy = chosen.policy
+    cluster = inputs.cluster
     if policy.signals.source == "none" or not policy.signals.resources:
         return inputs
     with ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool:

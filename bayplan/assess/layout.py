@@ -110,10 +110,12 @@ def choose_layout(
     all_nodes: bool = False,
 ) -> LayoutChoice:
     """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work."""
-    cluster, version = inputs.cluster, find_version(inputs)
+    cluster = inputs.cluster
+    version = find_version(inputs)
     too_old = why_not_installable(version, of_kubelets=not inputs.server_version)
     inputs = replace(inputs, server_version=version)
-    api, preset = inputs.surroundings.api(cluster.now), load_preset("recommended").policy
+    api = inputs.surroundings.api(cluster.now)
+    preset = load_preset("recommended").policy
     signals = choose_signals(inputs, api, preset, namespace=namespace)
     platform = find_platform(api, cluster, version, namespace=namespace)
     pods = _pods_to_serve(cluster)
@@ -183,10 +185,8 @@ def _first_that_suits(platform: Platform, ranked: Sequence[tuple[Layout, str]]) 
 
 def _rank(inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: SignalsChoice) -> list[tuple[Layout, str]]:
     """Prefer the extender where it needs no second scheduler."""
-    busiest, provider = (
-        moving[0].name if moving else DEFAULT_SCHEDULER,
-        find_provider(inputs.cluster, inputs.server_version),
-    )
+    busiest = moving[0].name if moving else DEFAULT_SCHEDULER
+    provider = find_provider(inputs.cluster, inputs.server_version)
     choices = (
         (
             _lacks_signals(inputs, signals),

@@ -88,10 +88,8 @@ def _find_live_use(
     try:
         urls = find_prometheus_urls(api)[:_MOST_TRIED]
     except ApiError as error:
-        urls, passed_over = (
-            [],
-            [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"],
-        )
+        urls = []
+        passed_over = [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"]
     closed_to_pods = None
     for url, opened in _open_services(api, urls, stack):
         try:

@@ -33,7 +33,8 @@ def outline(assessment: Assessment) -> list[Section]:
 
 def _layout(assessment: Assessment) -> Iterator[Section]:
     """Yield the schedulers that were found and, unless Bayplan is installed, the layout for them."""
-    layout, chosen = assessment.layout, assessment.judged_by
+    layout = assessment.layout
+    chosen = assessment.judged_by
     schedulers = f"Schedulers: {', '.join(map(str, layout.schedulers)) or 'no pod shows any'}"
     if chosen.installed:
         evading = [one for one in layout.schedulers if one.at_admission and chosen.policy.enrols]

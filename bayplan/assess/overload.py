@@ -111,7 +111,8 @@ def find_causes(overload: Overload, use: NodeUse, source: UseSource, workloads: 
     for moment in _moments(times):
         for one in source.of_pods(resource, np.array([moment]), node=overload.node):
             if one.values[0] > 0:
-                name, example = workloads.name_of(one.pod), workloads.example_of(one.pod)
+                name = workloads.name_of(one.pod)
+                example = workloads.example_of(one.pod)
                 used[name][moment] += one.values[0]
                 if example is not None:
                     requested[name][moment] += in_base_units(resource, example.requests[resource])

@@ -68,7 +68,8 @@ def find_misplaced(cluster: Cluster, *, has_all_pods: bool = True) -> Iterator[P
 
 def _is_placed_on_purpose(pod: Pod, cluster: Cluster) -> bool:
     """Return whether a platform, a controller or the pod's author chose its node, and not a scheduler."""
-    node, template = cluster.nodes[pod.node or ""], cluster.templates.get(pod.owner.uid) if pod.owner else None
+    node = cluster.nodes[pod.node or ""]
+    template = cluster.templates.get(pod.owner.uid) if pod.owner else None
     if goes_with_node(pod) or is_serverless(node) or (template is not None and template.node is not None):
         return True
     # A bound pod does not show who set its `nodeName`, but a platform's pods for one node bear its name.
@@ -106,7 +107,8 @@ def admitting_nodes(pod: Pod, occupancy: Occupancy, nodes: list[str]) -> Flags:
 
 def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]:
     """Yield the unschedulable pods that would fit if the free room of the nodes that admit them were in one place."""
-    pods, nodes = live_pods(cluster.pods.values()), sorted(cluster.nodes)
+    pods = live_pods(cluster.pods.values())
+    nodes = sorted(cluster.nodes)
     requested: dict[str | None, list[Resources]] = defaultdict(list)
     for pod in pods:
         requested[pod.node].append(pod.requests)

@@ -57,7 +57,8 @@ def propose_settings(verdicts: PodVerdicts) -> Proposals:
     # Under `likeRollingUpdate`, `withoutProbe` would free just the pods that have a sign of state.
     probes = [] if verdicts.context.policy.eviction.like_rolling_update else [WITHOUT_PROBE]
     settings: list[Setting] = [*probes, *_SWITCHES, *_common_mounts(trial.candidates, verdicts.context)]
-    by_all, found = trial.freed_by(settings), []
+    by_all = trial.freed_by(settings)
+    found = []
     for setting in [*reversed(settings)]:
         others = [one for one in settings if one is not setting]
         alone = trial.freed_by([setting])
@@ -75,7 +76,8 @@ class _Trial:
     def __init__(self, verdicts: PodVerdicts) -> None:
         self._context = context = verdicts.context
         released = replace(context, policy=with_released(context.policy, ["all"]))
-        widest, rails = with_surge(released, without_probe=True), {LOCAL_STORAGE, *rails_with(Trait.LIFTED_BY_SURGE)}
+        widest = with_surge(released, without_probe=True)
+        rails = {LOCAL_STORAGE, *rails_with(Trait.LIFTED_BY_SURGE)}
         pods = [pod for pod, one in verdicts.held if one.rail in rails and not any(verdicts.refusals(pod, widest))]
         self.candidates = [typical_candidate(pod, context) for pod in pods]
         self._unprobed = {at for at, pod in enumerate(pods) if any(verdicts.refusals(pod, released))}
@@ -95,7 +97,8 @@ def _with_discarded(context: EvictionContext, settings: Sequence[Setting]) -> Ev
 
 def _common_mounts(candidates: Sequence[Candidate], context: EvictionContext) -> Iterator[MountMatch]:
     """Yield the narrowest entries for the emptyDirs of Deployments that no switch covers and that may be scratch."""
-    switched, counts = _with_discarded(context, _SWITCHES), Counter[tuple[tuple[str, ...], tuple[str, ...]]]()
+    switched = _with_discarded(context, _SWITCHES)
+    counts = Counter[tuple[tuple[str, ...], tuple[str, ...]]]()
     for one in candidates:
         kept = kept_volumes(one, switched)
         if kept and all(kept.values()) and _may_be_scratch(one.pod, switched):

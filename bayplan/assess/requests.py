@@ -28,7 +28,9 @@ class RequestAdvice:
     def __init__(
         self, overloads: Sequence[Overload], workloads: Workloads, occupancy: Occupancy, *, knows_room: bool
     ) -> None:
-        self._workloads, self._occupancy, self._knows_room = workloads, occupancy, knows_room
+        self._workloads = workloads
+        self._occupancy = occupancy
+        self._knows_room = knows_room
         self._causes: dict[tuple[str, str], dict[str, Cause]] = defaultdict(dict)
         for overload, cause in ((one, cause) for one in overloads for cause in one.causes):
             least = _LEAST_EXCESS * capacity(occupancy.cluster.nodes[overload.node], overload.resource)
@@ -50,11 +52,13 @@ class RequestAdvice:
             yield f"It {fact} and overloads {name_some(sorted(causes))}: {first}request `{resource}: {written}` per pod"
 
     def _has_room(self, pods: Sequence[Pod], resource: str, amount: int) -> bool:
-        rows, free = self._occupancy.rows, self._occupancy.free(resource).copy()
+        rows = self._occupancy.rows
+        free = self._occupancy.free(resource).copy()
         admits = admitting_nodes(pods[0], self._occupancy, [*rows.row])
         for pod in pods:
             if (row := rows.row.get(pod.node or "")) is not None:
-                free[row], admits[row] = free[row] + pod.requests[resource], True
+                free[row] = free[row] + pod.requests[resource]
+                admits[row] = True
         return int((np.maximum(free[admits], 0) // amount).sum()) >= len(pods)
 
 

@@ -18,7 +18,8 @@ _CUT_SHORT: Final = f"Lists are cut short; -o json has all. {_TABLE}"
 
 def screen_lines(assessment: Assessment, commands: Sequence[str], *, wrote_values: bool = False) -> Iterator[str]:
     """Yield the alerts, the summary, every headline, as many details as fit on a screen, and the next commands."""
-    blank, first = Section(""), alerts(assessment)
+    blank = Section("")
+    first = alerts(assessment)
     summary = [Section(one.sentence) for one in summarise(assessment).values()]
     found = [Section(describe_source(assessment)), blank, *first, *[blank] * bool(first), *summary, blank]
     found += outline(assessment)
@@ -42,7 +43,8 @@ def _share_rows(found: Sequence[Section], rows: int) -> list[int]:
             if counts[at] == turn < len(section.details):
                 needed = _rows(_detail_lines(section, turn + 1)) - _rows(_detail_lines(section, turn))
                 if needed <= rows or not turn:
-                    counts[at], rows = turn + 1, rows - needed
+                    counts[at] = turn + 1
+                    rows = rows - needed
     return counts
 
 

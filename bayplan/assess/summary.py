@@ -46,12 +46,14 @@ def _overload(assessment: Assessment) -> Statement:
     if assessment.basis == "requests" or not assessment.knows_nodes:
         why = "use was not measured" if assessment.basis == "requests" else _why_unknown(assessment, "no use was read")
         return Statement(NOT_KNOWN, f"Overload is not known, because {why}.")
-    count, recorded = len({one.node for one in assessment.overloads}), assessment.basis == "prometheus"
+    count = len({one.node for one in assessment.overloads})
+    recorded = assessment.basis == "prometheus"
     verb = (("is", "are"), ("was", "were"))[recorded][count > 1]
     when = f"in {in_words(assessment.seconds)} of measurements" if recorded else "now"
     if not count:
         return _no_lasting_overload(assessment, when)
-    found, gain = f"{format_count(count, 'node')} {verb} overloaded {when}", assessment.gain
+    found = f"{format_count(count, 'node')} {verb} overloaded {when}"
+    gain = assessment.gain
     for_memory = len({one.node for one in assessment.overloads if one.resource != CPU})
     gist = f"{format_count(count, 'node')} overloaded"
     doubt = why_gain_is_open(assessment)
@@ -130,7 +132,8 @@ def _cost(assessment: Assessment) -> Statement:
         return Statement(NOT_KNOWN, f"Savings are not known, because {hidden}.")
     if not fewer.nodes:
         return Statement(NOT_KNOWN, f"Savings are not known while {outage}.") if down else _no_saving(fewer)
-    count, empty = len(fewer.nodes), sum(not one.moves for one in fewer.nodes)
+    count = len(fewer.nodes)
+    empty = sum(not one.moves for one in fewer.nodes)
     sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
     sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}"
     sentence += ", going by requests" * (not fewer.by_load)
@@ -221,7 +224,8 @@ def _if_named(harmed: Sequence[WorkloadRow]) -> str:
 
 def _why_none_is_saved(harmed: Sequence[WorkloadRow]) -> tuple[str, str]:
     """Return the gist, and the end of the sentence."""
-    outcomes, unchanged = Counter(one.drain_with_bayplan for one in harmed), "Bayplan would not change that"
+    outcomes = Counter(one.drain_with_bayplan for one in harmed)
+    unchanged = "Bayplan would not change that"
     if outcomes[Outcome.UNKNOWN]:
         return NOT_KNOWN, "whether Bayplan would help is not known"
     unnamed = sum(one.needs_naming for one in harmed)

@@ -57,7 +57,8 @@ class _SavedApi:
     """Answers reads of single objects and of lists. A kind that was not saved has no objects."""
 
     def __init__(self, objects: ObjectsByKind, now: float) -> None:
-        self._objects, self._now = objects, now
+        self._objects = objects
+        self._now = now
 
     def request(self, method: str, path: str, *, query: Mapping[str, str] | None = None, **_: object) -> ApiResponse:
         asked = _PATH.search(path)

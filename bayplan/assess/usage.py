@@ -17,7 +17,8 @@ from policies.values.signals import Floats
 from sources.signals.past_use import RESOURCES, NodeUse, UseSource, capacity, in_base_units
 
 _MOST_SAMPLES: Final = 500_000  # pods times moments, for each resource
-_FEWEST_MOMENTS, _MOST_MOMENTS = 12, 168
+_FEWEST_MOMENTS = 12
+_MOST_MOMENTS = 168
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

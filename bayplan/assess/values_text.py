@@ -79,7 +79,8 @@ def _settings(layout: LayoutChoice) -> Iterator[str]:
     known = _REASONS | {"kubelets": _why_kubelets(layout.signals)}
     for flag, setting in layout.values:
         path, _, text = setting.partition("=")
-        keys, parent = [one.replace(r"\.", ".") for one in re.split(r"(?<!\\)\.", path)], values
+        keys = [one.replace(r"\.", ".") for one in re.split(r"(?<!\\)\.", path)]
+        parent = values
         for key in keys[:-1]:
             parent = parent.setdefault(key, {})
         parent[keys[-1]] = text if flag == "--set-string" else yaml.safe_load(text)

@@ -96,7 +96,9 @@ def _outage(health: Health) -> Iterator[Section]:
 
 def sections(assessment: Assessment) -> list[Section]:
     """Return what there is to say, with all details."""
-    mobility, gain, drains = assessment.mobility, assessment.gain, assessment.drains
+    mobility = assessment.mobility
+    gain = assessment.gain
+    drains = assessment.drains
     movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under {assessment.judged_by}"
     return [
         _overloads(assessment),
@@ -206,7 +208,8 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
     if not gain.is_worthwhile:
         why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps enough"
         return f"Estimate for {when}: there is nothing to gain; {why}"
-    before, after = in_hours(gain.overload_without), in_hours(gain.overload_with)
+    before = in_hours(gain.overload_without)
+    after = in_hours(gain.overload_with)
     moves = format_count(gain.moves, "move")
     return f"Estimate for {when}: {moves} would cut CPU overload from {before} to {after} node-hours"
 
@@ -253,7 +256,8 @@ def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
 
 
 def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
-    off, on = _harm(outlook.without_drains), _harm(outlook.with_drains)
+    off = _harm(outlook.without_drains)
+    on = _harm(outlook.with_drains)
     if not outlook.saved:
         title = off
     elif outlook.why_off is None:

@@ -101,7 +101,10 @@ class WorkloadTable:
         occupancy: Occupancy | None,
         requests: RequestAdvice | None = None,
     ) -> None:
-        self._verdicts, self._context, self._drains, self._occupancy = verdicts, verdicts.context, drains, occupancy
+        self._verdicts = verdicts
+        self._context = verdicts.context
+        self._drains = drains
+        self._occupancy = occupancy
         self._requests = requests
         self._drained = {one.pod: one for one in drains.pods}
         self._accepting: dict[object, set[str]] = {}
@@ -123,7 +126,8 @@ class WorkloadTable:
         drained = [self._drained[name] for name in map(str, pods) if name in self._drained]
         unharmed = self._outcome_unless_harmed(pods)
         worst = min(drained, key=lambda one: _WORST_FIRST(one.with_drains.outcome), default=None)
-        movement, review = self._judge(pods, ready), next(_signs_of_state(pods[0], ref, self._context), "")
+        movement = self._judge(pods, ready)
+        review = next(_signs_of_state(pods[0], ref, self._context), "")
         loses = bool(review or worst) and loses_data(pods[0], self._context)
         usage = {name: Usage.of(pods, name, values) for name, values in samples.items()}
         requests = ". ".join(self._requests.of(pods, usage)) if self._requests else ""
@@ -200,7 +204,8 @@ class WorkloadTable:
         if refusal.rail == BARE and pod.owner is None:  # an operator may recreate a pod without controlling it
             return "it has no controller, so it may not be recreated"
         if refusal.rail == READY_FLOOR:
-            why, obstacle = describe_hold(refusal, pod, self._context)[0], refusal.no_surge
+            why = describe_hold(refusal, pod, self._context)[0]
+            obstacle = refusal.no_surge
             if obstacle and obstacle.kind is ObstacleKind.NO_PROBE and sign_of(pod, self._context):
                 return obstacle.message
             why += f": {obstacle.message}" if obstacle and obstacle.kind is not ObstacleKind.NO_PROBE else ""

@@ -27,7 +27,8 @@ def read_holds(
     Both are None where drains are not in use, since neither the CRD nor the right to it is expected there. `settings`
     is None if the policy is unknown.
     """
-    clock, enabled = ServerTime(), settings is not None and settings.enabled
+    clock = ServerTime()
+    enabled = settings is not None and settings.enabled
     try:
         listed = list_kind(TimedApi(api, clock), holds_of(namespace))
     except NotFound:

@@ -19,7 +19,9 @@ from sources.runtime import Clock, SystemClock
 
 _Raw: TypeAlias = Mapping[str, Any]
 _SECONDS: Final = 3.0
-_RENEWAL_POLLS, _POLL_SECONDS = 16, 0.5  # an idle leader renews its Lease every 5 s, and retries after 2 s
+# an idle leader renews its Lease every 5 s, and retries after 2 s
+_RENEWAL_POLLS = 16
+_POLL_SECONDS = 0.5
 _DESCHEDULER: Final = "bayplan-descheduler"
 
 
@@ -120,7 +122,8 @@ def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:
 
 def _list(api: KubeApi, trace: _Trace) -> dict[str, _Raw] | None:
     """Return the objects by namespace, or None if the user may not list them."""
-    path, query = f"{trace.group}/{trace.plural}", {"fieldSelector": f"metadata.name={trace.name}"}
+    path = f"{trace.group}/{trace.plural}"
+    query = {"fieldSelector": f"metadata.name={trace.name}"}
     try:
         body = api.request("GET", path, query=query, timeout=_SECONDS).body
     except Forbidden:
@@ -191,7 +194,8 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
             return None, None
         return response.body, response.date
 
-    (report, _), (lease, date) = read(_REPORT), read(_LEADER)
+    (report, _) = read(_REPORT)
+    (lease, date) = read(_LEADER)
     status = report["status"] if report and isinstance(report.get("status"), dict) else {}
     return Activity(
         leader=None if lease is None else _live_holder(lease, now=date or SystemClock().now()),

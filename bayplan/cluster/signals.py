@@ -107,7 +107,8 @@ class ServiceMeasurements:
     def node_use(self, cluster: Cluster, policy: Policy, resource: str) -> dict[str, float]:
         """Return the nodes' use in cores or bytes. It errs on the high side, since a score also counts pressure."""
         signal = policy.signals.resources[resource]
-        anchors, found = Anchors(signal.zero, signal.full), {}
+        anchors = Anchors(signal.zero, signal.full)
+        found = {}
         for name, one in self.standings.items():
             score = one.scores.get(resource, math.nan) - one.assumed.get(resource, 0.0)
             use = min(score, 1 / anchors.span) * full_capacity(cluster.nodes[name], resource, anchors)

@@ -47,7 +47,8 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
     patch pods, and to list and patch nodes. Beside an unready replica, the replacement must be evicted, which takes
     that permission too. Exits with status 1 if a pod is still detached or gated, or a node still closed.
     """
-    done, owners = True, set[str]()
+    done = True
+    owners = set[str]()
     with cluster_connection(kubeconfig) as api:
         if only != "nodes":
             done &= _lift_gates(api, dry_run=dry_run)
@@ -108,7 +109,9 @@ def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_ru
     if dry_run:
         echo(*[f"{pod} would be given back" for pod in pods] or ["No pod is detached"])
         return True
-    given_back, left, reasons = list[Pod](), pods, dict[str, str]()
+    given_back = list[Pod]()
+    left = pods
+    reasons = dict[str, str]()
     for namespace in ledgers:
         ledger_store = LedgerStore(api, namespace=namespace, writer="", clock=SystemClock())
         undoer = Undoer(api, ledger_store=ledger_store, clock=SystemClock(), namespace=namespace, leads=lambda: True)

@@ -68,9 +68,11 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
     with cluster_connection(kubeconfig) as api:
         wanted = Pause(by=who_am_i(api) or "", reason=_as_text(reason))
         try:
-            created, refusal = _create(api, namespace, wanted), None
+            created = _create(api, namespace, wanted)
+            refusal = None
         except (Forbidden, NotFound) as error:  # as expected in a wrong namespace
-            created, refusal = None, error
+            created = None
+            refusal = error
         found = _search(api, namespace, done="" if refusal else f"the Lease {leases.PAUSE} exists", refusal=refusal)
         target = found.choose(namespace)
         if target != namespace and target is not None:
@@ -107,9 +109,11 @@ def resume(*, kubeconfig: Path | None, namespace: str, wait: float = _WAIT) -> N
     """
     with cluster_connection(kubeconfig) as api:
         try:
-            ended, refusal = _delete(api, namespace), None
+            ended = _delete(api, namespace)
+            refusal = None
         except Forbidden as error:
-            ended, refusal = None, error
+            ended = None
+            refusal = error
         found = _search(api, namespace, done="" if refusal else f"the Lease {leases.PAUSE} is gone", refusal=refusal)
         target = found.choose(namespace)
         if target != namespace and ended is not None:

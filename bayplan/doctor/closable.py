@@ -17,7 +17,8 @@ _Check: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
 
 def closable_nodes(installation: InstallationReader) -> list[Node]:
     """Return the nodes that consolidation may close at some time, whichever pods pin them now."""
-    nodes, policy = installation.cluster(NODES).nodes, installation.policy
+    nodes = installation.cluster(NODES).nodes
+    policy = installation.policy
     included = (nodes[name] for name in sorted(nodes.keys() - excluded_nodes(nodes, policy).keys()))
     return [node for node in included if why_never_emptied(node, policy) is None]
 

@@ -248,7 +248,8 @@ def doctor(
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = replace(diagnose(installation, skip=skip), schedulers=_schedulers(installation))
         load = None if "signals" in skip else QueryLoad.of(installation)
-        idle, lists = find_idle(installation), _lists(installation)
+        idle = find_idle(installation)
+        lists = _lists(installation)
         steps = [] if idle else [*next_steps(installation)]
     if output == "json":
         more = {"prometheus": load.as_json() if load else None, "idle": idle, "lists": lists, "next": steps}

@@ -50,7 +50,8 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
     """Report nodes that are still closed after their deadline, and emptied nodes that no autoscaler removed."""
-    nodes, now = installation.cluster().nodes.values(), installation.clock.now()
+    nodes = installation.cluster().nodes.values()
+    now = installation.clock.now()
     give_back = f"bayplan give-back --only nodes --namespace {installation.namespace}"
     closed = (node for node in nodes if is_closed(node) and not is_being_removed(node))
     if overdue := sorted(node.name for node in closed if (closed_until(node) or 0.0) + _GRACE_SECONDS < now):

@@ -34,12 +34,14 @@ def check_tolerations(installation: InstallationReader) -> Iterator[Finding]:
 
 def _find_intolerant(installation: InstallationReader) -> Iterator[str]:
     """Go by the templates, as the controller does: a toleration that admission adds to the pods does not help."""
-    cluster, nodes = installation.cluster(), {node.name: node for node in closable_nodes(installation)}
+    cluster = installation.cluster()
+    nodes = {node.name: node for node in closable_nodes(installation)}
     occupancy = Occupancy(ClusterIndex(cluster, ()))
     agents = (pod for pod in live_pods(cluster.pods.values()) if traits_of(pod.owner) is DAEMON_SET)
     running = {(pod.namespace, pod.owner.name) for pod in agents if pod.owner and pod.node in nodes}
     for raw in list_raw(installation.api, DAEMON_SET.path()).items:
-        namespace, name = raw["metadata"]["namespace"], raw["metadata"]["name"]
+        namespace = raw["metadata"]["namespace"]
+        name = raw["metadata"]["name"]
         wants = pod_constraints(raw["spec"]["template"]["spec"], namespace=namespace, labels={})
         if tolerated((CLOSED_TAINT,), wants.tolerations):
             continue

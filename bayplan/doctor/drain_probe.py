@@ -37,12 +37,11 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     if entry.get("failurePolicy") != "Ignore":
         yield error(f"{_NAME} blocks every drain while it is down: its failurePolicy is not Ignore", REAPPLY)
 
-    labels, protected, policy = (
-        read_namespaces(installation),
-        protected_namespaces(installation.policy, installation.namespace),
-        installation.policy,
-    )
-    selector, wanted = label_selector(entry.get("namespaceSelector") or {}), policy.drains.namespace_selector.compiled()
+    labels = read_namespaces(installation)
+    protected = protected_namespaces(installation.policy, installation.namespace)
+    policy = installation.policy
+    selector = label_selector(entry.get("namespaceSelector") or {})
+    wanted = policy.drains.namespace_selector.compiled()
     selected = {name for name, its in labels.items() if selector is not None and selector.matches(its)}
     selected -= _left_out_by_condition(entry)
     named = (labels.keys() & {*(policy.drains.enforce or ())}) - {installation.namespace}

@@ -80,7 +80,8 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         holds = [decode_hold(raw) for raw in installation.items(API_VERSION, HOLDS)]
     except NotFound:  # the check `crds` reports it
         return
-    latest, settings = installation.clock.now() - _GRACE_SECONDS, installation.policy.drains
+    latest = installation.clock.now() - _GRACE_SECONDS
+    settings = installation.policy.drains
     waiting = (one for one in holds if one.phase in {HoldPhase.WAITING, HoldPhase.SURGING})
     if overdue := sorted(str(one) for one in waiting if deadline_of(one, settings) < latest):
         yield error(

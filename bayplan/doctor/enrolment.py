@@ -24,14 +24,16 @@ _SETTING: Final = "set `scope.enrolment: true` in the policy"
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
     """Report enrolment labels that have no effect, and anything that keeps a labelled namespace from being enrolled."""
-    cluster, policy = installation.cluster(), installation.policy
+    cluster = installation.cluster()
+    policy = installation.policy
     if policy.enforce is not None:
         yield from _check_listed(installation)
         return
     for name, labels in sorted(cluster.namespace_labels.items()):
         if labels.get(ENROLL, "true") not in {"true", "false"}:
             yield warning(f"{ENROLL} on {name}: expected true, got {labels[ENROLL]!r}", f"{_label([name])} --overwrite")
-    labelled, excluded = labelled_namespaces(cluster), excluded_namespaces(policy, installation.namespace)
+    labelled = labelled_namespaces(cluster)
+    excluded = excluded_namespaces(policy, installation.namespace)
     if barred := [name for name in labelled if name in excluded]:
         yield warning(
             f"{ENROLL} has no effect on {first_and_count(barred)}: it is protected or excluded",
@@ -51,7 +53,8 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
-    cluster, policy = installation.cluster(), installation.policy
+    cluster = installation.cluster()
+    policy = installation.policy
     if ignored := [name for name in labelled_namespaces(cluster) if not policy.lists(name)]:
         seen = f"{ENROLL} has no effect on {first_and_count(ignored)}: only `enforce` says where Bayplan acts"
         yield note(seen, f"to act there, {opt_in_step(policy, ignored)}")

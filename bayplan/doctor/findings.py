@@ -113,7 +113,8 @@ class DoctorResult:
         groups = self._alike()
         texts = say_once([group[0][1].seen for group in groups])
         for number, (group, seen) in enumerate(zip(groups, texts, strict=True), start=1):
-            first, checks = group[0][1], ", ".join(dict.fromkeys(name for name, _ in group))
+            first = group[0][1]
+            checks = ", ".join(dict.fromkeys(name for name, _ in group))
             yield f"{number}. {first.severity} [{checks}] {seen}".replace("\n", "\n     ")
             named = {word for _, one in group for word in _NAME.findall(one.seen)}
             if others := sorted(named.difference(_NAME.findall(first.seen))):

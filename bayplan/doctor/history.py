@@ -22,7 +22,8 @@ def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, 
     source = SparingSource(source, policy.signals, lambda: inventory)
     with closing(NarrowingReader(policy, source, lambda: inventory)) as reader:
         for resource in policy.signals.with_history:
-            name, history = f"{resource}.history", reader.use_history(resource, at)
+            name = f"{resource}.history"
+            history = reader.use_history(resource, at)
             measured = history.times[np.isfinite(history.values).any(axis=0)]
             if failure := reader.failures().get(name):
                 yield warning(

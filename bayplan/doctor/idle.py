@@ -62,7 +62,8 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
 def _caveat(installation: InstallationReader, idle: _Idle) -> str:
     if not _release(installation):
         return " (without Helm, see docs/kustomize.md)"
-    preset, text = installation.loaded.preset, installation.policy_file.text or ""
+    preset = installation.loaded.preset
+    text = installation.policy_file.text or ""
     is_own = text.partition("\n---")[0].strip() != f"preset: {preset}"  # the chart then ignores its value `preset`
     if is_own and preset != _PRESET and _PRESET in idle.flags:
         return f" (also write `preset: {_PRESET}` into your policy, and add --set-file policyText=FILE)"
@@ -171,7 +172,8 @@ def _never_called(installation: InstallationReader) -> _Idle | None:
 
 def _switch(installation: InstallationReader, *layout: str, source: str = "") -> str:
     """Return Helm's flags for the newest preset, acting nowhere."""
-    policy, settings = installation.policy, [f"preset={_PRESET}", "'enforce={}'", *layout]
+    policy = installation.policy
+    settings = [f"preset={_PRESET}", "'enforce={}'", *layout]
     if source:
         settings.append(source)
     elif _known(_lacks_metrics, installation):
@@ -204,7 +206,8 @@ def _lacks_metrics(installation: InstallationReader) -> bool:
 
 def _lacks_prometheus(installation: InstallationReader) -> bool:
     """Only the presets' address and those in `.svc` are known to mean a Service; `.svc.clusterset.local` is not."""
-    signals, usual = installation.policy.signals, load_preset(_PRESET).policy.signals.prometheus.url
+    signals = installation.policy.signals
+    usual = load_preset(_PRESET).policy.signals.prometheus.url
     if signals.source != "prometheus" or not signals.resources or signals.prometheus.namespace is None:
         return False
     host = urlsplit(signals.prometheus.url).hostname or ""

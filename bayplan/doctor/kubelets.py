@@ -35,7 +35,8 @@ def check_tokens(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _check_reader(installation: InstallationReader, reader: str) -> Iterator[Finding]:
-    own, subject = installation.namespace, f"ServiceAccount {reader}, whose tokens every kubelet gets,"
+    own = installation.namespace
+    subject = f"ServiceAccount {reader}, whose tokens every kubelet gets,"
     if not is_allowed(installation, reader, _STATS):
         yield error(f"{subject} may not get nodes/stats", _INSTALL)
     # Only a sample, which finds the usual roles: view, edit, and those for monitoring.

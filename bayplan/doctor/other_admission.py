@@ -130,7 +130,8 @@ def _as_new(raw: Raw) -> Raw:
 
 
 def _steered(installation: InstallationReader, pod: Raw) -> Raw:
-    node, steering = next(iter(installation.cluster().nodes), "node"), installation.policy.steering
+    node = next(iter(installation.cluster().nodes), "node")
+    steering = installation.policy.steering
     avoided = node if steering.avoid_source else None
     preference = Preference(node=node, avoided=avoided, gated=steering.gates, replaces="probe", cause="a dry run")
     return {**pod, **{part: {**pod[part], **fields} for part, fields in steered_fields(pod, preference).items()}}

@@ -44,13 +44,12 @@ def check_chosen_at_admission(installation: InstallationReader) -> Iterator[Find
 
     Until a namespace is labelled, all that could be are looked at.
     """
-    policy, cluster = installation.policy, installation.cluster(PODS)
+    policy = installation.policy
+    cluster = installation.cluster(PODS)
     if not policy.enrols:
         return
-    scope, labelled = (
-        PodScope.of(policy.scope, installation.namespace, cluster),
-        {*opted_in_namespaces(cluster, policy)},
-    )
+    scope = PodScope.of(policy.scope, installation.namespace, cluster)
+    labelled = {*opted_in_namespaces(cluster, policy)}
     switch = f"the label {ENROLL}" if policy.enforce is None else "`enforce`"
     passed_over = [
         pod

@@ -58,7 +58,9 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
 
     Also report pods that match the scope's namespaces and selector, but whose scheduler is not in scope.
     """
-    wanted, now, live = installation.policy.scope, installation.cluster(PODS).now, _live(installation)
+    wanted = installation.policy.scope
+    now = installation.cluster(PODS).now
+    live = _live(installation)
     scope = PodScope.under(installation.policy, installation.namespace, installation.cluster())
     untried = (pod for pod in live if pod.node is None and not pod.gated and not pod.unscheduled)
     if waiting := [pod for pod in untried if now - pod.created_at > _TRIED_WITHIN and scope.exemption(pod) is None]:
@@ -110,10 +112,8 @@ def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
     ]
     # The margins leave out calls to a replica that was being replaced, and calls since the metrics were read.
     since = max((math.inf if at is None else at for at in ready), default=math.inf) + _TRIED_WITHIN
-    until, scope = (
-        installation.cluster(PODS).now - _TRIED_WITHIN,
-        PodScope.of(installation.policy.scope, installation.namespace),
-    )
+    until = installation.cluster(PODS).now - _TRIED_WITHIN
+    scope = PodScope.of(installation.policy.scope, installation.namespace)
     if bound := [
         pod for pod in _live(installation) if since < (pod.bound_at or 0) < until and scope.exemption(pod) is None
     ]:

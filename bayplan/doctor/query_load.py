@@ -126,7 +126,8 @@ def _pod(name: str, readyz: Mapping[str, Any]) -> _Asker:
 
 
 def _cron_job(installation: InstallationReader, container: InstalledContainer) -> _Asker:
-    name, spec = str(container), container.workload["spec"]
+    name = str(container)
+    spec = container.workload["spec"]
     if spec.get("suspend"):
         return _Asker(name, caveat="it is suspended")
     report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}

@@ -228,7 +228,8 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
         for path in groups
         if path and installation.api.request("GET", path, query={"limit": "1"}).body.get("items")
     ]
-    policy, own = installation.policy, installation.namespace
+    policy = installation.policy
+    own = installation.namespace
     enrols = policy.enrols and enrolment.is_installed(installation)
     absent = installation.absent_namespaces(policy)  # they can have no Role, and the check `eviction` names them
     needed = chain(
@@ -245,7 +246,8 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
     for container in installation.running(EXTENDER, DESCHEDULER, SCHEDULER, WEBHOOK, STEERING, PAGE):
         if container.service != service:
             continue
-        account, needed = container.account, list(dict.fromkeys(_needed(installation, container)))
+        account = container.account
+        needed = list(dict.fromkeys(_needed(installation, container)))
         with ThreadPoolExecutor(_PARALLEL) as pool:
             answers = list(pool.map(partial(is_allowed, installation, account), needed))
         missing = _merged([right for right, allowed in zip(needed, answers, strict=True) if not allowed])

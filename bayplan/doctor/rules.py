@@ -14,7 +14,8 @@ from policies.values.formatting import format_count
 
 def check_rule_scopes(installation: InstallationReader) -> Iterator[Finding]:
     """Report a rule whose own scope excludes every pod that the policy's scope includes."""
-    policy, cluster = installation.policy, installation.cluster(NODES, PODS)
+    policy = installation.policy
+    cluster = installation.cluster(NODES, PODS)
     view = preview_context(cluster, policy, observing=False).view
     scope = PodScope.of(policy.scope, installation.namespace)
     pods = [pod for pod in cluster.pods.values() if pod.node and scope.exemption(pod, any_scheduler=True) is None]

@@ -25,7 +25,8 @@ def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
     }
     fix = _fix([profile for profile, _ in found.values() if _rules(profile)])
     for name, (profile, origin) in found.items():
-        actual, known = _rules(profile), _rules(stated[name]) if name in stated else {}
+        actual = _rules(profile)
+        known = _rules(stated[name]) if name in stated else {}
         if unknown := [field for field in actual if actual[field] != known.get(field)]:
             how = "defines differently" if known.keys() >= set(unknown) else "does not define"
             yield error(

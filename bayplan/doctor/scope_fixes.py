@@ -28,7 +28,8 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
     if installation.steers_by_webhook:
         yield from webhook_steps(installation, pods)
         return
-    in_scope, used = installation.policy.scope.scheduler_names, sorted({pod.scheduler_name for pod in pods})
+    in_scope = installation.policy.scope.scheduler_names
+    used = sorted({pod.scheduler_name for pod in pods})
     try:
         extended = extended_schedulers(installation)
     except (CannotCheckError, ApiError):
@@ -45,7 +46,8 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
     enrollable = [pod for pod in others if SECOND_SCHEDULER in names and can_be_enrolled(installation, pod)]
     if enrollable and installation.policy.scope.enrolment:
         yield enrolment_step(installation, enrollable)
-        others, enrollable = [pod for pod in others if not can_be_enrolled(installation, pod)], []
+        others = [pod for pod in others if not can_be_enrolled(installation, pod)]
+        enrollable = []
     if others:
         step = f"set `schedulerName: {names[0]}` in the pod templates of {first_and_count(sorted(map(str, others)))}"
         yield f"{step}; or {enrolment_step(installation, enrollable)}" if enrollable else step
@@ -53,7 +55,8 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
 
 def webhook_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
     """Yield the steps that let the webhook steer the replacements of these pods."""
-    cluster, names = installation.cluster(), installation.policy.scope.scheduler_names
+    cluster = installation.cluster()
+    names = installation.policy.scope.scheduler_names
     if left_out := sorted({pod.namespace for pod in pods} - {*opted_in_namespaces(cluster, installation.policy)}):
         yield opt_in_step(installation.policy, left_out)
     if pods and all(opts_out(pod, cluster) for pod in pods):
@@ -67,7 +70,8 @@ def webhook_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iter
 
 def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
     """Yield the steps that bring a pod into scope. The pod's namespace must not be excluded."""
-    scope, affected = PodScope.of(installation.policy.scope, installation.namespace), {pod.uid: pod}
+    scope = PodScope.of(installation.policy.scope, installation.namespace)
+    affected = {pod.uid: pod}
     if not scope.scope.namespaces.cover(pod.namespace):
         yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
         # Including a namespace asks for all of its pods, so they all need the right scheduler.

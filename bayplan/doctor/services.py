@@ -59,7 +59,8 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
     if unscheduled := _condition(pod, "PodScheduled", "False"):
         yield f"not scheduled: {unscheduled.get('message') or unscheduled.get('reason')}"
     for status in pod["status"].get("containerStatuses", ()):
-        state, name = status.get("state", {}), status["name"]
+        state = status.get("state", {})
+        name = status["name"]
         if (waiting := state.get("waiting")) and waiting.get("reason") not in _STARTING:
             yield f"container {name} waits: {waiting.get('reason')} {waiting.get('message', '')}".rstrip()
         ended = state.get("terminated") or status.get("lastState", {}).get("terminated")
@@ -92,7 +93,8 @@ def check_pods(installation: InstallationReader, container: InstalledContainer) 
             f"check its node selector and events: {installation.kubectl} describe {container}",
         )
     for pod in pods:
-        name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
+        name = pod["metadata"]["name"]
+        node = pod["spec"].get("nodeName")
         if _on_lost_node(pod):
             yield error(
                 f"pod {name} is not Ready because its node {node} is not Ready", f"kubectl describe node {node}"
@@ -194,7 +196,8 @@ def _found_lease_held(pod: Raw) -> bool:
 
 
 def _ran_at_start_of(other: Raw, job: Raw) -> bool:
-    start, status = job["metadata"]["creationTimestamp"], other.get("status", {})
+    start = job["metadata"]["creationTimestamp"]
+    status = other.get("status", {})
     unfinished = status.get("active") or status.get("completionTime", "") >= start
     return bool(other["metadata"]["creationTimestamp"] < start and unfinished)
 
@@ -207,7 +210,8 @@ def _check_cron_job(installation: InstallationReader, container: InstalledContai
     for job in sorted(jobs, key=lambda one: one["metadata"]["creationTimestamp"], reverse=True):
         if _condition(job, "Complete"):
             return
-        name, pods = job["metadata"]["name"], [pod for pod in installation.pods if _owned_by(pod, job)]
+        name = job["metadata"]["name"]
+        pods = [pod for pod in installation.pods if _owned_by(pod, job)]
         if any(map(_found_lease_held, pods)) and any(_ran_at_start_of(other, job) for other in jobs):
             continue  # it yielded to a long run, such as one with a plan
         troubles = [text for pod in pods for text in _pod_troubles(pod)]

@@ -43,7 +43,8 @@ def check_sizes(installation: InstallationReader) -> Iterator[Finding]:
     """Report each service that has less than a cluster of this size needs."""
     containers = installation.running(*_TABLE)
     cluster = installation.cluster(NODES, PODS)
-    nodes, pods = len(cluster.nodes), len(cluster.pods)
+    nodes = len(cluster.nodes)
+    pods = len(cluster.pods)
     size = next((at for at, most in enumerate(_NODES) if nodes <= most and pods <= most * _PODS_A_NODE), -1)
     for container in containers:
         row = _TABLE[container.service or ""]

@@ -43,7 +43,9 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     This is only a warning, because the descheduler's report may be out of date.
     """
     status = (reader.find(reports_path(reader.namespace, reporter.NAME)) or {}).get("status", {})
-    state, cause, kind = status.get("state", ""), status.get("cause", ""), cause_kind(status)
+    state = status.get("state", "")
+    cause = status.get("cause", "")
+    kind = cause_kind(status)
     if starting := why_starting(reader, status):
         yield note(f"the descheduler {starting}", "no action needed")
     elif state == State.NO_RIGHT_TO_EVICT and reader.awaits_policy(status.get("lastRun") or {}):

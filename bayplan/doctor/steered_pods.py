@@ -25,7 +25,8 @@ _TOLERATED_MISSES: Final = 2  # of those; a node can fill up between check and b
 
 def check_scope(installation: InstallationReader) -> Iterator[Finding]:
     """Report included namespaces without the label, and pods of labelled ones whose scheduler is not in scope."""
-    cluster, policy = installation.cluster(PODS), installation.policy
+    cluster = installation.cluster(PODS)
+    policy = installation.policy
     scope = PodScope.under(policy, installation.namespace, cluster)
     included = cluster.namespace_labels.keys() & policy.scope.namespaces.include
     if policy.enforce is None and (unlabelled := sorted(included.difference(labelled_namespaces(cluster)))):

@@ -62,7 +62,8 @@ def check_replicas(installation: InstallationReader) -> Iterator[Finding]:
     """Report replicas that do not run, and heartbeats that do not serve the policy's schedulers."""
     for container in installation.running(STEERING, PAGE):
         yield from services.check_pods(installation, container)
-    container, names = installation.running(STEERING)[0], installation.policy.scope.scheduler_names
+    container = installation.running(STEERING)[0]
+    names = installation.policy.scope.scheduler_names
     if not any(map(services.is_ready, installation.pods_of(container))):
         return
     controls = _read_heartbeats(installation)
@@ -78,7 +79,8 @@ def check_replicas(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _read_heartbeats(installation: InstallationReader) -> Controls:
-    names, now = installation.policy.scope.scheduler_names, installation.clock.now()
+    names = installation.policy.scope.scheduler_names
+    now = installation.clock.now()
     return read_controls(installation.api, installation.namespace, schedulers=names, now=now, prefix=STEERING_PREFIX)
 
 
@@ -148,7 +150,8 @@ def served_namespaces(installation: InstallationReader, labels: Mapping[str, Map
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:
     if find_lagging_replica(installation.policy, _read_heartbeats(installation)):
         return  # it would not answer, and `check_replicas` says why
-    refusal, patience = "", entry["timeoutSeconds"]
+    refusal = ""
+    patience = entry["timeoutSeconds"]
     for namespace in namespaces[:PROBED_NAMESPACES]:
         started = monotonic()
         try:
@@ -157,7 +160,8 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
             refusal = str(problem)
             continue
         if PROBE_ANSWERED not in labels:
-            container, late = installation.running(STEERING)[0], monotonic() - started >= patience
+            container = installation.running(STEERING)[0]
+            late = monotonic() - started >= patience
             cause, fix = infer_cause(installation, container, entry, values="steering", timed_out=late)
             yield error(f"a dry run in {namespace} did not reach the webhook, so nothing is steered: {cause}", fix)
         return

@@ -106,7 +106,8 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_detached(installation: InstallationReader) -> Iterator[Finding]:
     """Report pods that are still detached after their move's deadline."""
-    pods, now = installation.cluster().pods.values(), installation.clock.now()
+    pods = installation.cluster().pods.values()
+    now = installation.clock.now()
     overdue = [
         str(pod)
         for pod in pods

@@ -28,7 +28,8 @@ def check_callers(installation: InstallationReader, *, service: str) -> Iterator
 
 
 def _check(installation: InstallationReader, container: InstalledContainer, service: str) -> Iterator[Finding]:
-    values, verifies = _SECTIONS[service], container.option("--tls-client-ca")
+    values = _SECTIONS[service]
+    verifies = container.option("--tls-client-ca")
     is_open = f"any pod may call the {title_of(service)}, and so forge a review"
     if container.pod_spec.get("hostNetwork"):
         if not verifies:

@@ -21,7 +21,8 @@ def infer_cause(
 ) -> tuple[str, str]:
     """Return the likely cause of a failed call, and its fix. `values` is the webhook's section in the chart."""
     client = entry["clientConfig"]
-    port, service = container.option("--port", "10250"), client.get("service")
+    port = container.option("--port", "10250")
+    service = client.get("service")
     issuer = installation.kubectl + (
         " describe certificates" if container.option("--tls-dir") else f" logs {container}"
     )

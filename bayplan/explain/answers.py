@@ -48,7 +48,8 @@ MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its
 
 def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     """Explain which nodes accept a pod. Also explain why it is pending or, if it runs, whether it would be evicted."""
-    cluster, scheduler = inputs.find("pod", namespace, name), inputs.loaded.policy.scheduler
+    cluster = inputs.find("pod", namespace, name)
+    scheduler = inputs.loaded.policy.scheduler
     pods = cluster.pods.values()
     pod = next((one for one in pods if (one.namespace, one.name) == (namespace, name)), None)
     if pod is None:
@@ -120,14 +121,16 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     case = inputs.case(pods, [name], scores)
     standing = next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None
     load = measured_scores(standing or {}) or _latest_scores(case, name)
-    resource, policy = max(load, key=load.__getitem__, default=""), inputs.loaded.policy
+    resource = max(load, key=load.__getitem__, default="")
+    policy = inputs.loaded.policy
     users = []
     if resource in policy.signals.resources:
         users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
         users = users or reported_users(inputs.report, name, resource, pods=pods, policy=policy, now=case.context.now)
         if users:
             inputs.missing.pop("usage of pods", None)
-    answer, findings = _policy(inputs), ServiceFindings(inputs, case, scores)
+    answer = _policy(inputs)
+    findings = ServiceFindings(inputs, case, scores)
     if policy.plan.consolidation.enabled:
         from bayplan.explain.consolidation import explain_emptying  # noqa: PLC0415  # imports the solver, which is slow
 
@@ -162,7 +165,8 @@ def _scores_without_evicted(case: EvictionCase, node: str) -> dict[str, float]:
     """Return the scores that the rules take to be lower than measured, because evicted pods are leaving the node."""
     if case.analysis is None:
         return {}
-    measured, judged = _latest_scores(case, node), case.analysis.contention.scores_on(node)
+    measured = _latest_scores(case, node)
+    judged = case.analysis.contention.scores_on(node)
     return {name: score for name, score in judged.items() if round(measured[name] - score, 2) > 0}
 
 
@@ -241,7 +245,8 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 
 
 def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
-    policy, active = inputs.loaded.policy, (placement or {}).get("plan")
+    policy = inputs.loaded.policy
+    active = (placement or {}).get("plan")
     scope = PodScope.under(policy, inputs.namespace, observing=True)
     plan = inputs.active_plan() if tie_of(pod, policy) or is_unheld(pod, policy, scope) else None
     if exempt := why_out_of_reach(pod, policy, scope):
@@ -272,7 +277,8 @@ def _evictions(case: EvictionCase, pods: Sequence[Pod], findings: ServiceFinding
 
 
 def _eviction(case: EvictionCase, pod: Pod) -> Json:
-    verdict, policy = judge_eviction(as_judged_in(case, pod.namespace), pod.uid), case.context.policy
+    verdict = judge_eviction(as_judged_in(case, pod.namespace), pod.uid)
+    policy = case.context.policy
     return {
         **({} if policy.enforce is None else {"observed": policy.only_observes(pod.namespace)}),
         "pod": str(pod),
@@ -327,7 +333,8 @@ def _slack_series(case: EvictionCase, pod: Pod) -> Iterator[Json]:
     if case.analysis is None or case.history is None:
         return
     for objective in case.analysis.objectives:
-        slo, step = objective.slo, case.history.step
+        slo = objective.slo
+        step = case.history.step
         for subject, average in zip(objective.subjects, objective.verdicts.average.tolist(), strict=True):
             if any(one.uid == pod.uid for one in subject.pods):
                 slack = slacks_of(case.history.slos[slo.name].values[subject.row], soft_limit(slo, consecutive=1))
@@ -342,7 +349,8 @@ def _node_series(
     """Yield each resource's score on a node, and the pod's contribution to that score."""
     if case.analysis is None or node not in case.measured:
         return
-    saturation, full = case.analysis.contention.saturation, 1 - case.context.policy.buoyancy.deschedule_below
+    saturation = case.analysis.contention.saturation
+    full = 1 - case.context.policy.buoyancy.deschedule_below
     for resource, scores in zip(saturation.resources, saturation.scores[:, saturation.row[node]], strict=True):
         yield _series(f"{resource} on {node}", scores, threshold=full, bad="above", step=saturation.step)
         if pod is not None and (traced := traces.get(resource)) is not None:

@@ -61,7 +61,8 @@ def _own_stay(survey: Survey, node: str) -> Stay | None:
 def _from_snapshot(inputs: SavedInputs, name: str) -> Json:
     if inputs.snapshot.partial:
         return _answer("whether it could go is not known, because the files lack some pods", could_go=None)
-    policy, namespace = inputs.loaded.policy, inputs.namespace
+    policy = inputs.loaded.policy
+    namespace = inputs.namespace
     answer = consolidate_snapshot(inputs.snapshot, policy, own_namespace=namespace, stop=threading.Event())
     if name in answer.stays:
         return _staying(answer.stays[name])

@@ -17,10 +17,12 @@ def explain_drain(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod]) -> Js
 
     `whyOff` is None if evictions are held now, and `observedIn` has the namespaces that the lists then leave out.
     """
-    rank, halt = [*Outcome].index, find_drain_halt(case.context.policy, inputs.controls)
+    rank = [*Outcome].index
+    halt = find_drain_halt(case.context.policy, inputs.controls)
     found = inputs.preview_drain(case, pods)
     found.sort(key=lambda one: (rank(one.held.outcome), rank(one.plain.outcome), str(one.pod)))
-    held, plain = Counter(one.held.outcome for one in found), Counter(one.plain.outcome for one in found)
+    held = Counter(one.held.outcome for one in found)
+    plain = Counter(one.plain.outcome for one in found)
     why_off = halt.message if halt else inputs.why_nothing_holds()
     helped = () if why_off else {one.pod.namespace for one in found if one.held.outcome is not one.plain.outcome}
     observed = sorted(name for name in helped if is_observed(case.context.policy, name))

@@ -105,7 +105,9 @@ class LiveInputs:
         self.namespace = namespace
         self.missing: dict[str, str] = {}
         self.traces: Mapping[str, Traces | None] = {}
-        self._api, self._pool, self._policy_file = api, pool, policy
+        self._api = api
+        self._pool = pool
+        self._policy_file = policy
         self._objects = RelatedObjects(api, pool)
 
     @cached_property
@@ -158,7 +160,8 @@ class LiveInputs:
     @cached_property
     def controls(self) -> Controls:
         """Whether evictions are paused, whether steering is alive, and whether the descheduler rejected its policy."""
-        schedulers, prefix = self.loaded.policy.scope.scheduler_names, heartbeat_prefix(self.loaded.policy)
+        schedulers = self.loaded.policy.scope.scheduler_names
+        prefix = heartbeat_prefix(self.loaded.policy)
         controls = read_controls(
             self._api, self.namespace, schedulers=schedulers, now=SystemClock().now(), prefix=prefix
         )
@@ -248,7 +251,8 @@ class LiveInputs:
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
         """Read the data that the eviction rules and rails need to evaluate the given pods and nodes."""
-        policy, rows = self.loaded.policy, [] if placement is None else placement["nodes"]
+        policy = self.loaded.policy
+        rows = [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
@@ -265,7 +269,8 @@ class LiveInputs:
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}
-        cluster, taken = self._enrolled(pods), time.monotonic()
+        cluster = self._enrolled(pods)
+        taken = time.monotonic()
         cluster = ScaleReader(self._api, SystemClock()).add_to(cluster, policy, only=owners)
         measured = tuple(name for name in nodes if name in cluster.nodes)
         counted = [row for row in rows if not row.get("leftOut")]
@@ -307,7 +312,8 @@ class LiveInputs:
         Only pods of a single ReplicaSet are checked, because each ReplicaSet takes several requests.
         """
         unchecked = "the descheduler's permission to patch pods"
-        owners, found = {pod.owner for pod in pods}, None
+        owners = {pod.owner for pod in pods}
+        found = None
         attached = [pod for pod in pods if traits_of(pod.owner) is REPLICA_SET and pod.detached is None]
         if len(owners) > 1:
             unchecked += ", Services, NetworkPolicies and quotas"
@@ -351,12 +357,14 @@ class LiveInputs:
 
     def _read_for_cluster_stop(self) -> None:
         """List all pods and controllers if the rail `pods-not-starting` may need them."""
-        cluster, policy = self._objects.cluster(), self.loaded.policy
+        cluster = self._objects.cluster()
+        policy = self.loaded.policy
         if may_stop_cluster(eviction_context(cluster, policy, self.records, self.namespace, measured=())):
             self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, listing.CONTROLLERS.values())])
 
     def _with_signals(self, case: EvictionCase, *, age: float) -> EvictionCase:
-        policy, cluster = case.context.policy, case.context.cluster
+        policy = case.context.policy
+        cluster = case.context.cluster
         if policy.signals.source == "none":
             return case
         if policy.signals.source != "prometheus":
@@ -420,7 +428,8 @@ class LiveInputs:
 
     def events(self, pod: Pod) -> list[Json]:
         """Return the descheduler's newest event about a pod for each event reason."""
-        path, select = f"/api/v1/namespaces/{pod.namespace}/events", f"involvedObject.uid={pod.uid}"
+        path = f"/api/v1/namespaces/{pod.namespace}/events"
+        select = f"involvedObject.uid={pod.uid}"
         found = self._get("events", path, fieldSelector=select).get("items") or []
         ours = [one for one in found if one.get("source", {}).get("component") == COMPONENT]
         newest = {one["reason"]: one for one in sorted(ours, key=lambda one: one["lastTimestamp"])}
@@ -468,6 +477,7 @@ def _with_newest_samples(case: EvictionCase, reader: PrometheusReader) -> Evicti
     if (seen := case.analysis) is None:
         return case
     busiest = {node: name for node in troubled_source_nodes(seen) if (name := seen.contention.contested_on(node))}
-    now, span = seen.cluster.now, seen.policy.history_span
+    now = seen.cluster.now
+    span = seen.policy.history_span
     read = {name: reader.newest(name, now, nodes=busiest, span=span) for name in set(busiest.values())}
     return replace(case, newest={node: read[name] for node, name in busiest.items()}) if read else case

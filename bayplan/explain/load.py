@@ -29,7 +29,10 @@ class LoadReader:
     """Reads from the policy's source of signals, with the user's credentials."""
 
     def __init__(self, api: KubeApi, pool: Executor, policy: Policy, prometheus: Callable[[], QuerySource]) -> None:
-        self._api, self._pool, self._policy, self._prometheus = api, pool, policy, prometheus
+        self._api = api
+        self._pool = pool
+        self._policy = policy
+        self._prometheus = prometheus
 
     def node_scores(self, nodes: Mapping[str, Node], *, at: float) -> dict[str, dict[str, float]]:
         """Return each node's fresh scores by resource.
@@ -162,5 +165,6 @@ def _describe_use(user: Mapping[str, Any]) -> str:
         return f"uses {format_share(user['share'])} of {resource}"
     use, requests = (format_quantity(resource, round(user[key] * per_unit(resource))) for key in ("use", "requests"))
     if resource == CPU:
-        use, requests = f"{format_number(round(user['use'], 2))} CPU", format_number(user["requests"])
+        use = f"{format_number(round(user['use'], 2))} CPU"
+        requests = format_number(user["requests"])
     return f"uses {use}, requests {requests if user['requests'] else 'none'}"

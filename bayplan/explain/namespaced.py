@@ -47,7 +47,9 @@ class NamespaceReader:
     """Reads what the role `view` shows in one namespace, and adds what it may not read to `missing`."""
 
     def __init__(self, api: KubeApi, pool: Executor, namespace: str, *, missing: dict[str, str]) -> None:
-        self._api, self._namespace, self._missing = api, namespace, missing
+        self._api = api
+        self._namespace = namespace
+        self._missing = missing
         self._objects = RelatedObjects(api, pool)
 
     def explain_pod(self, name: str) -> _Json:

@@ -59,7 +59,8 @@ def _within_namespace(answer: _Json, most: int | None) -> Iterator[str]:
 
 def _policy_line(answer: _Json) -> str:
     origin = " ".join(answer["judgedBy"][key] for key in ("origin", "name")).strip()
-    policy, mode = f"policy {answer['policyHash']} ({origin})", str(answer["mode"])
+    policy = f"policy {answer['policyHash']} ({origin})"
+    mode = str(answer["mode"])
     if answer["judgedBy"]["origin"] == "installed":
         recorded = ": evictions are only recorded" * (mode == "observe")
         return policy if "enforce" in answer else f"{policy}, mode {mode}{recorded}"
@@ -92,7 +93,8 @@ def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
         yield from filter(None, (_policy_line(answer), answer.get("enforce", {}).get("message")))
     yield from _describe_if_enrolled(answer.get("eviction") or {})
     yield from _section("Why it is here", describe_moves(answer.get("moves") or _recorded_arrival(answer)))
-    eviction, placement = answer.get("eviction"), answer.get("placement")
+    eviction = answer.get("eviction")
+    placement = answer.get("placement")
     if answer["kind"] == "node":
         yield from _section("Summary", columns([*_node_summary(answer)]))
     yield from _section("Objectives", _objectives(answer.get("objectives"), most))
@@ -225,7 +227,8 @@ def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
 
 
 def _drained_cells(one: _Json) -> tuple[str, ...]:
-    on, off = one["withDrains"], one["withoutDrains"]
+    on = one["withDrains"]
+    off = one["withoutDrains"]
     why = on["message"] if on["outcome"] == off["outcome"] else f"{off['message']}; {on['message']}"
     return "", one["pod"], off["outcome"], on["outcome"], why
 
@@ -235,9 +238,11 @@ def _node_state(answer: _Json) -> str | None:
         return f"left out ({why}); Bayplan does not move pods to or from it"
     if row := answer.get("standing"):
         state = "overloaded" if answer.get("overloaded") else "avoided"  # for slack, or the load assumed for new pods
-        cool, hot = "open to new pods", f"{state} (below buoyancy.filterBelow)"
+        cool = "open to new pods"
+        hot = f"{state} (below buoyancy.filterBelow)"
         if answer.get("steeredBy") == "webhook":
-            cool, hot = "open to moved pods", f"{hot}; Bayplan moves no pod here, but the scheduler may place new ones"
+            cool = "open to moved pods"
+            hot = f"{hot}; Bayplan moves no pod here, but the scheduler may place new ones"
         usual = "not measured" if row["confidence"] == "unknown" else cool
         return str(row["unusable"] or (hot if row["congested"] else usual))
     return None
@@ -252,7 +257,8 @@ def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
     users = columns([(one["pod"], describe_user(one)) for one in answer["topUsers"]])
     yield from (("" if at else "top users", line) for at, line in enumerate(users))
     pods = answer["pods"]
-    wanted, evictable = sum(bool(one["rules"]) for one in pods), [one for one in pods if one["verdict"] == "evictable"]
+    wanted = sum(bool(one["rules"]) for one in pods)
+    evictable = [one for one in pods if one["verdict"] == "evictable"]
     rails = Counter(rail for one in pods for rail in dict.fromkeys(each["rail"] for each in one["rails"]))
     proposed = f", {wanted} proposed by a rule" if any(one["proposed"] is not None for one in pods) else ""
     yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(one['rails']) for one in pods)} protected"
@@ -266,7 +272,8 @@ def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
 
 def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
     """Describe a node's pods; unless all are asked for, only the first candidates and the top users."""
-    pods, users = answer["pods"], {one["pod"] for one in answer["topUsers"]}
+    pods = answer["pods"]
+    users = {one["pod"] for one in answer["topUsers"]}
     if most is None or len(pods) <= most:
         yield from _pods(pods)
         return
@@ -404,11 +411,13 @@ def sparkline(values: Sequence[float | None], *, threshold: float, bad: str) -> 
     The scale includes 0 and the threshold. An unknown value is drawn as a dot. In a long series, each bar shows the
     worst of several values.
     """
-    worst, size = max if bad == "above" else min, max(1, math.ceil(len(values) / _WIDTH))
+    worst = max if bad == "above" else min
+    size = max(1, math.ceil(len(values) / _WIDTH))
     groups = ([one for one in values[at : at + size] if one is not None] for at in range(0, len(values), size))
     points = [worst(group) if group else None for group in groups]
     scale = [0.0, threshold, *(one for one in points if one is not None)]
-    low, span = min(scale), max(scale) - min(scale) or 1.0
+    low = min(scale)
+    span = max(scale) - min(scale) or 1.0
     bars = ("·" if one is None else _BARS[round((one - low) / span * (len(_BARS) - 1))] for one in points)
     marks = (" " if one is None or worst(one, threshold) == threshold else "^" for one in points)
     return "".join(bars), "".join(marks)

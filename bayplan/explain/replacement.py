@@ -11,7 +11,8 @@ from policies.values.resources import CPU, MEMORY, NodeSelectorTerm
 
 def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
     """Describe how a running pod differs from its template, and which constraints the scheduler profile adds."""
-    made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
+    made = Replacements(cluster).of(pod)
+    placed = Replacements(cluster, scheduler).of(pod)
     lines = [*_from_template(pod, made), *_from_profile(made, placed)]
     if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:
         lines.append(f"the {pod.owner.kind}'s pod template is inferred from the pod and its siblings")
@@ -44,7 +45,8 @@ def _demands(constraints: Constraints) -> Iterator[str]:
 
 
 def _from_profile(made: Pod, placed: Pod) -> Iterator[str]:
-    name, constraints = placed.scheduler_name, placed.constraints
+    name = placed.scheduler_name
+    constraints = placed.constraints
     for one in constraints.spread[len(made.constraints.spread) :]:
         among = " and ".join(map(str, one.selector.requirements if one.selector else ()))
         yield f"defaultConstraints of {name}: maxSkew {one.max_skew} by {one.topology_key}, among pods with {among}"

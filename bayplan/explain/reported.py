@@ -20,7 +20,8 @@ class ServiceFindings:
         self._case = case
         self._policy_hash = inputs.loaded.hash
         self._rows = None if placement is None else {row["node"]: row for row in placement["nodes"]}
-        run, stale_at = inputs.report.get("lastRun") or {}, unix_seconds_or_none(inputs.report.get("staleAt"))
+        run = inputs.report.get("lastRun") or {}
+        stale_at = unix_seconds_or_none(inputs.report.get("staleAt"))
         current = run.get("policyHash") == inputs.loaded.hash and (stale_at is None or stale_at >= case.context.now)
         self._decisions: list[Json] | None = (run.get("decisions") or []) if current else None
 
@@ -36,7 +37,8 @@ class ServiceFindings:
 
     def complete(self, eviction: Json, pod: Pod) -> Json:
         """Return the verdict with the descheduler's decisions for the rules that lacked a history here."""
-        rules, node = self._unevaluated_rules(pod), pod.node or ""
+        rules = self._unevaluated_rules(pod)
+        node = pod.node or ""
         on_node = [one for one in self._decisions or () if one.get("rule") in rules and one.get("node") == node]
         if not rules or (self._rows is not None and not self.load_of(node) and not on_node):
             return eviction  # in the second case, the services do not measure its node either
@@ -62,7 +64,8 @@ class ServiceFindings:
         }
 
     def _unevaluated_rules(self, pod: Pod) -> list[str]:
-        analysis, context = self._case.analysis, self._case.context
+        analysis = self._case.analysis
+        context = self._case.context
         if analysis is not None and analysis.contention.headroom_of(pod.node or "") is not None:
             return []
         return [

@@ -61,7 +61,9 @@ class SavedInputs:
     def __init__(
         self, snapshot: Snapshot, *, namespace: str, policy: Path | None, pod_metrics: Sequence[Mapping[str, Any]] = ()
     ) -> None:
-        self.namespace, self.records, self.chosen = namespace, snapshot.records, given_policy(policy)
+        self.namespace = namespace
+        self.records = snapshot.records
+        self.chosen = given_policy(policy)
         self.loaded = self.chosen.loaded
         self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}
@@ -124,7 +126,8 @@ class SavedInputs:
             pod = None
         else:
             self.missing["extender state"] = "a snapshot has no active plan and no reservations"
-        standings, nodes = self.snapshot.standings, self.snapshot.cluster.nodes
+        standings = self.snapshot.standings
+        nodes = self.snapshot.cluster.nodes
         if not standings:
             self.missing["node scores"] = (
                 "none were saved, so destinations are not evaluated; save the snapshot with --policy"
@@ -198,7 +201,8 @@ class SavedInputs:
         from bayplan.plan.solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 
-        policy, stop = self.loaded.policy, threading.Event()
+        policy = self.loaded.policy
+        stop = threading.Event()
         try:
             solver = require_solver(policy)
         except NotInstalled as error:

@@ -9,12 +9,10 @@ from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
 from policies.model.fields import duration_text, shown
 from policies.values.pods import duration
 
-_LOCAL_STORAGE, _CRITICAL, _CLAIMS, _NO_PDB = (
-    "PodsWithLocalStorage",
-    "SystemCriticalPods",
-    "PodsWithPVC",
-    "PodsWithoutPDB",
-)
+_LOCAL_STORAGE = "PodsWithLocalStorage"
+_CRITICAL = "SystemCriticalPods"
+_CLAIMS = "PodsWithPVC"
+_NO_PDB = "PodsWithoutPDB"
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +117,8 @@ def _protections(args: Settings, lists: Settings) -> set[str]:
 def _priority(args: Settings, *, is_void: bool) -> Raw:
     key = "priorityThreshold"
     threshold = args.section(key)
-    value, name = threshold.get("value", int), threshold.get("name", str)
+    value = threshold.get("value", int)
+    name = threshold.get("name", str)
     threshold.refuse_unknown()
     if value is None and not name:
         return {}

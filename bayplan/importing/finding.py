@@ -132,7 +132,8 @@ def _mappings(value: object, path: tuple[str, ...], holder: Raw, repeated: list[
     """Yield every mapping, also those in strings that hold YAML."""
     if isinstance(value, dict):
         if "apiVersion" in value and "metadata" in value:
-            holder, path = value, ()
+            holder = value
+            path = ()
         yield _Place(value, path, holder)
         for key, inner in value.items():
             if key not in {"metadata", "status", _VALUES_KEY}:  # the first two may hold earlier versions

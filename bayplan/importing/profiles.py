@@ -9,7 +9,8 @@ from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
 from policies.model.fields import shown
 
 EVICTOR: Final = "DefaultEvictor"
-_V1, _V2 = "descheduler/v1alpha1", "descheduler/v1alpha2"
+_V1 = "descheduler/v1alpha1"
+_V2 = "descheduler/v1alpha2"
 _POINTS: Final = ("deschedule", "balance", "filter", "preevictionfilter")
 _UNUSED_POINTS: Final = ("presort", "sort")
 _V1_SWITCHES: Final = (
@@ -143,7 +144,8 @@ def _strategies(policy: Settings) -> Iterator[Profile]:
         if strategy.get("weight", int):
             strategy.note(Outcome.NEVER_RAN, "weight", "it has no effect")
         params = strategy.section("params")
-        evictor, args = _v1_evictor(params, switches), _v1_args(name, params)
+        evictor = _v1_evictor(params, switches)
+        args = _v1_args(name, params)
         strategy.note_unknown()
         params.note_unknown()
         yield Profile(name=name, evictor=evictor, plugins={name: args})
@@ -173,16 +175,20 @@ def _v1_args(name: str, params: Settings) -> Settings:
         if args.get("states"):
             params.note(Outcome.NEVER_RAN, "podLifeTime.podStatusPhases", "states takes its place")
         else:
-            args["states"], written_as["states"] = phases, "podStatusPhases"
+            args["states"] = phases
+            written_as["states"] = "podStatusPhases"
     if name == "RemovePodsViolatingTopologySpreadConstraint" and params.get("includeSoftConstraints", bool):
-        args["constraints"], written_as["constraints"] = ["DoNotSchedule", "ScheduleAnyway"], "includeSoftConstraints"
+        args["constraints"] = ["DoNotSchedule", "ScheduleAnyway"]
+        written_as["constraints"] = "includeSoftConstraints"
     key = "evictableNamespaces" if name.endswith("NodeUtilization") else "namespaces"
-    namespaces, misplaced = params.get("namespaces", dict), f"{_V1_NESTED.get(name)}.{key}"
+    namespaces = params.get("namespaces", dict)
+    misplaced = f"{_V1_NESTED.get(name)}.{key}"
     if args.get(key) and not namespaces:
         params.note(
             Outcome.NEVER_RAN, misplaced, "v1alpha1 reads only params.namespaces; it is imported as it was meant"
         )
     else:
         args |= {misplaced: args[key]} if args.get(key) else {}  # as an unknown key, it keeps the strategy out
-        args[key], written_as[key] = namespaces, "namespaces"
+        args[key] = namespaces
+        written_as[key] = "namespaces"
     return Settings(args, name, params.notes, written_as)

@@ -12,7 +12,8 @@ from policies.values.pods import duration
 
 ASSUMED_INTERVAL: Final = 300.0  # the chart's for a Deployment; its CronJob's is shorter, and would allow more
 _ZONE: Final = re.compile(r"(?:CRON_)?TZ=(\S+)\s+")
-_HOURS, _MINUTES = 24, 60
+_HOURS = 24
+_MINUTES = 60
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,9 +32,11 @@ def read_schedule(running: Settings, flags: Settings) -> Schedule | None:
             running.note(Outcome.NEVER_RAN, unused, f"it has no effect on a {running.values.get('kind')}")
     if is_cron:
         return _from_cron(running)
-    owner, key = (flags, "descheduling-interval")
+    owner = flags
+    key = "descheduling-interval"
     if key not in flags.values:
-        owner, key = (running, "deschedulingInterval")
+        owner = running
+        key = "deschedulingInterval"
     owner.skip(key)
     return _every(str(owner.values[key]), owner, key) if key in owner.values else None
 
@@ -51,7 +54,8 @@ def _from_cron(running: Settings) -> Schedule | None:
     text = str(running.values.get("schedule")).strip()
     zone_name = running.values.get("timeZone")
     if prefix := _ZONE.match(text):
-        zone_name, text = prefix[1], text[prefix.end() :]
+        zone_name = prefix[1]
+        text = text[prefix.end() :]
     if text.startswith("@every "):
         return _every(text.removeprefix("@every ").strip(), running, "schedule")
     try:

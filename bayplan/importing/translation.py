@@ -111,7 +111,8 @@ def _translate_profile(profile: Profile, schedule: Schedule | None, *, window: s
     for name, args in profile.plugins.items():
         if name == PACKING:
             continue
-        plugin, mark = PLUGINS[name], len(notes)
+        plugin = PLUGINS[name]
+        mark = len(notes)
         try:
             own = {key: _completed(key, one, evictor, schedule, window) for key, one in plugin.rules(args).items()}
         except CannotImportError as error:

@@ -17,7 +17,8 @@ from policies.values.plans import PlanAction
 
 _MOST_ROWS: Final = 30  # of each table; with more nodes than this, the answer is summed up to fit a screen
 _SAMPLE_ROWS: Final = 5
-_NAMED, _MOST_CHANGES = 3, 8
+_NAMED = 3
+_MOST_CHANGES = 8
 _RESOURCES: Final = {"cpu": "CPU"}
 
 
@@ -57,7 +58,8 @@ def headline(answer: Consolidation) -> str:
 
 def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
     """Yield the answer, the nodes that could go, the moves, why the other nodes stay, and what to try next."""
-    priced, large = bool(policy.plan.consolidation.prices), len(answer.nodes) + len(answer.stays) > _MOST_ROWS
+    priced = bool(policy.plan.consolidation.prices)
+    large = len(answer.nodes) + len(answer.stays) > _MOST_ROWS
     most = _SAMPLE_ROWS if large else _MOST_ROWS
     yield headline(answer)
     yield from (f"  {line}" for line in (*_summary(answer, priced=priced), *answer.notes))

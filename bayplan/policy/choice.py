@@ -75,7 +75,8 @@ class NoInstalledPolicy(click.UsageError):
     def __init__(self, where: str, cause: str, *, absent: bool) -> None:
         hint = "specify Bayplan's namespace (not the pod's) with --namespace, or its policy with --policy"
         super().__init__(f"the policy cannot be read from {where}: {cause}; {hint}")
-        self.cause, self.absent = cause, absent
+        self.cause = cause
+        self.absent = absent
 
 
 def given_policy(path: Path | None) -> ChosenPolicy:

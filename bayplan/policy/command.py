@@ -290,14 +290,17 @@ def _plans(policy_: Policy) -> str:
 
 
 def _objectives(policy_: Policy) -> str:
-    names, allowed = [*(slo.name for slo in policy_.slos), *policy_.objectives.latency], policy_.objectives.namespaces
+    names = [*(slo.name for slo in policy_.slos), *policy_.objectives.latency]
+    allowed = policy_.objectives.namespaces
     if allowed:
         names.append(f"by annotation in {'every namespace in scope' if '*' in allowed else ', '.join(allowed)}")
     return ", ".join(names) or "none"
 
 
 def _overview(policy_: Policy) -> Table:
-    signals, eviction, lists = policy_.signals, policy_.eviction, lists_of(policy_)
+    signals = policy_.signals
+    eviction = policy_.eviction
+    lists = lists_of(policy_)
     table = Table("setting", "value", title="Summary")
     rows = {
         "acts" if lists else "mode": (describe_lists(lists) if lists else eviction.mode)

@@ -98,7 +98,8 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
 
 def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
     """Return where a right is needed, or nothing for everywhere. Those that also undo are needed in the whole scope."""
-    included, listed = policy.scope.namespaces.include, policy.enforce or ()
+    included = policy.scope.namespaces.include
+    listed = policy.enforce or ()
     if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
         return listed
     drained = (one for one in policy.drains.enforce or () if one != EVERYWHERE)
@@ -106,7 +107,9 @@ def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
 
 
 def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
-    mode, plan, by_label = _mode(enforced=policy.moves_pods), policy.plan, policy.enforce is None
+    mode = _mode(enforced=policy.moves_pods)
+    plan = policy.plan
+    by_label = policy.enforce is None
     placed = f"pods of {', '.join(policy.scope.scheduler_names)}" + " and of enrolled namespaces" * policy.enrols
     placed += " in labelled namespaces" * (policy.steers_by_webhook and by_label)
     any_pod = _ANY_POD if by_label else "pods of any scheduler"
@@ -221,7 +224,9 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
         admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
         summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
         return [f"  {'fenced':<14}  {summary}", *(f"  {'fence differs':<14}  {one}" for one in lists["disagreements"])]
-    granted, needed, fenced = powers.get("rightsGranted"), powers["rightsNeeded"], powers.get("onlyUndoing")
+    granted = powers.get("rightsGranted")
+    needed = powers["rightsNeeded"]
+    fenced = powers.get("onlyUndoing")
     observes = all(one["right"] != _EVICT.words for one in needed)
     observes &= all(one["mode"] != "enforce" for one in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):

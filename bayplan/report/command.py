@@ -54,7 +54,8 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
     refuse_overwriting(html, inputs=(kubeconfig,))
     with cluster_connection(kubeconfig) as api:
         installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
-        stored, now = installation.find(reports_path(namespace, reporter.NAME)) or {}, installation.clock.now()
+        stored = installation.find(reports_path(namespace, reporter.NAME)) or {}
+        now = installation.clock.now()
     if (asked := parse_since(since, now=now)) > now:
         raise click.UsageError(f"expected a --since in the past, got {since!r}")
     if (period := period_in(stored, now=now, asked=asked)) is None:

@@ -104,7 +104,8 @@ class Period:
             "estimated": [*map(str, Figure if observed else ESTIMATED)],
         }
         if detailed:
-            names, days = self.by_namespace(observed=observed), self.by_day(observed=observed)
+            names = self.by_namespace(observed=observed)
+            days = self.by_day(observed=observed)
             found["namespaces"] = [{"namespace": name, **_plain(one)} for name, one in names.items()]
             found["days"] = [{"date": date, **_plain(one)} for date, one in days.items()]
         return found
@@ -119,7 +120,8 @@ def period_in(report: Mapping[str, Any], *, now: float, asked: float | None = No
     if (totals := decode_daily_totals(report)) is None:
         return None
     status = report.get("status") or {}
-    run, stale_at = status.get("lastRun") or {}, unix_seconds_or_none(status.get("staleAt"))
+    run = status.get("lastRun") or {}
+    stale_at = unix_seconds_or_none(status.get("staleAt"))
     return Period(
         totals=totals,
         asked=now - USUAL_DAYS * DAY if asked is None else asked,

@@ -27,7 +27,8 @@ def report_lines(period: Period) -> Iterator[str]:
     for balance in period.balances:
         yield from ("", balance.title, *(f"  {one.sentence}" for one in balance.results()))
         if names := period.by_namespace(observed=balance.observed):
-            shown, rows = _measures(names), [*[*names.items()][:_MOST_NAMESPACES], ("in all", balance.figures)]
+            shown = _measures(names)
+            rows = [*[*names.items()][:_MOST_NAMESPACES], ("in all", balance.figures)]
             lines = _table(rows, shown)
             if max(map(len, lines)) > _COLUMNS:
                 lines = [line for _, part in groupby(shown, GAINS.__contains__) for line in _table(rows, [*part])]
@@ -64,7 +65,8 @@ def report_html(period: Period) -> str:
 
 
 def _balance(period: Period, balance: Balance) -> str:
-    days, names = period.by_day(observed=balance.observed), period.by_namespace(observed=balance.observed)
+    days = period.by_day(observed=balance.observed)
+    names = period.by_namespace(observed=balance.observed)
     cards = render_cards((one.topic, one.gist, one.sentence, _daily(days, one.figure)) for one in balance.results())
     shown = _measures(names)
     rows = [[*_cells(_NAMES.get(name, name), figures, shown)] for name, figures in names.items()]

@@ -33,7 +33,8 @@ def _by_text(texts: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
 
 
 def _without_effect(probes: ObjectiveProbes) -> Iterator[Finding]:
-    policy, lines = probes.policy, in_force(probes.goals)
+    policy = probes.policy
+    lines = in_force(probes.goals)
     if policy.protects_services or not (lines or policy.slos):
         return
     if policy.signals.source == "none":
@@ -105,7 +106,8 @@ def _partly(probes: ObjectiveProbes) -> Iterator[Finding]:
 
 
 def _unknown(probes: ObjectiveProbes) -> Iterator[Finding]:
-    policy, known = probes.policy, probes.here.keys() | probes.reported.keys()
+    policy = probes.policy
+    known = probes.here.keys() | probes.reported.keys()
     unknown = {name: one for name, one in sorted(in_force(probes.goals).items()) if name not in known}
     unread = [name for name, one in unknown.items() if needs_prometheus(one, policy)]
     if probes.unlisted and policy.objectives.namespaces:

@@ -111,7 +111,8 @@ def probe_objectives(
     with_slos = policy.slos and policy.signals.source != "prometheus"
     if not (asked or with_slos):
         return found
-    began, (source, not_proxied) = monotonic(), connect()
+    began = monotonic()
+    (source, not_proxied) = connect()
     logging.disable(logging.WARNING)  # the result has every warning of the readers
     try:
         source.instant("vector(1)", cluster.now)  # a server that hangs costs one timeout, not one for each query

@@ -87,7 +87,8 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
         return "removed", record.reason
     if record.action is Action.RESTART and seen.landing is not Landing.TIMED_OUT:
         return "restarted", record.reason
-    verdict, details = verdict_of(record), _LANDINGS.get(seen.landing, "")
+    verdict = verdict_of(record)
+    details = _LANDINGS.get(seen.landing, "")
     if verdict is Verdict.UNKNOWN and not is_for_load(record):
         return "moved", details or record.reason
     if not details and seen.benefit is not None:

@@ -77,7 +77,9 @@ def _age(at: str, now: float) -> str:
 
 
 def _head(status: _Json, now: float) -> Iterator[str]:
-    state, cause, run = status["state"], status["cause"], status["lastRun"]
+    state = status["state"]
+    cause = status["cause"]
+    run = status["lastRun"]
     if idle := status.get("idle"):
         yield idle["message"]
     if state == State.PAUSED and status["pause"]:
@@ -152,7 +154,8 @@ def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
         return ["Overloaded nodes: this policy measures no load; `bayplan assess` does"]
     if not load["measured"]:
         return ["Overloaded nodes: unknown, because no node has fresh samples; run `bayplan doctor`"]
-    hot, limit = load["hot"], format_share(load["hotAbove"])
+    hot = load["hot"]
+    limit = format_share(load["hotAbove"])
     title = f"Overloaded nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
     title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
     if not hot:
@@ -175,7 +178,8 @@ def _move_cells(move: _Json, now: float) -> tuple[str, ...]:
 
 def _move_details(move: _Json, outcome: str = "") -> str:
     """Return how a move is going or went, and why it was made."""
-    said, reason = ": ".join(filter(None, (outcome, move["message"]))), move.get("reason")
+    said = ": ".join(filter(None, (outcome, move["message"])))
+    reason = move.get("reason")
     return f"{said}; reason: {reason}" if reason and reason not in said else said
 
 
@@ -218,7 +222,8 @@ def _held_evictions(status: _Json, most: int) -> list[str]:
 def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:
     if found is None:
         return []
-    count, moves = found["nodeCount"], format_count(found["moves"], "move")
+    count = found["nodeCount"]
+    moves = format_count(found["moves"], "move")
     answer = f"{format_count(count, 'node')} could go, for {moves}" if count else "no node could go"
     title = f"Consolidation ({found['mode']}, {_age(found['at'], now)} ago): {answer}"
     rows = [(node["name"], _describe_closed(node, now)) for node in found["closed"]]

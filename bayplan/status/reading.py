@@ -75,7 +75,8 @@ class StatusReader:
     """Reads an installation's status with the user's credentials. It never lists all pods."""
 
     def __init__(self, api: KubeClient, pool: Executor, *, namespace: str) -> None:
-        self._namespace, self._pool = namespace, pool
+        self._namespace = namespace
+        self._pool = pool
         self._installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
         self._inputs = LiveInputs(api, pool, namespace=namespace, policy=None)
         self._objects = RelatedObjects(api, pool)
@@ -95,7 +96,8 @@ class StatusReader:
         services = self._part("services", lambda: _services(installation.containers))
         stored = self._part("state", self._report)
         report = None if stored is None else stored.get("status") or {}
-        state, now = self._state(report, services), installation.clock.now()
+        state = self._state(report, services)
+        now = installation.clock.now()
         policy = self._part("policy", self._policy)
         if services == [] and policy is None and state["state"] in {None, _NOT_RUNNING}:
             return None  # `helm uninstall` keeps the report
@@ -106,7 +108,8 @@ class StatusReader:
         single = policy and services and installation.makes_single_runs
         left_out = self._inputs.loaded.left_out_of_single_runs if single else None
         fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
-        period, idle = period_in(stored or {}, now=now), find_idle(installation)
+        period = period_in(stored or {}, now=now)
+        idle = find_idle(installation)
         status = {
             "namespace": self._namespace,
             "at": rfc3339(now),
@@ -153,7 +156,8 @@ class StatusReader:
         return self._inputs.loaded.policy
 
     def _records(self) -> tuple[EvictionRecord, ...]:
-        api, clock = self._installation.api, self._installation.clock
+        api = self._installation.api
+        clock = self._installation.clock
         return LedgerStore(api, namespace=self._namespace, writer="", clock=clock).read().records
 
     def _pause(self) -> Pause | None:
@@ -192,7 +196,8 @@ class StatusReader:
     def _state(self, report: Json | None, services: Sequence[Json] | None) -> Json:
         """Return the state that applies now, which the report of a CronJob or of a dead descheduler may not show."""
         known = report or {}
-        state, cause = known.get("state"), known.get("cause")
+        state = known.get("state")
+        cause = known.get("cause")
         if report == {}:
             cause = "the descheduler has not finished a cycle yet"
         stale_at = unix_seconds_or_none(known.get("staleAt"))
@@ -203,7 +208,8 @@ class StatusReader:
         elif stale_at is not None and stale_at < self._installation.clock.now():
             state, cause = STALE, f"the descheduler has stopped reporting; it was last {state}"
         elif pause is not None and state is not None:
-            state, cause = State.PAUSED, str(pause)
+            state = State.PAUSED
+            cause = str(pause)
         run = known.get("lastRun")
         return {
             "state": state,
@@ -278,7 +284,8 @@ class StatusReader:
     def _add_users(self, rows: Sequence[Json], policy: Policy) -> None:
         self._objects.read_nodes([row["node"] for row in rows])
         for row in rows:
-            cluster, resource = self._cluster("pods"), row["resource"]
+            cluster = self._cluster("pods")
+            resource = row["resource"]
             if resource in policy.signals.resources and policy.signals.measure_pods(resource):
                 pods = [pod for pod in cluster.pods.values() if pod.node == row["node"] and not pod.ended]
                 nodes = {name: node for name, node in cluster.nodes.items() if name == row["node"]}
@@ -287,7 +294,8 @@ class StatusReader:
 
     def _add_reported_users(self, rows: Sequence[Json], policy: Policy, report: Json) -> None:
         """Take the top users that could not be measured from here out of the descheduler's report."""
-        cluster, now = self._objects.cluster(), self._installation.clock.now()
+        cluster = self._objects.cluster()
+        now = self._installation.clock.now()
         for row in (row for row in rows if not row["topUsers"]):
             pods = [pod for pod in cluster.pods.values() if pod.node == row["node"] and not pod.ended]
             users = reported_users(report, row["node"], row["resource"], pods=pods or None, policy=policy, now=now)
@@ -352,7 +360,8 @@ def _why_not_running(services: Sequence[Json]) -> str | None:
 
 
 def _readiness(container: InstalledContainer) -> Json:
-    spec, status = container.workload["spec"], container.workload.get("status") or {}
+    spec = container.workload["spec"]
+    status = container.workload.get("status") or {}
     if container.kind == "cronjob":
         return {"schedule": spec["schedule"], "suspended": bool(spec.get("suspend"))}
     if container.kind == "daemonset":

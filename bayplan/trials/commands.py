@@ -99,7 +99,8 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     if not policy:
         notes.insert(0, _describe_default_policy(loaded))
     if loaded.nodes.devices and not policy:  # no other preset counts them
-        policy, enforce = Path("recommended-v2"), True
+        policy = Path("recommended-v2")
+        enforce = True
     first = (
         _named_policy(policy, enforce=enforce)
         if policy
@@ -233,7 +234,8 @@ def _describe_default_policy(scenario: ScenarioSpec) -> str:
 def _default_policy(*, consolidates: bool = False, drains: bool = False, services: bool = False) -> Policy:
     policy = load_preset(PRESET).policy
     if services:  # still measure the cache and the memory bandwidth, which a scenario's pods may use
-        measured, policy = policy.signals.resources, load_preset(_SERVICES_PRESET).policy
+        measured = policy.signals.resources
+        policy = load_preset(_SERVICES_PRESET).policy
         signals = policy.signals.model_copy(update={"resources": {**measured, **policy.signals.resources}})
         policy = policy.model_copy(update={"signals": signals})
     policy = _enforcing(policy, trigger="scheduling-failure")
@@ -253,7 +255,8 @@ def _run_and_print(
     if solves and importlib.util.find_spec("ortools") is None:
         raise NotInstalled("plans need OR-Tools: install `bayplan[optimiser]`, or use a policy with plans disabled")
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show
-    stop, pages = stop_on_signals(), []
+    stop = stop_on_signals()
+    pages = []
     for name, policy in policies:
         with interruptible(), progress(f"{name}: setting up"):
             trial = open_trial(policy)

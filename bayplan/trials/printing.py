@@ -103,7 +103,8 @@ def _verdict(outcome: TrialOutcome) -> str:
     """Return in one word what a replay's moves did to the load above the limit."""
     if outcome.overload is None:
         return "unknown"
-    before, after = outcome.overload.before.excess, outcome.overload.after.excess
+    before = outcome.overload.before.excess
+    after = outcome.overload.after.excess
     if abs(after - before) > _NOTABLE_CHANGE * before:
         return "helped" if after < before else "harmed"
     return "unchanged" if before else "no-overload"
@@ -112,7 +113,9 @@ def _verdict(outcome: TrialOutcome) -> str:
 def _conclusion(outcome: TrialOutcome) -> str:
     if outcome.overload is None:
         return "has an unknown effect on overload: the recording has no node usage for its signals"
-    before, after, verdict = outcome.overload.before, outcome.overload.after, _verdict(outcome)
+    before = outcome.overload.before
+    after = outcome.overload.after
+    verdict = _verdict(outcome)
     moves = format_count(sum(one.happened for one in outcome.evictions), "eviction")
     was, now = (format_number(round(one.seconds / 60, 1)) for one in (before, after))
     if verdict == "no-overload":
@@ -143,7 +146,8 @@ def _warnings(outcome: TrialOutcome) -> Iterator[str]:
 
 
 def _totals(outcome: TrialOutcome) -> dict[str, float]:
-    waits, plans = outcome.waits.values(), outcome.plans.values()
+    waits = outcome.waits.values()
+    plans = outcome.plans.values()
     return {
         "evictions": sum(one.happened for one in outcome.evictions),
         "observedEvictions": sum(not one.happened for one in outcome.evictions),
@@ -161,7 +165,8 @@ def _totals(outcome: TrialOutcome) -> dict[str, float]:
 def _overload_totals(outcome: TrialOutcome) -> dict[str, float]:
     if outcome.overload is None:
         return {}
-    before, after = outcome.overload.before, outcome.overload.after
+    before = outcome.overload.before
+    after = outcome.overload.after
     return {"overloadedNodeSecondsBefore": before.seconds, "overloadedNodeSecondsAfter": after.seconds}
 
 

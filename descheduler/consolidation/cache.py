@@ -69,7 +69,8 @@ class Answers:
         Raises:
             CancelledError: the solve gave way to another plan.
         """
-        at, latest = request_solver.deps.clock.monotonic(), self.latest
+        at = request_solver.deps.clock.monotonic()
+        latest = self.latest
         dip = self._peaks.record(question.context, at=at)
         measured = len(fully_measured(question.measured))
         due = at >= self._due_at or measured > _MORE_MEASURED * self._measured
@@ -84,9 +85,13 @@ class Answers:
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
-            self._dip, self._single = dip, None
-            self._state, self._policy_hash, self._solved_at = state, question.policy_hash, at
-        self._due_at, self._measured = at + _SOLVE_EVERY, measured
+            self._dip = dip
+            self._single = None
+            self._state = state
+            self._policy_hash = question.policy_hash
+            self._solved_at = at
+        self._due_at = at + _SOLVE_EVERY
+        self._measured = measured
         return latest
 
     def find_single(
@@ -120,7 +125,8 @@ class Answers:
         return answer
 
     def _find(self, request_solver: RequestSolver, question: ConsolidationInput) -> Consolidation:
-        queue, stop = request_solver.queue, StopOnRequest(request_solver.queue)
+        queue = request_solver.queue
+        stop = StopOnRequest(request_solver.queue)
         solver = _RememberingSolver(request_solver.solver.solver(), request_solver.deps, self._searched)
         queue.solving(CONSOLIDATION)
         try:
@@ -145,7 +151,8 @@ class _RememberingSolver:
         timeless = _without_ages(problem)
         if self.searched is not None and self.searched[0] == timeless:
             return self.searched[1]
-        began, metrics = self.deps.clock.monotonic(), self.deps.metrics
+        began = self.deps.clock.monotonic()
+        metrics = self.deps.metrics
         found = consolidate(problem, options, stop, solver=self.solver)
         metrics.solves.labels(CONSOLIDATION, "proven" if found.proven else "unproven").inc()
         metrics.solve_seconds.observe(self.deps.clock.monotonic() - began)
@@ -171,8 +178,10 @@ def _input_of(question: SolveInput, closed: Collection[str]) -> ConsolidationInp
 
 
 def _state_of(question: SolveInput) -> str:
-    context, standings = question.context, question.measured.standings
-    cluster, known = context.cluster, fully_measured(question.measured)
+    context = question.context
+    standings = question.measured.standings
+    cluster = context.cluster
+    known = fully_measured(question.measured)
     conditions = SolveConditions(
         policy_hash=question.policy_hash,
         hot=[name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))],

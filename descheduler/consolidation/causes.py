@@ -59,7 +59,8 @@ def find_causes(posed: PosedConsolidation, found: Consolidation, nodes: Collecti
     residents: dict[int, list[int]] = defaultdict(list)
     for item, site in enumerate(where):
         residents[site].append(item)
-    whole, left = {}, _MOST_PODS
+    whole = {}
+    left = _MOST_PODS
     for node in sorted(nodes, key=lambda node: (node not in posed.problem.closed, len(residents[node]), node)):
         if (left := left - len(residents[node])) >= 0:
             whole[node] = residents[node]
@@ -98,9 +99,12 @@ class _Trial:
     def __init__(
         self, posed: PosedConsolidation, found: Consolidation, where: Sequence[int], ties: PodConstraints
     ) -> None:
-        self._posed, self._ties, self._pods = posed, ties, posed.layout.pods
+        self._posed = posed
+        self._ties = ties
+        self._pods = posed.layout.pods
         problem = posed.problem.problem
-        self._schedulable, self._intent = schedulable_nodes(posed.layout), intent_of(posed.survey)
+        self._schedulable = schedulable_nodes(posed.layout)
+        self._intent = intent_of(posed.survey)
         self._remaining = ~np.isin(np.arange(len(problem.sites)), found.nodes)
         requests = np.fromiter(chain.from_iterable(item.requests for item in problem.items), np.float64)
         self._requests: Reals = requests.reshape(-1, len(problem.resources))
@@ -117,7 +121,8 @@ class _Trial:
         self._refusals = [one for one in _refusals(posed.survey) if one.nodes.any()]
 
     def _as_room(self, by_node: Mapping[str, Resources]) -> Reals:
-        room, rows = np.zeros_like(self._free), self._posed.layout.rows.row
+        room = np.zeros_like(self._free)
+        rows = self._posed.layout.rows.row
         for node in by_node.keys() & rows.keys():
             room[:, rows[node]] = [by_node[node][name] if name else 0 for name in self._posed.requested]
         return room
@@ -135,7 +140,8 @@ class _Trial:
         items = sorted(items, key=lambda item: -float(self._price @ self._requests[item]))
         suited = {item: self._schedulable(self._pods[item]).copy() for item in items}
         for item, nodes in suited.items():
-            pod, nodes[node] = self._pods[item], False
+            pod = self._pods[item]
+            nodes[node] = False
             if not nodes.any() and self._posed.layout.occupancy.row_of(pod) == node:
                 return pinned([pin_by(pod, Refusal(NO_DESTINATION, f"the constraints of {pod} allow no other node"))])
             nodes[~self._remaining] = False
@@ -151,7 +157,8 @@ class _Trial:
     def _by_requests(self, suited: Mapping[int, Mask]) -> Stay | None:
         free = self._free.copy()
         for item, nodes in suited.items():
-            pod, request = self._pods[item], self._requests[item]
+            pod = self._pods[item]
+            request = self._requests[item]
             if not nodes.any():
                 return Stay(reason=StayReason.CONSTRAINT, message=f"it is the last node that {pod} may run on")
             if not (fitting := nodes & covers(free + self._beyond, request)).any():
@@ -164,7 +171,8 @@ class _Trial:
 
     def _by_all(self, node: int, suited: Mapping[int, Mask], placed: dict[int, int]) -> Stay:
         """Note each pod that finds a node in `placed`, and return what stops the first that finds none."""
-        free, detour = self._free.copy(), NO_PLAN
+        free = self._free.copy()
+        detour = NO_PLAN
         for item, nodes in suited.items():
             if not (fitting := nodes & covers(free + self._beyond, self._requests[item])).any():
                 return detour  # an earlier pod was kept off its best node, and took this one's room
@@ -181,7 +189,9 @@ class _Trial:
         return self._check_end(node, placed, free)
 
     def _objections(self, item: int, node: int, free: Reals) -> Iterator[_Objection]:
-        posed, pod, request = self._posed, self._pods[item], self._requests[item]
+        posed = self._posed
+        pod = self._pods[item]
+        request = self._requests[item]
         for tie in self._ties.of.get(item, ()):
             allowed = np.ones_like(self._remaining)
             tie.narrow(item, node, allowed)
@@ -200,9 +210,12 @@ class _Trial:
             yield _Objection(reason, why, ((reserved > 0) & (free < request[:, None])).any(axis=0))
 
     def _too_busy(self, item: int, free: Reals) -> Iterator[_Objection]:
-        posed, request, limits = self._posed, self._requests[item], self._posed.limits
+        posed = self._posed
+        request = self._requests[item]
+        limits = self._posed.limits
         if limits is not None:
-            use, left = request[limits.resource], free[limits.resource]
+            use = request[limits.resource]
+            left = free[limits.resource]
             kept = limits.ceilings < limits.common
             yield _Objection(StayReason.HEADROOM, limits.limited_by, (kept & (left < use)) | limits.exceeded)
             if item in limits.brought:
@@ -220,7 +233,8 @@ class _Trial:
         messages = (
             one.message if isinstance(one.message, str) else self._intolerable(one.message[site]) for one in found
         )
-        name, why = self._posed.layout.rows.nodes[site].name, ", and ".join(dict.fromkeys(messages))
+        name = self._posed.layout.rows.nodes[site].name
+        why = ", and ".join(dict.fromkeys(messages))
         return Stay(reason=found[0].reason, message=f"{name} has room for {self._pods[item]}, but {why}")
 
     def _check_end(self, node: int, placed: Collection[int], free: Reals) -> Stay:
@@ -234,7 +248,8 @@ class _Trial:
             return breaks_constraint(broken.name)
         for margin in self._posed.problem.margins:
             sites = np.array(margin.sites, np.int64)
-            sites, kept = sites[self._remaining[sites]], float(margin.share) * self._capacity[margin.resource]
+            sites = sites[self._remaining[sites]]
+            kept = float(margin.share) * self._capacity[margin.resource]
             before = (self._free[margin.resource] - kept)[sites].sum()
             if (free[margin.resource] - kept)[sites[sites != node]].sum() < min(before, -margin.credit):
                 return lacks_margin(self._posed.survey)
@@ -249,7 +264,8 @@ def _lacks_headroom(survey: Survey, nodes: Mask) -> _Objection:
 
 def _refusals(survey: Survey) -> Iterator[_Objection]:
     """Yield the nodes that the survey lets no pod go to."""
-    named, going = survey.occupancy.rows.named, survey.question.must_empty | survey.question.avoid
+    named = survey.occupancy.rows.named
+    going = survey.question.must_empty | survey.question.avoid
     yield _Objection(StayReason.CONSTRAINT, "it is to be emptied too", named(going))
     yield _Objection(StayReason.CONSTRAINT, "a lowNodeUtilization rule evens it out", named(survey.refusing - going))
     yield _Objection(StayReason.CONSTRAINT, "it is left out or out of service", named(survey.out_of_service))

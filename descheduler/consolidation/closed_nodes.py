@@ -136,7 +136,8 @@ class ClosedNodeController:
 
     def heard(self, change: ObjectChange) -> None:
         """Handle a watch event."""
-        before, after = change.before, change.after
+        before = change.before
+        after = change.after
         if change.kind == NODES and after is None:
             self._forget(before.name)
         elif change.kind == NODES:
@@ -176,7 +177,8 @@ class ClosedNodeController:
         Raises:
             ApiError: the node may or may not be closed.
         """
-        deps, node = self._deps, cluster.nodes[name]
+        deps = self._deps
+        node = cluster.nodes[name]
         until = deps.now() + deps.policy().plan.consolidation.remove_within
 
         def is_unchanged(fresh: Node) -> bool:
@@ -211,7 +213,8 @@ class ClosedNodeController:
 
     def look(self) -> None:
         """Open the nodes that must not stay closed, if a look is due or a watch event has asked for one."""
-        deps, at = self._deps, self._deps.clock.monotonic()
+        deps = self._deps
+        at = self._deps.clock.monotonic()
         if not self._nudged.is_set() and at < self._looks_at:
             return
         self._nudged.clear()
@@ -276,7 +279,9 @@ class ClosedNodeController:
 
     def _decide(self, pods: Mapping[str, int]) -> dict[str, Opening]:
         """Return the nodes to open, each with its reason."""
-        deps, now, policy = self._deps, self._deps.now(), self._deps.policy()
+        deps = self._deps
+        now = self._deps.now()
+        policy = self._deps.policy()
         nodes = self._closed.copy()
         own = {name: node for name, node in nodes.items() if self._is_own(node)}
         found = {name: why_abandoned(nodes[name], namespace=deps.namespace, now=now) for name in nodes.keys() - own}
@@ -307,7 +312,8 @@ class ClosedNodeController:
         return needed
 
     def _open(self, name: str, opening: Opening) -> None:
-        deps, known = self._deps, self._closed.get(name)
+        deps = self._deps
+        known = self._closed.get(name)
         holder = self._identity if known is None else closed_by(known)
         exists = False
 
@@ -335,13 +341,16 @@ class ClosedNodeController:
 
     def _count_pods(self) -> Counter[str]:
         """Count the pods that have yet to leave each closed node, terminating ones included."""
-        watch, closed = self._deps.watch, self._closed.copy()
+        watch = self._deps.watch
+        closed = self._closed.copy()
         pods: Iterable[Pod] = () if watch is None or not closed else watch.values(PODS).values()
         there = (pod for pod in pods if pod.node in closed and pod.uid not in self.last_pods)
         return Counter(pod.node or "" for pod in there if not goes_with_node(pod))
 
     def _report(self, pods: Counter[str]) -> None:
-        deps, now, nodes = self._deps, self._deps.now(), list(self._closed.copy().values())
+        deps = self._deps
+        now = self._deps.now()
+        nodes = list(self._closed.copy().values())
         own = sorted(filter(self._is_own, nodes), key=lambda node: node.name)
         empty = [node for node in own if not pods[node.name]]
         for node in empty:
@@ -359,7 +368,8 @@ class ClosedNodeController:
 
     def _unmark_expired(self) -> None:
         """Remove the annotations of the nodes that were opened too long ago to matter."""
-        deps, now = self._deps, self._deps.now()
+        deps = self._deps
+        now = self._deps.now()
         longest = max(LONGEST_REST, deps.policy().plan.consolidation.quiet_for)
         expired = [name for name, at in self._opened_at.copy().items() if now - at > longest]
         if not expired or deps.clock.monotonic() < self._unmarks_at:
@@ -388,7 +398,8 @@ class ClosedNodeController:
         else:
             self._drained.discard(node.name)
         if _is_marked_closed(node):
-            known, self._closed[node.name] = self._closed.get(node.name), node
+            known = self._closed.get(node.name)
+            self._closed[node.name] = node
             if known is None:
                 self._nudge()
         elif self._closed.pop(node.name, None) is not None and opened_at(node) is None:

@@ -137,7 +137,8 @@ class Consolidator:
     ) -> EmptyNodes | PlanningResult | None:
         """Return the next plan for the closed nodes, or why it must wait. Return None if they are all empty."""
         at = solver.deps.clock.monotonic()
-        waited_for, decided = self._waits_for, self._next_plan(context)
+        waited_for = self._waits_for
+        decided = self._next_plan(context)
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
             refusal = self._check(solver, question, self._moves, self._when_found)
@@ -151,13 +152,15 @@ class Consolidator:
 
     def _next_plan(self, context: EvictionContext) -> EmptyNodes | PlanningResult | None:
         """Return the next moves of one node. The nodes take turns only while one has to wait."""
-        waiting, self._waits_for = None, ()
+        waiting = None
+        self._waits_for = ()
         for name in list(self._moves):
             if not (moves := own_moves(self._moves[name])):
                 continue
             if not is_closed(context.cluster.nodes[name]):
                 return _waiting(f"the watch does not show the taint of {name} yet")
-            found, left = next_moves(moves, context), (closed_until(context.cluster.nodes[name]) or 0.0) - context.now
+            found = next_moves(moves, context)
+            left = (closed_until(context.cluster.nodes[name]) or 0.0) - context.now
             if found.failure is not None:
                 self._give_up(name, found.failure.message)
             elif seconds_needed(moves, context) > left:
@@ -184,7 +187,8 @@ class Consolidator:
         when_found: FreeRoom | None = None,
     ) -> Refusal | None:
         """Return why these moves no longer empty their nodes safely, by their pods' own use, or None."""
-        context, every = question.context, [move for each in moves.values() for move in each]
+        context = question.context
+        every = [move for each in moves.values() for move in each]
         pods = [context.cluster.pods[move.uid] for move in every if move.uid in context.cluster.pods]
         samples = solver.deps.measure(pods).samples
         if samples.failure is not None:
@@ -212,7 +216,8 @@ class Consolidator:
         Such a node is given up at once if a pod pins it for good. Otherwise it gets a second chance a minute later,
         since a pod's start or a gap in the metrics may be the cause.
         """
-        at, closed = solver.deps.clock.monotonic(), list(self._moves)
+        at = solver.deps.clock.monotonic()
+        closed = list(self._moves)
         answer = self.answers.repair(solver, question, closed)
         if answer.failure:
             return False
@@ -254,7 +259,8 @@ class Consolidator:
 
         With pod affinity, the moves of each node in an answer may depend on those of another.
         """
-        closed, unquiet = {*self._moves}, unquiet_nodes(context, self.closed_nodes.troubles())
+        closed = {*self._moves}
+        unquiet = unquiet_nodes(context, self.closed_nodes.troubles())
         result = self._close_next(solver, question, context, answer, unquiet)
         others = (context.cluster.nodes.keys() & answer.names) - closed
         if self._moves.keys() != closed or len(others) <= 1 or others <= unquiet.keys():
@@ -272,7 +278,8 @@ class Consolidator:
         unquiet: Mapping[str, str],
     ) -> PlanningResult:
         """Close the cheapest quiet node of the answer whose moves still hold and fit the limits."""
-        nodes, reasons = context.cluster.nodes, []
+        nodes = context.cluster.nodes
+        reasons = []
         grouped = group_by_node(answer)
         names = [name for name in answer.names if name in nodes and name not in self._moves]
         if nodes.keys().isdisjoint(answer.names):  # all have been removed
@@ -314,7 +321,9 @@ class Consolidator:
     # ------------------------------------------------------------------ publishing
 
     def _publish(self, solver: RequestSolver, decided: EmptyNodes | PlanningResult) -> None:
-        deps, policy, answer = solver.deps, solver.loaded.policy, self.answers.latest
+        deps = solver.deps
+        policy = solver.loaded.policy
+        answer = self.answers.latest
         if answer is None or not deps.leads():
             return
         waiting = decided.detail if isinstance(decided, PlanningResult) and decided.outcome == WAITING else ""
@@ -331,7 +340,8 @@ def _why_too_slow(name: str, moves: Sequence[Move], context: EvictionContext) ->
         return f"it rests for another {format_duration(until - context.now)}"
     if not moves:
         return None
-    within, needed = context.policy.plan.consolidation.remove_within, seconds_needed(moves, context)
+    within = context.policy.plan.consolidation.remove_within
+    needed = seconds_needed(moves, context)
     if needed > _EMPTYING_SHARE * within:
         if math.isinf(needed):
             return "a limit of 0 forbids its moves"

@@ -76,7 +76,8 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
 
 def _is_before_enrolment(cluster: Cluster, policy: Policy, own_namespace: str) -> bool:
     """Return whether no pod is in scope, but some would be with another scheduler."""
-    scope, pods = PodScope.under(policy, own_namespace, cluster), cluster.pods.values()
+    scope = PodScope.under(policy, own_namespace, cluster)
+    pods = cluster.pods.values()
     return all(scope.exemption(pod) for pod in pods) and any(map(scope.only_scheduler_differs, pods))
 
 

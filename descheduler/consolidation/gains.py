@@ -21,7 +21,8 @@ _TIME_LIMIT: Final = 2.0  # seconds for each search
 
 def find_gains(question: ConsolidationInput, answer: Consolidation, stop: Stop) -> tuple[PinGain, ...]:
     """Return what lifting each rail's pins would gain over `answer`, and then all of them if that gains still more."""
-    pods, remedies = question.context.cluster.pods, Remedies(under_consolidation(question.context))
+    pods = question.context.cluster.pods
+    remedies = Remedies(under_consolidation(question.context))
     every: dict[str, Remedy] = {}
     by_rail: dict[str, dict[str, Remedy]] = defaultdict(dict)
     for stay in answer.stays.values():
@@ -55,7 +56,9 @@ def _search(lifted: Mapping[str, Remedy], question: ConsolidationInput, stop: St
     """Search without the pins of these pods. Only those that then leave need their remedies."""
     limit = min(question.time_limit, _TIME_LIMIT)
     answer = find_consolidation(replace(question, lifted=lifted, time_limit=limit), stop)
-    cluster, moved, emptied = question.context.cluster, {move.uid for move in answer.moves}, {*answer.names}
+    cluster = question.context.cluster
+    moved = {move.uid for move in answer.moves}
+    emptied = {*answer.names}
     pods = sorted((cluster.pods[uid] for uid in lifted if uid in moved or cluster.pods[uid].node in emptied), key=str)
     changes = [*dict.fromkeys(line for pod in pods for line in lifted[pod.uid].changes)]
     if grace := max((lifted[pod.uid].max_grace for pod in pods), default=0.0):

@@ -45,14 +45,18 @@ class _Outlooks:
     """Looks up one resource's `_Outlook`, once for all pods that have the same controller and requests."""
 
     def __init__(self, measured: LoadMeasurements, resource: str) -> None:
-        self._measured, self._resource = measured, resource
+        self._measured = measured
+        self._resource = resource
         self._known: dict[tuple[str, int], _Outlook] = {}
 
     def of(self, pod: Pod) -> _Outlook:
         key = pod.uid if pod.owner is None else pod.owner.uid, pod.requests[self._resource]
         if key not in self._known:
-            measured, resource, workload = self._measured, self._resource, workload_of(pod)
-            request, past = amount(pod.requests, resource), measured.has_history(workload, resource)
+            measured = self._measured
+            resource = self._resource
+            workload = workload_of(pod)
+            request = amount(pod.requests, resource)
+            past = measured.has_history(workload, resource)
             by_ratio = request > 0 and (workload, resource) in measured.ratios
             self._known[key] = _Outlook(
                 request=request,
@@ -67,7 +71,8 @@ def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, lo
     requests = [one.request for one, use in zip(expected, uses, strict=True) if use is None]
     usual = fmean([*filter(None, requests)] or [1.0])  # stands in for a missing request
     weights = [request or usual for request in requests]
-    rest, whole = max(0.0, load - sum(filter(None, uses))), sum(weights)
+    rest = max(0.0, load - sum(filter(None, uses)))
+    whole = sum(weights)
     shares = (rest * weight / whole for weight in weights)
     return [next(shares) if use is None else use for use in uses]
 
@@ -86,8 +91,10 @@ class PeakLoad:
     """
 
     def __init__(self, context: EvictionContext, measured: LoadMeasurements, *, enforcing: bool) -> None:
-        policy, standings = context.policy, measured.standings
-        self._context, self._measured = context, measured
+        policy = context.policy
+        standings = measured.standings
+        self._context = context
+        self._measured = measured
         known = fully_measured(measured)
         signals = policy.signals.resources
         self.in_force = bool(signals) and (enforcing or any(one.scores for one in standings.values()))
@@ -103,10 +110,13 @@ class PeakLoad:
         ]
 
     def _of_resource(self, resource: str, anchors: Anchors) -> _Peaks:
-        context, peaks = self._context, _Peaks(resource=resource)
-        outlooks, own = _Outlooks(self._measured, resource), self._measured.use.get(resource, {})
+        context = self._context
+        peaks = _Peaks(resource=resource)
+        outlooks = _Outlooks(self._measured, resource)
+        own = self._measured.use.get(resource, {})
         for name, node in context.cluster.nodes.items():
-            pods, full = context.view.pods_on.get(name, ()), full_capacity(node, resource, anchors)
+            pods = context.view.pods_on.get(name, ())
+            full = full_capacity(node, resource, anchors)
             if not full > 0:
                 continue
             standing = self._measured.standings.get(name)
@@ -149,7 +159,9 @@ class PeakLoad:
     def amounts(self, layout: ProblemLayout, coming: Sequence[Pod]) -> Amounts:
         """Return the peaks as extra resources for the solver."""
         names = [node.name for node in layout.rows.nodes]
-        uses, capacity, room = [], [], []
+        uses = []
+        capacity = []
+        room = []
         for peaks, spare in zip(self._peaks, self.spare(coming), strict=True):
             scale = per_unit(peaks.resource)
             uses.append([math.ceil(self._peak(pod, peaks) * scale) for pod in layout.pods])

@@ -69,7 +69,8 @@ def open_all(api: KubeApi, cause: OpenCause, *, at: float) -> tuple[list[str], l
     Raises:
         ApiError: the nodes could not be listed.
     """
-    opened, left = [], []
+    opened = []
+    left = []
     for node in filter(is_closed, list_marked(api)):
         try:
             if open_node(api, node.name, cause, at=at, only_if=is_closed) is not None:

@@ -51,7 +51,8 @@ class PlacementGuards:
     """
 
     def __init__(self, layout: ProblemLayout, *, closed: Collection[str]) -> None:
-        self._layout, self._closed = layout, closed
+        self._layout = layout
+        self._closed = closed
         self.within: dict[str, list[Mask]] = defaultdict(list)
         self.confined: dict[str, list[tuple[str, Mask]]] = defaultdict(list)
         self.zone_anchors: set[str] = set()
@@ -98,13 +99,15 @@ class PlacementGuards:
 
     def _replica_caps(self) -> Iterator[Spread]:
         """Yield how many replicas of each workload a node may hold after it has received one."""
-        layout, refs = self._layout, self._layout.cluster.workload_of
+        layout = self._layout
+        refs = self._layout.cluster.workload_of
         fixed: dict[WorkloadRef | None, Counter[int]] = defaultdict(Counter)
         for pod in layout.partition.standing:
             if not pod.terminating and pod.detached is None and pod.node in layout.rows.row:
                 uid = pod.replaces if isinstance(pod, ExpectedPod) else pod.uid
                 fixed[refs.get(uid)][layout.ground.row_of(pod)] += 1
-        nodes, evenly = tuple(range(len(layout.rows.nodes))), self._covered_by(soft.DuplicatesRule)
+        nodes = tuple(range(len(layout.rows.nodes)))
+        evenly = self._covered_by(soft.DuplicatesRule)
         slots = int(layout.occupancy.allocatable(PODS).max(initial=0))
         for ref, members in grouped((refs[pod.uid], at) for at, pod in enumerate(layout.pods)).items():
             first = layout.pods[members[0]]
@@ -128,7 +131,8 @@ class PlacementGuards:
 
     def _were_together(self, ref: WorkloadRef | None, counts: Counter[int]) -> bool:
         """Return whether all of a workload's replicas, counted by node, ran on one closed node at its closing."""
-        view, row = self._layout.context.view, self._layout.rows.row
+        view = self._layout.context.view
+        row = self._layout.rows.row
         moved = (one for one in view.records_of.get(ref, ()) if one.rule == CONSOLIDATION and one.counts)
         left = Counter(one.node for one in moved if one.node in self._closed)
         return any(counts[row[node]] + pods >= counts.total() for node, pods in left.items() if counts[row[node]])
@@ -143,13 +147,16 @@ class PlacementGuards:
 
     def _soft_spreads(self) -> tuple[Spread, ...]:
         """Return the soft spread constraints as hard ones, if a rule would mend them."""
-        layout, covered = self._layout, self._covered_by(soft.SoftTopologySpreadRule)
+        layout = self._layout
+        covered = self._covered_by(soft.SoftTopologySpreadRule)
         if covered is None:
             return ()
         hardened: dict[int, Constraints] = {}
-        pods, unconstrained = [], Constraints()
+        pods = []
+        unconstrained = Constraints()
         for pod in layout.pods:
-            wanted, labels = preferences.preferences_of(pod).spread, layout.cluster.nodes[pod.node or ""].labels
+            wanted = preferences.preferences_of(pod).spread
+            labels = layout.cluster.nodes[pod.node or ""].labels
             if wanted and covered(pod) and all(one.topology_key in labels for one in wanted):
                 constraints = hardened.setdefault(id(pod.constraints), replace(pod.constraints, spread=wanted))
             else:
@@ -164,7 +171,8 @@ class PlacementGuards:
             covered = self._covered_by(kind)
             if covered is None:
                 continue
-            costs, masks = {}, dict[object, Mask]()
+            costs = {}
+            masks = dict[object, Mask]()
             for pod in filter(covered, self._layout.pods):
                 key = pod.constraints.tolerations, preferences.preferences_of(pod).nodes
                 if key not in costs:
@@ -175,7 +183,8 @@ class PlacementGuards:
                 self._confine(pod.uid, masks[key, cost], why=_PREFERENCES)
 
     def _keep_pod_preferences(self) -> None:
-        layout, covered = self._layout, self._covered_by(soft.PreferredPodAffinityRule)
+        layout = self._layout
+        covered = self._covered_by(soft.PreferredPodAffinityRule)
         if covered is None:
             return
         pods = filter(covered, (*layout.pods, *layout.partition.standing))
@@ -209,9 +218,11 @@ class PlacementGuards:
 
     def _keep_partners(self, term: PodTerm, carriers: list[Pod]) -> None:
         """Keep one of the pods that a term matches in each domain that has a pod with that term."""
-        layout, key = self._layout, term.topology_key
+        layout = self._layout
+        key = term.topology_key
         needed = self._domains_of(carriers, key) - self._domains_of(self._fixed_matches(term), key)
-        domains, last = layout.domains(key), dict[int, Pod]()
+        domains = layout.domains(key)
+        last = dict[int, Pod]()
         for pod in layout.crowd.matching(term):
             if (domain := domains[layout.occupancy.row_of(pod)]) in needed:
                 last[domain] = pod
@@ -220,7 +231,8 @@ class PlacementGuards:
 
     def _stay_near(self, term: PodTerm, carriers: list[Pod]) -> None:
         """Let a pod that has a partner move only within its domain, or to one with a partner that cannot leave."""
-        layout, key = self._layout, term.topology_key
+        layout = self._layout
+        key = term.topology_key
         fixed = self._fixed_matches(term)
         certain = layout.rows.sharing_domain(key, map(layout.ground.row_of, fixed))
         present = self._domains_of((*fixed, *layout.crowd.matching(term)), key)
@@ -230,8 +242,10 @@ class PlacementGuards:
 
     def _stay_apart(self, term: PodTerm, carriers: list[Pod]) -> None:
         """Keep pods that avoid each other on different nodes. With wider domains, keep each pod in its own."""
-        layout, key = self._layout, term.topology_key
-        moving, avoided = [pod for pod in carriers if pod.uid in layout.number], layout.crowd.matching(term)
+        layout = self._layout
+        key = term.topology_key
+        moving = [pod for pod in carriers if pod.uid in layout.number]
+        avoided = layout.crowd.matching(term)
         if not self._is_per_node(key):
             for pod in (*moving, *avoided):
                 self._confine(pod.uid, self._domain(pod, key), why=_PREFERENCES)

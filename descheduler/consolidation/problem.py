@@ -69,7 +69,8 @@ def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
 
     The constraints for `zones` pick replicas in advance, so moves that are given need `why_fewer_zones` instead.
     """
-    question, settings = survey.question, survey.context.policy.plan.consolidation
+    question = survey.question
+    settings = survey.context.policy.plan.consolidation
     layout = ProblemLayout.of(survey.context, survey.partition())
     guards = PlacementGuards(layout, closed=question.must_empty)
     if zones:

@@ -62,7 +62,8 @@ def check_moves(
 
 def _free_before(survey: Survey, when_found: spare_room.FreeRoom) -> dict[str, Amounts]:
     """Return `Survey.free` as it was when the moves were found, and today's where that is not known."""
-    free, rows = survey.free(survey.occupancy), survey.occupancy.rows.row
+    free = survey.free(survey.occupancy)
+    rows = survey.occupancy.rows.row
     for name in free.keys() & when_found.keys():
         today = survey.occupancy.free(name)
         free[name] += [when_found[name].get(node, today[row]) - today[row] for node, row in rows.items()]
@@ -95,7 +96,8 @@ def _check_steps(
     survey: Survey, moves: Sequence[Move], closed: Collection[str], before: Mapping[str, Amounts]
 ) -> Refusal | None:
     posed = pose(survey, zones=False)
-    number, row = posed.layout.number, posed.layout.rows.row
+    number = posed.layout.number
+    row = posed.layout.rows.row
     for move in moves:
         if move.uid not in number:
             why = survey.stays[move.source].message
@@ -129,7 +131,8 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move], before: Mapping[str
 
 
 def _check_rollouts(survey: Survey, after: Occupancy, before: Mapping[str, Amounts]) -> Refusal | None:
-    free_today, free_after = survey.free(survey.occupancy), survey.free(after)
+    free_today = survey.free(survey.occupancy)
+    free_after = survey.free(after)
     for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
         for requests, workload in spare_room.largest_extra_pods(
             pool, free_today, among=survey.open, before=before
@@ -141,7 +144,8 @@ def _check_rollouts(survey: Survey, after: Occupancy, before: Mapping[str, Amoun
 
 
 def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None:
-    waiting, fullest = spare_room.pods_without_node(survey.context, survey.out_of_service), -after.free(CPU)
+    waiting = spare_room.pods_without_node(survey.context, survey.out_of_service)
+    fullest = -after.free(CPU)
     fit_today, fit_after = (
         {str(pod) for pod, _, fits in spare_room.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
         for one in (survey.occupancy, after)

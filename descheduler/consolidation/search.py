@@ -69,7 +69,8 @@ def _solve(
     posed: PosedConsolidation, stop: Stop, solver: Solver | Consolidating | None
 ) -> tuple[PosedConsolidation, solved.Consolidation]:
     """Solve until the limits that moved services bring along hold too. Return the best problem and its solution."""
-    question, problem = posed.survey.question, posed.problem.problem
+    question = posed.survey.question
+    problem = posed.problem.problem
 
     def attempt(limits: ServiceLimits | None, share: float) -> tuple[PosedConsolidation, solved.Consolidation]:
         with COLLECTOR.paused():
@@ -97,14 +98,18 @@ def _solve(
 def _with_solution(
     answer: Consolidation, posed: PosedConsolidation, found: solved.Consolidation, stays: Mapping[str, Stay]
 ) -> Consolidation:
-    survey, nodes = posed.survey, posed.layout.rows.nodes
+    survey = posed.survey
+    nodes = posed.layout.rows.nodes
     moves = tuple(_move(one, posed) for one in found.moves)
-    serving, price_of = Counter(one.serves for one in found.moves), survey.context.policy.plan.consolidation.price_of
+    serving = Counter(one.serves for one in found.moves)
+    price_of = survey.context.policy.plan.consolidation.price_of
     emptied = tuple(
         EmptiedNode(name=nodes[row].name, price=price_of(nodes[row].labels), moves=serving[row]) for row in found.nodes
     )
-    saving, seconds = sum(node.price for node in emptied), seconds_needed(own_moves(moves), survey.question.context)
-    nodes_bound, short = max(found.nodes_bound, len(emptied)), max(0, found.weight_bound - found.weight)
+    saving = sum(node.price for node in emptied)
+    seconds = seconds_needed(own_moves(moves), survey.question.context)
+    nodes_bound = max(found.nodes_bound, len(emptied))
+    short = max(0, found.weight_bound - found.weight)
     priced = bool(survey.context.policy.plan.consolidation.prices)
     return replace(
         answer,
@@ -166,7 +171,9 @@ def _note_on_daemons(survey: Survey, emptied: Sequence[EmptiedNode]) -> Iterator
 
 def _free_shares(survey: Survey, emptied: Sequence[str], moves: Sequence[Move]) -> Mapping[str, float]:
     """Return the share of CPU and memory that stays unrequested on the nodes that remain for the workloads."""
-    occupancy, pods, found = survey.occupancy, survey.context.cluster.pods, {}
+    occupancy = survey.occupancy
+    pods = survey.context.cluster.pods
+    found = {}
     remaining = occupancy.rows.named(())
     for pool in survey.pools:
         remaining |= pool.nodes

@@ -16,7 +16,8 @@ def find_checking_surges_last(
     A check takes several requests, and obstacles are rare. They tend to affect a whole namespace, so after finding one
     the search is repeated with all of that namespace checked, and after finding another with everything checked.
     """
-    context, namespaces = question.context, set[str]()
+    context = question.context
+    namespaces = set[str]()
 
     def obstacle(pod: Pod) -> str | None:
         return context.surge_obstacle(pod) if pod.namespace in namespaces else None

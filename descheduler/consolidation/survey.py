@@ -87,7 +87,8 @@ class Survey:
         for pod in self.coming:
             self.occupancy.place(pod, pod.node or "")
         self.out_of_service = self._judge_nodes()
-        nodes, named = context.cluster.nodes, self.occupancy.rows.named
+        nodes = context.cluster.nodes
+        named = self.occupancy.rows.named
         leaving = {name for name, node in nodes.items() if is_deletion_candidate(node)} - question.must_empty
         self.serving = ~named({*self.out_of_service, *leaving, *(self.load.congested - question.must_empty)})
         evened_out = {name for name, node in nodes.items() if evened_out_by(node, context.policy)}
@@ -122,7 +123,8 @@ class Survey:
 
     def _judge_nodes(self) -> set[str]:
         """Note the nodes that stay whatever runs on them, and return those that are out of service."""
-        out_of_service, most = set(), daemon_share_limit(self.context)
+        out_of_service = set()
+        most = daemon_share_limit(self.context)
         for name, node in self.context.cluster.nodes.items():
             unusable = why_out_of_service(node, self.context, closed=name in self.question.must_empty)
             if unusable is not None:
@@ -141,7 +143,8 @@ class Survey:
     def _judge_pods(self, moving: Collection[str] | None) -> Iterator[Pod]:
         """Note the nodes that pods pin, and yield the pods that may move."""
         for name in sorted(self.context.cluster.nodes.keys() - self.stays.keys()):
-            closed, pins = name in self.question.must_empty, []
+            closed = name in self.question.must_empty
+            pins = []
             for pod in sorted(self.context.view.pods_on.get(name, ()), key=str):
                 # A pod with affinity is always judged, because its partners are bound more tightly if it cannot move.
                 if moving is not None and not (closed or pod.uid in moving or pod.constraints.affinity):
@@ -185,7 +188,8 @@ class Survey:
 
         That goes by their size for their price or, without prices, by their pods for their size.
         """
-        rows, pods_on = self.occupancy.rows, self.context.view.pods_on
+        rows = self.occupancy.rows
+        pods_on = self.context.view.pods_on
         settings = self.context.policy.plan.consolidation
         value = [node.allocatable[CPU] / settings.price_of(node.labels) for node in rows.nodes]
         pods = np.array([len(pods_on.get(node.name, ())) for node in rows.nodes])
@@ -226,7 +230,8 @@ class Survey:
 
     def _reserve_for_rollouts(self, today: Mapping[str, Amounts]) -> None:
         """Set room aside in each pool for the largest pod that a rollout could add today."""
-        free, rows = self.free(self.occupancy), self.occupancy.rows
+        free = self.free(self.occupancy)
+        rows = self.occupancy.rows
         for pool in self.pools:
             for requests, workload in spare_room.largest_extra_pods(pool, today, among=self.open).items():
                 rank = self._rank() + _STAYS_ANYWAY * rows.named(self.for_rollouts)
@@ -254,7 +259,8 @@ class Survey:
     def partition(self) -> PodPartition:
         """Return the pods that may move, and all others that occupy a node."""
         movable = tuple(pod for pod in self._movable if not (pod.uid in self.by_drain and pod.node in self.stays))
-        uids, pods_on = {pod.uid for pod in movable}, self.context.view.pods_on
+        uids = {pod.uid for pod in movable}
+        pods_on = self.context.view.pods_on
         standing = (pod for name in self.occupancy.rows.row for pod in pods_on.get(name, ()) if pod.uid not in uids)
         return PodPartition(
             movable=movable,

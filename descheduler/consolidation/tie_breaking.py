@@ -66,8 +66,10 @@ class _DestinationChooser:
     """Chooses the destinations of a plan's moves anew, largest pod first. Without measurements, load is requests."""
 
     def __init__(self, posed: PosedConsolidation) -> None:
-        self._posed, self.cluster = posed, Cluster(posed.problem)
-        self._packing, problem = Packing(self.cluster), posed.problem.problem
+        self._posed = posed
+        self.cluster = Cluster(posed.problem)
+        self._packing = Packing(self.cluster)
+        problem = posed.problem.problem
         self._accelerated = posed.layout.rows.where(count_accelerators)
         loads = posed.peaks or [problem.resources.index(name) for name in (CPU, MEMORY)]
         self._use: Reals = np.array([item.requests for item in problem.items], np.float64)[:, loads]
@@ -80,7 +82,8 @@ class _DestinationChooser:
 
         With `same_domains`, a constrained pod goes to the zone that it was meant for, so the order of moves holds.
         """
-        packing, pods = self._packing, self._posed.layout.pods
+        packing = self._packing
+        pods = self._posed.layout.pods
         packing.adopt(plan.nodes, {move.item: move.site for move in plan.moves})
         free = [
             move.item for move in plan.moves[:_MOST_MOVES] if move.site == NOWHERE or not packing.departures[move.site]
@@ -106,7 +109,9 @@ class _DestinationChooser:
 
     def _start(self, moves: Sequence[Move], free: Sequence[int]) -> tuple[Occupancy, Reals]:
         """Return the pods and the use of each node, with only those moves made that keep their destinations."""
-        occupancy, used, pods = self._posed.survey.context.new_occupancy(), self._used.copy(), self._posed.layout.pods
+        occupancy = self._posed.survey.context.new_occupancy()
+        used = self._used.copy()
+        pods = self._posed.layout.pods
         for at, (item, site, _) in enumerate(moves):
             if at < _MOST_MOVES:
                 occupancy.leave(pods[item])
@@ -118,7 +123,9 @@ class _DestinationChooser:
 
     def _move(self, item: int, ranked: Counts, *, same_domains: bool) -> int:
         """Move a pod to the first of these nodes that can take it, and return where it is then."""
-        packing, mark, meant = self._packing, self._packing.mark(), self._packing.where[item]
+        packing = self._packing
+        mark = self._packing.mark()
+        meant = self._packing.where[item]
         packing.move(item, NOWHERE)
         # Room that other pods make is there only after their moves.
         allowed: Bools = packing.destinations(item) & (packing.departures == 0)

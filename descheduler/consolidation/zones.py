@@ -34,7 +34,8 @@ class _Zones(NamedTuple):
 
 def guard_zones(layout: ProblemLayout, closed: Collection[str], *, staying: Container[str]) -> Iterator[ZoneGuard]:
     """Yield a guard for each workload that moves could leave in fewer zones. It may rule out more than it must."""
-    zone_of, pods_on = _zone_of(layout), layout.context.view.pods_on
+    zone_of = _zone_of(layout)
+    pods_on = layout.context.view.pods_on
 
     def chance_to_stay(pod: Pod) -> tuple[bool, bool, int]:
         return pod.node not in closed, pod.node in staying, len(pods_on[pod.node])
@@ -63,7 +64,9 @@ def _zone_of(layout: ProblemLayout) -> dict[str | None, int]:
 def _in_several_zones(layout: ProblemLayout, closed: Collection[str]) -> Iterator[_Zones]:
     if not layout.context.policy.plan.consolidation.keep_zones or layout.rows.codes(ZONE).max(initial=0) <= 0:
         return
-    zone_of, fixed, came_from = _zone_of(layout), _fixed_replicas(layout), _moved_off(closed, layout)
+    zone_of = _zone_of(layout)
+    fixed = _fixed_replicas(layout)
+    came_from = _moved_off(closed, layout)
     for ref, members in grouped(
         (layout.cluster.workload_of[pod.uid], at) for at, pod in enumerate(layout.pods)
     ).items():
@@ -77,7 +80,8 @@ def _in_several_zones(layout: ProblemLayout, closed: Collection[str]) -> Iterato
 
 def _guard(ref: WorkloadRef, anchors: dict[int, Pod], taken: frozenset[int], layout: ProblemLayout) -> ZoneGuard:
     """Let each of the pods stay in its zone, or go to one that the workload does not have."""
-    codes, within = layout.rows.codes(ZONE), {}
+    codes = layout.rows.codes(ZONE)
+    within = {}
     for zone, pod in anchors.items():
         refused = taken - {zone} | {-1}
         within[pod.uid] = layout.occupancy.mask(
@@ -85,13 +89,15 @@ def _guard(ref: WorkloadRef, anchors: dict[int, Pod], taken: frozenset[int], lay
         )
     if len(anchors) <= 1 or len(taken) > codes.max():
         return ZoneGuard(within, None)
-    members, name = layout.numbers(anchors.values()), f"the zones of {ref} (plan.consolidation.keepZones)"
+    members = layout.numbers(anchors.values())
+    name = f"the zones of {ref} (plan.consolidation.keepZones)"
     return ZoneGuard(within, PodAntiAffinity(name=name, carriers=members, others=members, domains=layout.domains(ZONE)))
 
 
 def _fixed_replicas(layout: ProblemLayout) -> dict[WorkloadRef | None, list[Pod]]:
     """Return each workload's pods that will be where they are, the expected replacements included."""
-    context, found = layout.context, defaultdict(list)
+    context = layout.context
+    found = defaultdict(list)
     by_record = {record.name: record.workload for record in context.records}
     for pod in layout.partition.standing:
         if not pod.terminating and pod.detached is None and pod.node not in context.view.unusable:

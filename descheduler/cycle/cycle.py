@@ -116,7 +116,8 @@ class Cycle:
         self._right = EvictionRight(deps.api, deps.clock)
         self._sightings = SightingTracker(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._slo_pace, self._unlisted_slo_pace = SloSearchPace(), SloSearchPace()
+        self._slo_pace = SloSearchPace()
+        self._unlisted_slo_pace = SloSearchPace()
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
         self._totals = TotalsCounter(deps)
@@ -167,7 +168,8 @@ class Cycle:
             self._stuck.note(choice.outcomes + observed, state, swapping=(one.leaving.node for one in choice.swaps))
         if surge_wait:
             self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
-        ended, outcomes = self.moves.take_ended(), choice.outcomes
+        ended = self.moves.take_ended()
+        outcomes = choice.outcomes
         if loaded.policy.protects_services:
             outcomes = self._slo_pace.add_to(outcomes, state, loaded)
             observed = self._unlisted_slo_pace.add_to(observed, replace(state, for_unlisted=True), loaded)
@@ -243,7 +245,8 @@ class Cycle:
         if any(proposal.candidates for proposal in proposals + apart):
             state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
-            view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
+            view = context.view
+            context = state.context(own_namespace=self._deps.own_namespace)
             sightings = self._sightings.note(proposals + apart, context) if _has_waits(state.policy) else None
             context = replace(context, view=view, sightings=sightings)
             if not state.policy.observes_others:
@@ -262,7 +265,8 @@ class Cycle:
         stuck = () if real.swaps else tuple(one for one in real.outcomes if one.victim is None)
         if not (real.left or stuck_proposals(stuck, state.policy, now=state.cluster.now)):
             return (), ()
-        state, swap = replace(state, for_unlisted=True), next(iter(real.swaps), None)
+        state = replace(state, for_unlisted=True)
+        swap = next(iter(real.swaps), None)
         context = swapping.after(real.outcomes, replace(real.context, observing=True), swap)
         with self._timed("unlisted"):
             with self._signals.turn(), COLLECTOR.paused():
@@ -291,7 +295,8 @@ class Cycle:
         newest = self._signals.newest(state, loaded, at=state.cluster.now) if proposals else None
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
         while newest and (lasting := newest.call_off(proposals, outcomes)):
-            proposals, outcomes = lasting, choosing.choose(lasting, context, state.standings, state.troubled)
+            proposals = lasting
+            outcomes = choosing.choose(lasting, context, state.standings, state.troubled)
         if (
             claims
             and not state.for_unlisted
@@ -422,7 +427,8 @@ class Cycle:
 
     def report_blind(self, cause: str, *, kind: CauseKind = CauseKind.OTHER) -> None:
         """Report that no cycle could complete, so that the previous state is not shown as current."""
-        deps, status = self._deps, Status({State.BLIND: cause}, {State.BLIND: kind})
+        deps = self._deps
+        status = Status({State.BLIND: cause}, {State.BLIND: kind})
         deps.metrics.show_state(status.state)
         self.measured = self.measured.after(None)
         deps.stops.note([Refusal(READABLE, cause, Scope.CLUSTER)], at=deps.clock.monotonic())

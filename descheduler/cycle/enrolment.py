@@ -99,7 +99,8 @@ class EnrolmentController:
             except ApiError as error:
                 trouble = f"failed to test pod admission in namespace {namespace}: {error}"
             else:
-                trouble, patient = f"the MutatingAdmissionPolicy has no effect in {namespace}", False
+                trouble = f"the MutatingAdmissionPolicy has no effect in {namespace}"
+                patient = False
         return trouble
 
     def _recreate(self, *, just_switched: bool) -> None:

@@ -17,13 +17,16 @@ from policies.values.evictions import EvictionRecord
 from policies.values.totals import Account
 
 # Seconds between samples while there are recent moves, and afterwards. Each one rewrites the stored account.
-_OFTEN, _SELDOM = 60.0, 300.0
+_OFTEN = 60.0
+_SELDOM = 300.0
 _NEEDED: Final = frozenset({NODES, PODS, RECORDS})
 
 
 def add_gains(account: Account, state: CycleState, ledger: Iterable[EvictionRecord]) -> Account:
     """Return the account with one more sample, if that is due. `ledger` includes this cycle's records."""
-    followed, seen, now = account.followed, state.analysis, state.cluster.now
+    followed = account.followed
+    seen = state.analysis
+    now = state.cluster.now
     if seen is None or state.mixed or _NEEDED & state.cluster.unreadable.keys():
         return account
     records = recent_moves(ledger, state.policy, now=now)

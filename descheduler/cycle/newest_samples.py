@@ -45,7 +45,8 @@ class NewestSamples:
     ) -> list[Proposal]:
         """Return the proposals to choose from again if a move, swap or relief plan is called off; otherwise none."""
         moving = [one.victim.candidate for one in outcomes if one.victim is not None]
-        swapped, plan = {swap.leaving.pod.uid for swap in swaps}, self.analysis.policy.plan
+        swapped = {swap.leaving.pod.uid for swap in swaps}
+        plan = self.analysis.policy.plan
         for outcome in outcomes:
             planned = swapped.union(without_destination(outcome) if plan.relief else ())
             moving += [one for one, _ in outcome.refused if one.pod.uid in planned]

@@ -23,7 +23,9 @@ class PlanRequester:
     """Turns a cycle's outcomes into requests. Those for namespaces outside `enforce` have turns of their own."""
 
     def __init__(self, deps: CycleDependencies, signals: CycleSignals, shared: SharedSignals) -> None:
-        self._deps, self._signals, self._shared = deps, signals, shared
+        self._deps = deps
+        self._signals = signals
+        self._shared = shared
         self._violations = {one: ViolationRequests(partial(self._ask, observed=one)) for one in (False, True)}
 
     def serve(
@@ -39,7 +41,8 @@ class PlanRequester:
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
-        policy, observed = state.policy, state.for_unlisted
+        policy = state.policy
+        observed = state.for_unlisted
         stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
         if observed and not (swaps or stuck or policy.plan.violations):
             return
@@ -94,7 +97,8 @@ def _stuck_pods(
     swapped = {swap.leaving.node for swap in swaps}
     stuck: dict[str, list[tuple[str, ...]]] = {}
     for one in outcomes:
-        rule, settings = one.proposal.rule, policy.rules.get(one.proposal.rule)
+        rule = one.proposal.rule
+        settings = policy.rules.get(one.proposal.rule)
         for_load = not policy.serves_every_scheduler(rule)
         if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
             stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)

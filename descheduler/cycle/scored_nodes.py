@@ -30,7 +30,8 @@ class ScoredNodes:
         """Return what the extender's `/nodes` would, or an `error` if the scores are stale."""
         from policies.placement.explanation import describe_standings  # noqa: PLC0415  # a single run never needs it
 
-        policy, age = self.loaded.policy, now - self.at
+        policy = self.loaded.policy
+        age = now - self.at
         if age > policy.signals.stale_after:
             return {"error": f"its last cycle was {age:.0f} s ago"}
         left_out = left_out_nodes(self.nodes, policy, measured=self.standings)

@@ -21,7 +21,8 @@ class SharedSignals:
     """Hands the planner a cycle's load, always or on demand, with a meter for the pods of its plans."""
 
     def __init__(self, signals: CycleSignals, deps: CycleDependencies) -> None:
-        self.signals, self.deps = signals, deps
+        self.signals = signals
+        self.deps = deps
         # The last cycle's state, its policy and when it began. Nothing is queried for it until `demand`.
         self.offered: tuple[CycleState, LoadedPolicy, float] | None = None
         self._demanded = self.shares = False
@@ -60,7 +61,8 @@ class SharedSignals:
         confirmation: Confirmation | None = None,
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Call `tell_plans` if that is `wanted`, or else take back the load that no attempt needs."""
-        shared, self.shares = self.shares, wanted or self._demanded
+        shared = self.shares
+        self.shares = wanted or self._demanded
         if shared and not self.shares:
             self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
         if not wanted or state.analysis is None:
@@ -78,7 +80,8 @@ class SharedSignals:
         state = state if state.standings else self.signals.with_standings(state, workloads, loaded)
         if solves and state.policy.needs_steering:
             state = self.signals.with_recent_cpu(state, loaded)
-        measured, load = LoadMeasurements(standings=state.standings), state.load
+        measured = LoadMeasurements(standings=state.standings)
+        load = state.load
         if solves and (state.compared or not all(purpose.expires for purpose in enabled_purposes(state.policy))):
             measured = collect_measurements(state, pods={}, workloads=workloads)
             load = replace(load, expected=measured)
@@ -113,9 +116,11 @@ class _Meter:
 
     def renew(self, cluster: Cluster, ledger: Ledger) -> None:
         shared = self.shared
-        at, loaded = shared.deps.clock.monotonic(), shared.deps.policy()
+        at = shared.deps.clock.monotonic()
+        loaded = shared.deps.policy()
         with shared.signals.turn():
-            last, now = shared.offered, shared.deps.clock.monotonic()
+            last = shared.offered
+            now = shared.deps.clock.monotonic()
             if last and last[1].hash == loaded.hash and now - last[2] < loaded.policy.signals.stale_after / 2:
                 state, _, at = last  # cycles came during a long search
             else:

@@ -91,8 +91,11 @@ class _OutageTracker:
 
     def note(self, state: CycleState) -> str | None:
         """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
-        now, signals, measured = state.cluster.now, state.policy.signals, state.measured_resources
-        takes_over, self._noted_at = now - self._noted_at > signals.stale_after, now
+        now = state.cluster.now
+        signals = state.policy.signals
+        measured = state.measured_resources
+        takes_over = now - self._noted_at > signals.stale_after
+        self._noted_at = now
         lacking = [name for name, one in signals.resources.items() if one.additive and name not in measured]
         has_failed = any(step.startswith("signal") for step in state.troubles)  # else the series may never have existed
         if takes_over and lacking and has_failed and (last := self._read_last()):
@@ -296,7 +299,8 @@ class CycleSignals:
 
     def additive_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
         """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
-        reader, resources = self._reader(state.cluster, loaded), state.policy.signals.resources
+        reader = self._reader(state.cluster, loaded)
+        resources = state.policy.signals.resources
         wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
         return {name: reader.pods(name, state.cluster.now) for name in wanted}
 
@@ -317,7 +321,8 @@ class CycleSignals:
 
     def add_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the workloads' past usage. Only moments that have not been read before are queried."""
-        names, now = state.policy.signals.with_history, state.cluster.now
+        names = state.policy.signals.with_history
+        now = state.cluster.now
         return state.with_use_history(
             {name: self._reader(state.cluster, loaded).use_history(name, now) for name in names}
         )
@@ -328,7 +333,8 @@ class CycleSignals:
         The subtraction can change which resource is the most contended. It is therefore repeated until the departed
         pods' usage has been read for every resource that the rules need.
         """
-        judged, traces = state, dict[str, Traces | None]()
+        judged = state
+        traces = dict[str, Traces | None]()
         while missing := [name for name in judged.wanted if name not in traces]:
             with self._timed("signals"):
                 reader = self._open_reader(
@@ -361,7 +367,9 @@ class CycleSignals:
         A move for any resource needs them, since the destination must not run out of memory. Their past is read only
         on nodes that are short of it.
         """
-        seen, nodes, now = state.analysis, state.cluster.nodes, state.cluster.now
+        seen = state.analysis
+        nodes = state.cluster.nodes
+        now = state.cluster.now
         if seen is None or (wanted := pods_to_size(seen)) is None:
             return state, use
         past = None
@@ -408,10 +416,12 @@ class CycleSignals:
         The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
         A node that is passed over keeps its last users until they are stale, or while its last look is repeated.
         """
-        seen, policy = state.analysis, state.policy
+        seen = state.analysis
+        policy = state.policy
         if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
             return
-        now, asked = state.cluster.now, {*hot}
+        now = state.cluster.now
+        asked = {*hot}
         self._users = {
             key: one
             for key, one in self._users.items()
@@ -492,7 +502,9 @@ def judge(
 
     Only the replacements' use is queried, and only if a sample is due. `share` is called with it.
     """
-    cluster, policy = replace(state.cluster, now=state.ledger.now), state.policy  # the time that records carry
+    # the time that records carry
+    cluster = replace(state.cluster, now=state.ledger.now)
+    policy = state.policy
     moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
     # A pod can outlast its grace period.
     moves = tuple(one for one in moves if one.verification.landing is not Landing.MOVED or has_left(one, cluster))

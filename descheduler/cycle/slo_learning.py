@@ -45,8 +45,10 @@ class ToleranceLearner:
         """Return the state with what is known, after learning from it if a sample is due."""
         if (seen := state.analysis) is None:
             return state
-        signals, now = state.policy.signals, state.cluster.now
-        is_first, recent = self.annotation is None, (_LOOKS_COMPARED + 1) * _window(signals)
+        signals = state.policy.signals
+        now = state.cluster.now
+        is_first = self.annotation is None
+        recent = (_LOOKS_COMPARED + 1) * _window(signals)
         if is_first or abs(now - self._known.at) > recent:
             self._read_stored(use_since=now - recent)
         anchors = signals.resources[CPU].zero, signals.resources[CPU].full

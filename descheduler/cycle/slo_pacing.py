@@ -18,7 +18,8 @@ class SloSearchPace:
 
     def __init__(self) -> None:
         self._refused: tuple[Outcome, ...] = ()
-        self._at, self._policy_hash = -math.inf, ""
+        self._at = -math.inf
+        self._policy_hash = ""
 
     def are_due(self, loaded: LoadedPolicy, now: float) -> bool:
         """Return whether this cycle examines them."""
@@ -34,5 +35,6 @@ class SloSearchPace:
         own = (one for one in outcomes if one.proposal.rule in rules)
         self._refused = tuple(one for one in own if one.victim is None)
         # In step with learning, or a new limit or suspect would wait up to a window for its examination.
-        self._at, self._policy_hash = state.load.tolerances.at, loaded.hash
+        self._at = state.load.tolerances.at
+        self._policy_hash = loaded.hash
         return outcomes

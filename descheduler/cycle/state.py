@@ -121,7 +121,8 @@ class CycleState:
         """The additive resources of which some node has a fresh score."""
         if self.analysis is None:
             return []
-        saturation, signals = self.analysis.saturation, self.policy.signals.resources
+        saturation = self.analysis.saturation
+        signals = self.policy.signals.resources
         newest = zip(saturation.resources, saturation.scores[:, :, -1], strict=True)
         return [name for name, scores in newest if signals[name].additive and np.isfinite(scores).any()]
 
@@ -402,7 +403,8 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
     Without the use of pods, the rules still name each node's trouble. Where nothing could really move, observed moves
     use up the limits too.
     """
-    outcomes, others = list[Outcome](), set[str | None]()
+    outcomes = list[Outcome]()
+    others = set[str | None]()
     observer = replace(context, observing=True)
     for proposal in propose(state, rules_for_nodes(state.policy), context=context):
         pod = Pod(namespace="", name="", uid="")
@@ -512,7 +514,8 @@ def collect_measurements(
 
 def use_by_uid(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
     """Return the usage of each measured pod by UID, converted from a score to the resource's own unit."""
-    signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
+    signal = analysis.policy.signals.resources[resource]
+    found = dict[str, float]()
     anchors = Anchors(signal.zero, signal.full)
     for name, score in pod_scores(analysis, grid, resource=resource).items():
         pod = analysis.bound_pods.by_name[name]

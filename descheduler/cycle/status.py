@@ -139,7 +139,8 @@ def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
 
 def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
     """Yield a message for each input that the cycle lacked, most serious first."""
-    policy, analysis = state.policy, state.analysis
+    policy = state.policy
+    analysis = state.analysis
     if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
         yield with_cause(state.troubles["signals"], CauseKind.RUN_ERROR)
     yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())
@@ -265,7 +266,8 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.signal_age.clear()
     for name, grid in grids(cycle_state.history):
         rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
-        states, ages = grid.states[rows, -1:], grid.ages[rows, -1:]
+        states = grid.states[rows, -1:]
+        ages = grid.ages[rows, -1:]
         counted = {state: int(np.count_nonzero(states == state)) for state in Freshness}
         known = ages[np.isfinite(ages)]
         metrics.saw_signal(name, counted, float(known.max()) if known.size else None)

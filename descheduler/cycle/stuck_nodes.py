@@ -63,12 +63,15 @@ class StuckNodes:
 
     def note(self, outcomes: Iterable[Outcome], state: CycleState, *, swapping: Iterable[str]) -> None:
         """Take the outcomes of the nodes that a cycle has looked at."""
-        seen, now = state.analysis, state.cluster.now
+        seen = state.analysis
+        now = state.cluster.now
         if seen is None or state.troubles or state.mixed is not None:  # these must show in every cycle
             self._looks = {}
             return
-        rules, by_node = {rule.name for rule in rules_for_nodes(state.policy)}, dict[str, list[Outcome]]()
-        giving, observed = set[str]() if state.observing else {*swapping}, set[str]()
+        rules = {rule.name for rule in rules_for_nodes(state.policy)}
+        by_node = dict[str, list[Outcome]]()
+        giving = set[str]() if state.observing else {*swapping}
+        observed = set[str]()
         for one in outcomes:
             if one.victim is not None:
                 chosen = one.victim.candidate
@@ -79,12 +82,14 @@ class StuckNodes:
         self._since = {node: self._since.get(node, now) for node in stuck}
         self._looks = {node: self._looks[node] for node in self._looks.keys() & seen.passed_over & stuck}
         for node in by_node.keys() - giving - observed:
-            scores, circumstances = seen.contention.scores_on(node), _circumstances(node, seen)
+            scores = seen.contention.scores_on(node)
+            circumstances = _circumstances(node, seen)
             self._looks[node] = _Look(at=now, outcomes=(*by_node[node],), circumstances=circumstances, scores=scores)
 
     def _is_due(self, node: str, seen: SignalAnalysis) -> bool:
         """All nodes have their turn at the same moments, and so share the queries."""
-        now, step = seen.cluster.now, seen.policy.signals.calm_step
+        now = seen.cluster.now
+        step = seen.policy.signals.calm_step
         steps = (now - self._since[node]) / step
         rests = steps >= _LONG_STUCK_AFTER and not any(map(_may_end_unseen, self._looks[node].outcomes))
         wait = step * (_LONGEST_WAIT if rests else 1)
@@ -122,7 +127,8 @@ def _still_refused(outcome: Outcome, contexts: _Contexts) -> Outcome | None:
     """Ask again the rails that refused, which needs no query. Return None if one of them has let go."""
     refused = []
     for candidate, before in outcome.refused:
-        context, rail = contexts.of(candidate), RAIL_NAMED.get(before.rail)
+        context = contexts.of(candidate)
+        rail = RAIL_NAMED.get(before.rail)
         pod = context.cluster.pods[candidate.pod.uid]
         present = candidate if pod is candidate.pod else replace(candidate, pod=pod)
         if (refusal := before if rail is None else rail.check(present, context)) is None:

@@ -88,7 +88,8 @@ class CycleSurges:
         Every `look_every` seconds, the cluster is read to see whether they are still needed.
         """
         deps = self._deps
-        ends, looks = deps.clock.monotonic() + seconds, deps.clock.monotonic() + look_every
+        ends = deps.clock.monotonic() + seconds
+        looks = deps.clock.monotonic() + look_every
         while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
             if deps.pause(POLL_SECONDS):
                 return
@@ -101,7 +102,8 @@ class CycleSurges:
         """Undo the surges whose pods are no longer misplaced, where that disturbs less than finishing them."""
         if not self._may_be_needless():
             return
-        policy, namespace = self._deps.policy().policy, self._deps.own_namespace
+        policy = self._deps.policy().policy
+        namespace = self._deps.own_namespace
         context = live_context(
             cluster,
             policy,
@@ -133,7 +135,8 @@ class CycleSurges:
 
     def take_ended(self) -> tuple[EvictionRecord, ...]:
         """Return the records of the surges that have ended since the last call."""
-        ended, self._ended = tuple(self._ended), []
+        ended = tuple(self._ended)
+        self._ended = []
         return ended
 
     def sweep(self, cluster: Cluster | None) -> None:
@@ -176,7 +179,8 @@ class CycleSurges:
 
     def _is_halted(self) -> bool:
         policy = self._deps.policy().policy
-        observing, controls = not policy.moves_pods, self._deps.controls.read(policy)
+        observing = not policy.moves_pods
+        controls = self._deps.controls.read(policy)
         return state_machine.is_halted(
             live_context(
                 Cluster(now=0.0),
@@ -208,7 +212,8 @@ class CycleSurges:
             return self._note(self.surge_runner.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
         # It needs no lock: its record has claimed the workload and a place in the limits since it began.
         rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
-        check, others = recheck or self._recheck, tuple(self._open.values())
+        check = recheck or self._recheck
+        others = tuple(self._open.values())
         return self._note(
             self.surge_runner.advance(record, recheck=check, troubled=self.load.troubled, records=others, rules=rules)
         )

@@ -27,7 +27,8 @@ class TotalsCounter:
         # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
         offered = records.recent(after=counts_after(account), besides=is_observed)
         account = with_first_moves(account, (record.at for record in offered))
-        holds, plans = self._deps.holds(), self._deps.plans()
+        holds = self._deps.holds()
+        plans = self._deps.plans()
         entries = [*count_aftermath(records, state.cluster, state.policy)]
         if (offered, holds, plans, account.marks) != self._counted:
             entries += chain(count_moves(offered), count_holds(holds.values(), state.policy), *map(count_plan, plans))

@@ -70,7 +70,9 @@ class DrainController:
     """Advances the holds. Until the policy enables drains, it makes no request and indexes nothing."""
 
     def __init__(self, deps: HoldDependencies) -> None:
-        api, clock, namespace = deps.api, deps.clock, deps.controls.namespace
+        api = deps.api
+        clock = deps.clock
+        namespace = deps.controls.namespace
         self.reflector = Reflector(api, holds_of(namespace), self._heard_hold, pace=ReflectorTiming(clock=clock))
         self._deps = deps
         self._namespace = namespace
@@ -114,7 +116,8 @@ class DrainController:
 
     def look(self) -> None:
         """Advance every open hold by a step, if a look is due or a new hold has asked for one."""
-        deps, at = self._deps, self._deps.clock.monotonic()
+        deps = self._deps
+        at = self._deps.clock.monotonic()
         if not self._nudged.is_set() and at < self._looks_at:
             return
         self._nudged.clear()
@@ -139,7 +142,8 @@ class DrainController:
         except ApiError as error:
             _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
             return
-        now, why = self._deps.watch.server_time.now(), "the descheduler is shutting down"
+        now = self._deps.watch.server_time.now()
+        why = "the descheduler is shutting down"
         for hold in sorted(surging, key=lambda one: -one.started_at):  # a replacement before the pod that it replaces
             step = holds.in_phase(hold, HoldPhase.PASSING, now, why, PassCause.HALTED)
             for act in (self._reattach, self._store.update):
@@ -167,13 +171,16 @@ class DrainController:
         for uid, hold in known.items():
             of_workload[hold.workload].append(uid)
         opened = sorted((one for one in known.values() if not one.ended), key=self._turn_of)
-        surges, controls, read_at = sum(map(self._surges, opened)), Controls(), None
+        surges = sum(map(self._surges, opened))
+        controls = Controls()
+        read_at = None
         requested = Counter(hold.caller for hold in opened)
         for hold in opened:
             if not deps.leads():
                 return
             if read_at is None or deps.clock.monotonic() - read_at >= _LOOK_EVERY:
-                controls, read_at = deps.controls.read(deps.policy()), deps.clock.monotonic()
+                controls = deps.controls.read(deps.policy())
+                read_at = deps.clock.monotonic()
             others = [known[uid] for uid in of_workload[hold.workload] if uid != hold.pod_uid]
             surges -= self._surges(hold)
             try:
@@ -199,7 +206,8 @@ class DrainController:
         return hold.phase is HoldPhase.SURGING or (pod is not None and pod.detached is not None and not pod.terminating)
 
     def _read_state(self, hold: EvictionHold, controls: Controls) -> HoldState:
-        watch, policy = self._deps.watch, self._deps.policy()
+        watch = self._deps.watch
+        policy = self._deps.policy()
         if self._index is None:
             self._index = WorkloadIndex(watch)
             self._index.fill()
@@ -270,8 +278,10 @@ class DrainController:
                 _LOG.warning("%s: %s", hold, message)
 
     def _reattach(self, hold: EvictionHold) -> str:
-        deps, move = self._deps, mark_of(hold.pod_uid, namespace=self._namespace)
-        record, now = holds.as_record(hold) if hold.started_at else None, deps.watch.server_time.now
+        deps = self._deps
+        move = mark_of(hold.pod_uid, namespace=self._namespace)
+        record = holds.as_record(hold) if hold.started_at else None
+        now = deps.watch.server_time.now
         try:
             return reattach(deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads).obstacle
         except Forbidden as error:  # as when its namespace has left the scope

@@ -37,7 +37,8 @@ class HoldEvents:
     """Queues the Events of holds, and writes a few at a time."""
 
     def __init__(self, writer: EventWriter, clock: Clock) -> None:
-        self._writer, self._clock = writer, clock
+        self._writer = writer
+        self._clock = clock
         self._queue: deque[Notice] = deque(maxlen=_MOST_QUEUED)
         self._rests_until = 0.0
 
@@ -69,7 +70,8 @@ class HoldEvents:
 
 def _describe_step(before: EvictionHold, hold: EvictionHold) -> Iterator[tuple[str, str]]:
     """Yield the reason and message of each Event."""
-    is_new, who = not before.changed_at, _DRAINERS.get(hold.drainer, "another program")
+    is_new = not before.changed_at
+    who = _DRAINERS.get(hold.drainer, "another program")
     asks = f"{who} asked to evict {hold} from {hold.node}"
     why = _DISCREET.get(hold.cause, hold.message)
     if hold.holding and (is_new or not before.holding):

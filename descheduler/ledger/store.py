@@ -90,7 +90,8 @@ def retention(policy: Policy) -> float:
     The longest cool-down is doubled, because an eviction just after a cool-down still needs to know how the previous
     eviction turned out.
     """
-    eviction, plans = policy.eviction, policy.plan.eviction
+    eviction = policy.eviction
+    plans = policy.plan.eviction
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
     longest = max(eviction.cool_down.max, plans.cool_down.max) if policy.plan.active else eviction.cool_down.max
     windows = [limit.window for limit in (*limits, *_rule_limits(policy))]
@@ -138,7 +139,9 @@ def deletable_records(
     records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
 ) -> tuple[EvictionRecord, ...]:
     """Return the expired records, except those of failed replacements and of surges that must not be repeated."""
-    view, times, horizon = ClusterIndex(cluster, records), LandingTimes.of(policy), cluster.now - retention(policy)
+    view = ClusterIndex(cluster, records)
+    times = LandingTimes.of(policy)
+    horizon = cluster.now - retention(policy)
     old = [record for record in view.records.until(horizon) if record.at < horizon and record.counts]
     failed = {one.workload: one.at for one in old if not can_judge(one, view) or has_failed(one, view, times)}
     # Keep the workload's records up to then too: they show which new pods replaced other victims.
@@ -311,7 +314,8 @@ class LedgerStore:
         Raises:
             LedgerUnreadable: not every record could be read, so the usage of the limits is unknown.
         """
-        began, changes = self._clock.monotonic(), self._changes
+        began = self._clock.monotonic()
+        changes = self._changes
         page, records = self._list(self._decode)
         ledger = self._dated_ledger(page, records)
         labelled = zip(map(period_of, page.items), records, strict=True)

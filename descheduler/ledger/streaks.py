@@ -24,10 +24,12 @@ def in_streaks(records: Sequence[EvictionRecord], policy: Policy, *, horizon: fl
 
     `records` are of one workload, newest first.
     """
-    plain, planned = policy.eviction.cool_down, policy.plan.eviction.cool_down
+    plain = policy.eviction.cool_down
+    planned = policy.plan.eviction.cool_down
     depth = max(_depth(one.initial, one.factor, one.max) for one in (plain, planned))
     retries = _depth(FIRST_RETRY, 2, max(plain.max, planned.max))
-    needed, ends = kept | {*_chains(records, horizon, depth)}, list[EvictionRecord]()
+    needed = kept | {*_chains(records, horizon, depth)}
+    ends = list[EvictionRecord]()
     for series, adds, resets, most in _series(records, depth=depth, retries=retries):
         old = [record for record in series if record.at < horizon]  # a young record's verdict may still change
         end = next(filter(resets, old), None)
@@ -49,7 +51,8 @@ def _series(
     records: Sequence[EvictionRecord], *, depth: int, retries: int
 ) -> Iterator[tuple[Sequence[EvictionRecord], _Test, _Test, int]]:
     """Yield the records that each back-off reads, what adds to its streak, what resets it, and how many count."""
-    moves, refused = defaultdict[object, list[EvictionRecord]](list), defaultdict[str, list[EvictionRecord]](list)
+    moves = defaultdict[object, list[EvictionRecord]](list)
+    refused = defaultdict[str, list[EvictionRecord]](list)
     for record in records:
         if record.state is RecordState.REFUSED:
             refused[record.pod_uid].append(record)

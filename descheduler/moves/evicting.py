@@ -285,7 +285,8 @@ class _PendingEviction:
             return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
 
     def _draft(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
-        draft, surge_runner = self._options.draft(victim), self._options.surge_runner
+        draft = self._options.draft(victim)
+        surge_runner = self._options.surge_runner
         if not victim.candidate.surge:
             return draft
         # The rails that a surge waives must never be waived for a plain eviction.
@@ -336,7 +337,8 @@ def noting_gap(victim: Victim, context: EvictionContext) -> Victim:
 def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
     """Return a draft record with the fields that depend only on the victim."""
     candidate = victim.candidate
-    pod, owner = candidate.pod, candidate.pod.owner
+    pod = candidate.pod
+    owner = candidate.pod.owner
     facts = as_evidence(
         grace=pod.grace_seconds,
         start_seconds=time_to_start(pod),
@@ -448,7 +450,8 @@ class EvictionGate:
 
     def leave(self) -> None:
         """Give up the running plan's claims."""
-        self._plan, self.running = "", None
+        self._plan = ""
+        self.running = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -470,7 +473,8 @@ class ReservationWaiter:
         """
         if record.reserved_for is None:
             return False
-        ends, waited = self.clock.monotonic() + _ACKNOWLEDGED_WITHIN, False
+        ends = self.clock.monotonic() + _ACKNOWLEDGED_WITHIN
+        waited = False
         while behind := replicas_without_reservation(self.api, self.namespace, record.name, now=self.clock.now()):
             waited = True
             if self.clock.monotonic() >= ends or self.pause(_POLL_SECONDS):

@@ -88,12 +88,14 @@ class ControlsReader:
         )
         served = controls.schedulers if self.schedulers is None else self.schedulers()
         if served and policy.steers_by_webhook and (unreached := self.stops.unreached):
-            controls, served = replace(controls, unreached=unreached), frozenset()
+            controls = replace(controls, unreached=unreached)
+            served = frozenset()
         return replace(controls, schedulers=served, rejection=self.rejection(), lasting_stops=self.stops.lasting)
 
     def probe_webhook(self, cluster: Cluster, policy: Policy) -> None:
         """Test whether the API server reaches the steering webhook, which no heartbeat shows. `read` then tells."""
-        excluded, why = excluded_namespaces(policy, self.namespace), None
+        excluded = excluded_namespaces(policy, self.namespace)
+        why = None
         covered = filter(policy.scope.namespaces.cover, opted_in_namespaces(cluster, policy))
         for namespace in [name for name in covered if name not in excluded][:PROBED_NAMESPACES]:
             if (why := why_unreached(self.api, namespace)) is None:
@@ -102,7 +104,8 @@ class ControlsReader:
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
-        pod, steered = candidate.pod, not policy.serves_every_scheduler(candidate.rule)
+        pod = candidate.pod
+        steered = not policy.serves_every_scheduler(candidate.rule)
         if policy.enforce is not None and not policy.acts_in(pod.namespace):  # whatever the rails have said
             return Refusal(SCOPE, policy.why_observing(pod.namespace))
         enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
@@ -242,11 +245,13 @@ class ListedClusters:
         """
         began = self.clock.monotonic()
         if self._last is not None:
-            (at, last), ended = self._last, self._listed_at
+            (at, last) = self._last
+            ended = self._listed_at
             if began - at < _FRESH_FOR:
                 return last
             if ended is not None and self._is_large() and began - ended < min(ended - at, _LONGEST_REUSE):
-                read, now = refresh(self.api, self._stores, _target(_victim)), last.now + began - ended
+                read = refresh(self.api, self._stores, _target(_victim))
+                now = last.now + began - ended
                 return assemble_cluster(
                     read.stores, now=now, unreadable=last.unreadable, skipped=read.skipped, resolver=self._resolver
                 )

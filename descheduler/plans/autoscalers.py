@@ -25,8 +25,11 @@ class AutoscalerWatch:
     """Says which pods are left to an autoscaler. Only the planning thread may use it."""
 
     def __init__(self, api: KubeApi, clock: Clock) -> None:
-        self._reader, self._clock = ScaleUpReader(api, clock), clock
-        self._seen, self._namespaces, self._due_at = ScaleUps(), set[str](), -math.inf
+        self._reader = ScaleUpReader(api, clock)
+        self._clock = clock
+        self._seen = ScaleUps()
+        self._namespaces = set[str]()
+        self._due_at = -math.inf
         self._last: tuple[Mapping[str, AutoscalerWait], Cluster] | None = None
         self._status_in = set[str]()  # kept for `check`, which sees only a part of the cluster
 
@@ -57,7 +60,8 @@ class AutoscalerWatch:
     def _judge(self, pods: Iterable[Pod], cluster: Cluster, policy: Policy) -> Mapping[str, AutoscalerWait]:
         if not (waiting := may_get_a_node(pods, policy)):
             return {}
-        began, namespaces = self._clock.monotonic(), {pod.namespace for pod in waiting}
+        began = self._clock.monotonic()
+        namespaces = {pod.namespace for pod in waiting}
         if began >= self._due_at or not namespaces <= self._namespaces:
             self._seen = self._reader.read(namespaces, now=cluster.now, status_in=self._status_in)
             self._namespaces = namespaces

@@ -74,9 +74,12 @@ class IncrementalPlanView:
     def __call__(self) -> Cluster:
         """Return the current view; it is the same object as long as nothing in it changes."""
         with self._lock:
-            changed, self._pods = self._pods, set()
-            others, self._others = self._others, False
-            anew, self._anew = self._anew, False
+            changed = self._pods
+            self._pods = set()
+            others = self._others
+            self._others = False
+            anew = self._anew
+            self._anew = False
         unreadable = self._watch.troubles()
         anew = anew or self._clock.monotonic() - self._looked_at >= VIEW_RESYNC_SECONDS
         if anew:
@@ -113,7 +116,8 @@ class IncrementalPlanView:
         return self._watch.workload_of(pod) if pod.namespace in self._tracker.namespaces else None
 
     def _is_owner(self, controller: PodController) -> bool:
-        ref, owner = controller.workload.ref, controller.owner
+        ref = controller.workload.ref
+        owner = controller.owner
         above = None if owner is None else WorkloadRef(owner.kind, ref.namespace, owner.name)
         return ref in self._tracker.owners or above in self._tracker.owners
 
@@ -340,7 +344,8 @@ class ScalableOwnersReader:
         return self.reader.now()
 
     def _current(self, cluster: Cluster, owners: tuple[WorkloadRef, ...]) -> Cluster:
-        policy, planned = self.policy(), self._planned
+        policy = self.policy()
+        planned = self._planned
         if planned is None:  # an observed plan is not followed, and any owner may be in it
             cluster = self.scales.add_to(cluster, policy)
         return self.scales.add_to(cluster, policy, only={*owners, *(planned or ())}, fresh=True)

@@ -175,7 +175,8 @@ class PlanDependencies:
     @property
     def load(self) -> KnownLoad:
         """What the checks of plans know of the signals."""
-        (measured, at), since = self.latest(), self._stale_before()
+        (measured, at) = self.latest()
+        since = self._stale_before()
         if measured.meter is None or at < since:
             known = NO_TOLERANCES if measured.meter is None else measured.meter.load.tolerances  # they outlast samples
             return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since), tolerances=known)

@@ -110,7 +110,8 @@ class DryRunner:
         question = self._question(self.policy, everywhere=self.policy.enforce == ())
         question = replace(question, purpose=KEPT_ROOM, only_if_quiet=False)
         computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEPT_ROOM.name), stop)
-        context, plan = question.context, computed.plan
+        context = question.context
+        plan = computed.plan
         now = kept_room(context)
         return RoomDryRun(
             now=now,
@@ -166,7 +167,8 @@ def _is_everywhere(computed: ComputedPlan) -> bool:
 
 def price_point(computed: ComputedPlan, price: Price) -> PricePoint:
     """Summarise a computed plan as a point on the curve of placed pods against disruptions."""
-    built, solution = computed.built, computed.solution
+    built = computed.built
+    solution = computed.solution
     if built is None or solution is None:
         return PricePoint(price=price)
     counted = tally(built.problem, solution.assignment)

@@ -86,7 +86,8 @@ class Replicas:
                     name = str(raw["metadata"]["name"])
                     if name.startswith(self._prefix()):
                         found[name] = self._sighting(raw, self._seen.get(name), began)
-                self._seen, self._looked_at = found, began
+                self._seen = found
+                self._looked_at = began
                 shown = {_uid(one.plan) for one in found.values() if one.plan}
                 self._obeyed = {name: plan for name, plan in self._obeyed.items() if plan in shown}
                 self._obeyed |= {one.name: _uid(one.plan) for one in found.values() if one.plan}
@@ -160,7 +161,8 @@ class Replicas:
         lacking = self.lacking(version)
         if lacking is not None:
             return lacking
-        now, live = self._clock.monotonic(), self.live()
+        now = self._clock.monotonic()
+        live = self.live()
         unseen = next((one for one in live if not one.renewed_within(LIVES_FOR, now=now)), None)
         if unseen is not None:
             return (

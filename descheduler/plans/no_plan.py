@@ -54,7 +54,8 @@ class NoPlanReporter:
 
     def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
         """Say why these pods are not planned at all. The report says so too if no other pod waits."""
-        deps, why = self.memory.deps, pods[0][1].message
+        deps = self.memory.deps
+        why = pods[0][1].message
         if deps.leads():
             deps.events.tell(
                 event for pod, one in pods for event in outcome.no_plan_events([pod], one.message, key=one.rail)

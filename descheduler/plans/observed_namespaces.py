@@ -29,12 +29,15 @@ class UnlistedFindings:
         """Take the result of an observed search for waiting pods. Return the listed pods for which it is news."""
         if (computed := result.computed) is None or computed.why_none == SAME_STATE:
             return []
-        before, plan, policy = (self._seated, self._why), computed.plan, loaded.policy
+        before = (self._seated, self._why)
+        plan = computed.plan
+        policy = loaded.policy
         if plan is None or computed.question is None or not (names := unlisted_in(plan, policy)):
             self._seated = frozenset()
             return []
         served = (one for one in plan.entries if not one.disrupts and (one.tie or policy.lists(one.namespace)))
-        self._seated, self._policy_hash = frozenset(one.uid for one in served), loaded.hash
+        self._seated = frozenset(one.uid for one in served)
+        self._policy_hash = loaded.hash
         self._why = f"room could be made, but {describe_unlisted(names)}"
         pods = computed.question.context.cluster.pods
         return [] if before == (self._seated, self._why) else [pods[uid] for uid in sorted(self._seated)]

@@ -140,11 +140,13 @@ class PlanStatusWriter:
         """
         wanted = closed(self.plan, end.phase, end.reason, at=self._deps.reader.now())
         self.plan = wanted
-        found, freed = self._deps.store.close(wanted), self._deps.slot.free()
+        found = self._deps.store.close(wanted)
+        freed = self._deps.slot.free()
         for _ in range(_CLOSE_TRIES):
             if found is None or not freed:
                 self._deps.pause(_AGAIN)
-                found, freed = found or self._deps.store.close(wanted), freed or self._deps.slot.free()
+                found = found or self._deps.store.close(wanted)
+                freed = freed or self._deps.slot.free()
         self.written, self.ours = found is not None, found is wanted or self._deps.leads()
         self.plan = wanted if found is None else replace(found, reason=found.reason or wanted.reason)
         _LOG.info("plan %s: %s %s", self.plan.name, self.plan.phase, self.plan.reason)
@@ -182,7 +184,8 @@ def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: s
     _LOG.info("plan %s: %s", after.name, words)
     log_entries(after)
     deps.metrics.repairs.inc()
-    old, planned = {(entry.uid, entry.target) for entry in before.entries}, {entry.uid for entry in after.entries}
+    old = {(entry.uid, entry.target) for entry in before.entries}
+    planned = {entry.uid for entry in after.entries}
     news = [(entry, _describe_entry(entry, after)) for entry in after.entries if (entry.uid, entry.target) not in old]
     news += [
         (entry, f"{entry} is no longer in plan {after.name}") for entry in before.entries if entry.uid not in planned

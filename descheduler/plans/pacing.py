@@ -36,7 +36,8 @@ class SearchPace:
 
     def begin(self, pods: AbstractSet[str], *, now: float) -> None:
         """Note that a search begins. Only a new pod may interrupt its explanation."""
-        self._since, self._tried = self._since if self.has_tried(pods) else now, pods
+        self._since = self._since if self.has_tried(pods) else now
+        self._tried = pods
         self._again_at = math.inf
 
     def note_no_move(self, *, began: float, now: float, observed: bool = False) -> None:

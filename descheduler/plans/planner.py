@@ -115,7 +115,8 @@ class PlanRun:
 
         No pod is held back if there is nothing to solve.
         """
-        deps, template = self.deps, self._template(revision=0, phase=PlanPhase.COMPUTING)
+        deps = self.deps
+        template = self._template(revision=0, phase=PlanPhase.COMPUTING)
         idle = self.request_solver.idle(template)
         if idle is not None:
             return idle
@@ -169,8 +170,10 @@ class PlanRun:
         return self._carry(filled, computed)
 
     def _template(self, *, revision: int, phase: PlanPhase) -> Plan:
-        deps, section = self.deps, self.loaded.policy.plan
-        at, purpose = deps.reader.now(), self.request.purpose
+        deps = self.deps
+        section = self.loaded.policy.plan
+        at = deps.reader.now()
+        purpose = self.request.purpose
         stamp = datetime.fromtimestamp(at, UTC).strftime("%Y%m%d-%H%M%S")
         return Plan(
             name=f"plan-{stamp}-{deps.rng.randrange(16**4):04x}",
@@ -190,7 +193,8 @@ class PlanRun:
 
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record a plan without executing it, by storing it as completed and its evictions as observed."""
-        deps, policy = self.deps, self.loaded.policy
+        deps = self.deps
+        policy = self.loaded.policy
         unlisted = unlisted_in(found, policy)
         if self.request.observed and not unlisted:
             return PlanningResult(outcome=UNWANTED, detail="a real plan can do the same", computed=computed)
@@ -235,7 +239,8 @@ class PlanRun:
             deps.gate.leave()
 
     def _carry(self, plan: Plan, computed: ComputedPlan) -> PlanningResult:
-        memory, deps = self.memory, self.deps
+        memory = self.memory
+        deps = self.deps
         memory.current = plan
         outcome.log_entries(plan)
         deps.events.tell(outcome.start_events(plan, deps.namespace))
@@ -369,7 +374,8 @@ class Planner:
         if result.computed is None or result.outcome not in {*_NOTHING, REFUSED}:
             return result
         # The last solve of a state is always explained, because there may be no later one.
-        state, proven = result.computed.state, result.computed.proven
+        state = result.computed.state
+        proven = result.computed.proven
         another_follows = self.memory.solved.after(state, proven=proven).due(state)
         if another_follows and self.deps.clock.monotonic() < self._explains_from:
             return result
@@ -405,7 +411,8 @@ class Planner:
             if self.memory.why_none != why and deps.leads():
                 _PLANNER_LOG.warning("%s", why)
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
-            self.memory.why_none, self._no_plan.unplanned = why, request.waiting
+            self.memory.why_none = why
+            self._no_plan.unplanned = request.waiting
             return PlanningResult(outcome=REFUSED, detail=why)
         with cycle.demand(loaded) as measured:
             if not measured:
@@ -413,7 +420,8 @@ class Planner:
             return self._serve(queue.with_measurements(request), loaded, queue)
 
     def _serve(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
-        purpose, ledger = request.purpose, self._ledger()
+        purpose = request.purpose
+        ledger = self._ledger()
         observing = not request.is_enforced(loaded.policy)
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
@@ -442,7 +450,9 @@ class Planner:
             self.last_cycle.await_decision()
 
     def _why_resting(self, request: PlanRequest, *, observing: bool) -> str | None:
-        recovery, now, purpose = self.memory.recovery, self.deps.reader.now(), request.purpose
+        recovery = self.memory.recovery
+        now = self.deps.reader.now()
+        purpose = request.purpose
         if not observing and recovery.stopped_by_hand(now):
             return "an operator aborted a plan less than five minutes ago"
         if purpose.background and recovery.failed_lately(now, request.trigger):

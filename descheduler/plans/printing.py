@@ -96,7 +96,8 @@ def as_json(
     room: RoomDryRun | None = None,
 ) -> str:
     """Return the full result of a planning attempt as one JSON object."""
-    built, solution = computed.built, computed.solution
+    built = computed.built
+    solution = computed.solution
     whole: dict[str, Any] = {
         "plan": [_entry(entry) for entry in computed.plan.entries] if computed.plan else [],
         "why": _why(computed),
@@ -120,7 +121,8 @@ def as_json(
 
 
 def _room(room: RoomDryRun) -> dict[str, Any]:
-    plan, built = room.computed.plan, room.computed.built
+    plan = room.computed.plan
+    built = room.computed.built
     return {
         "entries": [
             {"requests": entry.requests, "count": entry.count, "nodes": now, "nodesAfter": after}
@@ -310,7 +312,8 @@ def _stay(built: BuiltProblem) -> Iterator[str]:
 
 
 def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterator[str]:
-    built, solution = computed.built, computed.solution
+    built = computed.built
+    solution = computed.solution
     yield from (
         f"left {'deferred' if pod.deferred else 'pending'}: {pod} of priority {pod.priority}"
         for pod in waiting(computed)

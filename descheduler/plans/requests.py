@@ -122,7 +122,8 @@ class PlanRequestQueue:
     def tell(self, measured: LoadMeasurements, *, at: float) -> None:
         """Store the latest measurements, for the requests that do not bring their own."""
         if at >= self._measured[1]:  # the planner may have measured during a long cycle
-            self._measured, self._standings = (measured, at), (measured.standings, at)
+            self._measured = (measured, at)
+            self._standings = (measured.standings, at)
 
     def latest(self) -> tuple[LoadMeasurements, float]:
         """Return the latest measurements, and when they were taken (monotonic seconds)."""
@@ -173,7 +174,8 @@ class PlanRequestQueue:
             self._cancelled.clear()
             self._busy = True
             request = requests.pop(min(requests.values(), key=lambda one: one.purpose.rank).trigger)
-            self._repeated, self._observing = request.repeated, request.observed
+            self._repeated = request.repeated
+            self._observing = request.observed
             return self.with_measurements(request)
 
     def admit_pods(self) -> None:
@@ -312,7 +314,8 @@ class Triggers:
         """
         if change.kind != cluster.PODS:
             return
-        pod, before = change.after, change.before
+        pod = change.after
+        before = change.before
         if _holds_room(before) and not _holds_room(pod):
             self._failed_again.set()
         if pod is None or (pod.unschedulable_since is None and pod.deferred is None):
@@ -356,7 +359,8 @@ class Triggers:
 
     def _look_at_periods(self) -> None:
         """Request a plan for each purpose whose period has passed, while the queue is idle."""
-        policy, now = self.policy().policy, self.clock.monotonic()
+        policy = self.policy().policy
+        now = self.clock.monotonic()
         for purpose in enabled_purposes(policy):
             period = purpose.period(policy)
             if period is None or self.queue.busy:
@@ -367,7 +371,8 @@ class Triggers:
                 self.queue.ask(PlanRequest(trigger=purpose.name))
 
     def _look_at_clock(self) -> None:
-        now, pace = self.clock.monotonic(), self.policy().policy.plan.interval
+        now = self.clock.monotonic()
+        pace = self.policy().policy.plan.interval
         if self._asked_at is None:
             self._asked_at = now
         if now - self._asked_at >= pace and not self.queue.defers_pods:
@@ -375,9 +380,11 @@ class Triggers:
 
     def _look_at_queue(self) -> None:
         """Request a plan once the set of stuck pods is stable; a change to the set cancels the running solve."""
-        now, seen = self.clock.monotonic(), unschedulable_uids(self._waiting_pods())
+        now = self.clock.monotonic()
+        seen = unschedulable_uids(self._waiting_pods())
         if seen != self._waiting or self._stable_since is None:
-            self._waiting, self._stable_since = seen, now
+            self._waiting = seen
+            self._stable_since = now
             if self.queue.computing == STABLE_QUEUE:
                 _LOG.info("the set of pending pods changed; cancelling the running solve")
                 self.queue.cancel()
@@ -391,10 +398,12 @@ class Triggers:
         """Request a plan after a scheduling failure, and periodically while pods stay unschedulable."""
         now = self.clock.monotonic()
         if self.policy().policy.paces_plans and self.pace.policy_hash != self.policy().hash:
-            self.pace, self._searched_at = SearchPace(self.policy().hash), None
+            self.pace = SearchPace(self.policy().hash)
+            self._searched_at = None
         if self.queue.defers_pods or not self._is_due(now):
             return
-        heard, self._searched_at = self._failed.is_set(), now
+        heard = self._failed.is_set()
+        self._searched_at = now
         self._failed.clear()
         self._failed_again.clear()
         pods = self._waiting_pods()
@@ -405,7 +414,8 @@ class Triggers:
 
     def _ask_at_pace(self, waiting: tuple[Pod, ...], now: float) -> None:
         served = tuple(pod for pod in waiting if _is_served(pod, self.policy().policy))
-        uids, self._asked_at = {pod.uid for pod in served}, now
+        uids = {pod.uid for pod in served}
+        self._asked_at = now
         if uids and self.pace.is_due(uids, now=now):
             self.queue.ask(PlanRequest(trigger=FAILURE, waiting=served, repeated=self.pace.has_tried(uids)))
         elif uids:
@@ -426,7 +436,8 @@ class Triggers:
 
     def _waiting_pods(self) -> Mapping[str, Pod]:
         """Return the unbound or growing pods that are eligible for a plan."""
-        policy, pods = self.policy().policy, self.pods().items()
+        policy = self.policy().policy
+        pods = self.pods().items()
         return {uid: pod for uid, pod in pods if (pod.node is None or pod.deferred) and _waits(pod, policy)}
 
     def _is_due(self, now: float) -> bool:

@@ -132,7 +132,9 @@ class PlanLoop:
     def _attempt(self, request: PlanRequest) -> PlanningResult:
         if not request.waiting:
             return self.planner.attempt(request, self.policy(), self.queue)
-        pace, began, result = (self.observed_pace if request.observed else self.pace)(), self.clock.monotonic(), None
+        pace = (self.observed_pace if request.observed else self.pace)()
+        began = self.clock.monotonic()
+        result = None
         if request.observed and not pace.is_due({pod.uid for pod in request.waiting}, now=began):
             return PlanningResult(outcome=RESTING)  # it was queued during the last search
         pace.begin({pod.uid for pod in request.waiting}, now=began)
@@ -174,7 +176,8 @@ class PlanLoop:
         """
         if not result.for_nothing or result.computed is None:
             return False
-        before, self._overtaken_state = self._overtaken_state, result.computed.state
+        before = self._overtaken_state
+        self._overtaken_state = result.computed.state
         return before != self._overtaken_state
 
 
@@ -346,7 +349,8 @@ class PlanService:
 
     def details(self) -> dict[str, Any]:
         """Return the planning status for `/readyz`."""
-        plan, held = self.planner.memory.current, self.slot.held
+        plan = self.planner.memory.current
+        held = self.slot.held
         return {
             "trigger": self._setting.policy().policy.plan.trigger,
             "solving": self.queue.computing,

@@ -138,7 +138,8 @@ class PlanStore:
             if not error.names(name):
                 raise
             return None
-        known, meta = self._read, raw.get("metadata") or {}
+        known = self._read
+        meta = raw.get("metadata") or {}
         if known is None or (meta.get("uid"), meta.get("resourceVersion")) != (known.uid, known.resource_version):
             known = self._read = decode_checked(custom_resources.decode_plan, raw)
         return known
@@ -156,7 +157,8 @@ class PlanStore:
 
     def delete(self, plan: Plan) -> bool:
         """Delete a plan, with its UID as a precondition; return False if it may still exist."""
-        path, body = custom_resources.plans_path(self._namespace, plan.name), {"preconditions": {"uid": plan.uid}}
+        path = custom_resources.plans_path(self._namespace, plan.name)
+        body = {"preconditions": {"uid": plan.uid}}
         try:
             self._api.request("DELETE", path, body=body, timeout=_CALL_SECONDS)
         except (api.NotFound, api.Conflict):
@@ -287,7 +289,8 @@ class PlanSlotStore:
     def free(self) -> bool:
         """Empty the slot if it holds our plan; False if an API call failed."""
         with self._lock:
-            self._held, self._lost = None, ""
+            self._held = None
+            self._lost = ""
             try:
                 seen = self.read()
                 if seen.plan is not None and seen.holder == self.holder:
@@ -346,11 +349,15 @@ class PlanSlotStore:
         began = self._clock.monotonic()
         body = custom_resources.encode_slot(replace(wanted, renewal=wanted.renewal + 1), self._namespace)
         if wanted.resource_version:
-            path, method = custom_resources.slots_path(self._namespace, custom_resources.SLOT_NAME), "PUT"
+            path = custom_resources.slots_path(self._namespace, custom_resources.SLOT_NAME)
+            method = "PUT"
         else:
-            path, method = custom_resources.slots_path(self._namespace), "POST"
+            path = custom_resources.slots_path(self._namespace)
+            method = "POST"
         written = self._api.request(method, path, body=body, timeout=_CALL_SECONDS).body
-        self._held, self._lost, self._renewed = custom_resources.decode_slot(written), "", began
+        self._held = custom_resources.decode_slot(written)
+        self._lost = ""
+        self._renewed = began
 
 
 def _loss_reason(seen: PlanSlot) -> str:

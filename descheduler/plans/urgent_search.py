@@ -23,7 +23,8 @@ class RivalSearch:
 
         A plan for pending pods makes way for a swap or relief only until it has `evicted` a pod for them.
         """
-        policy, queue = self.running.loaded.policy, self.running.queue
+        policy = self.running.loaded.policy
+        queue = self.running.queue
         if policy.urgency_of(guard.purpose.name).can_wait:
             queue.admit_pods()
         elif evicted:

@@ -137,7 +137,8 @@ class Elector:
         """Release the Lease, so that the next leader need not wait. This elector never leads again afterwards."""
         with self._writing:
             self._closed = True
-            led, self._renewed = self._renewed is not None, None
+            led = self._renewed is not None
+            self._renewed = None
             if not led:
                 return
             try:
@@ -163,7 +164,8 @@ class Elector:
         else:
             self._renewed = None
             return
-        self._renewed, self._seen = started, None
+        self._renewed = started
+        self._seen = None
 
     def _is_ours(self, lease: Mapping[str, Any]) -> bool:
         return bool(lease.get("spec", {}).get("holderIdentity") == self.terms.holder)
@@ -176,7 +178,8 @@ class Elector:
         holder = lease.get("spec", {}).get("holderIdentity") or ""
         if not holder:
             return True
-        version, now = str(lease["metadata"].get("resourceVersion", "")), self._clock.monotonic()
+        version = str(lease["metadata"].get("resourceVersion", ""))
+        now = self._clock.monotonic()
         if self._seen is None or self._seen.version != version:
             self._alive = self._seen is not None
             self._seen = _Seen(version, holder, now)

@@ -328,7 +328,8 @@ class Process:
             NotLeading: the policy is in enforce mode, and another process holds the Lease.
             ApiError: the cluster cannot be read at all.
         """
-        api, clock = self.setting.api, self.setting.clock
+        api = self.setting.api
+        clock = self.setting.clock
         if crd_is_missing(api, self.setting.namespace):
             return self._run_uninstalled()
         self._store = ClusterSignalStore(api, namespace=self.setting.namespace, leads=self.elector.leads)
@@ -351,7 +352,8 @@ class Process:
         return result
 
     def _run_uninstalled(self) -> CycleResult:
-        setting, loaded = self.setting, self.setting.policy.current
+        setting = self.setting
+        loaded = self.setting.policy.current
         if loaded.policy.eviction.mode == "enforce":
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
@@ -371,7 +373,8 @@ class Process:
 
     def run_loop(self, *, host: str, port: int, private_diagnostics: bool = False) -> None:
         """Run cycles until the stop event is set, then undo what is unfinished and release the Lease."""
-        stop, parts = self.setting.stop, self.assemble()
+        stop = self.setting.stop
+        parts = self.assemble()
         plans = parts.plans
         callbacks = ProbeCallbacks(
             metrics=self.exposition,
@@ -419,7 +422,8 @@ class Process:
 
     def assemble(self) -> LoopComponents:
         """Build the loop's components without starting them, for `run_loop` or a simulation to drive."""
-        api, clock = self.setting.api, self.setting.clock
+        api = self.setting.api
+        clock = self.setting.clock
         settings = WatchSettings(health=self.health, clock=clock, seed=self.setting.seed)
         watch = self._watch = ClusterWatch(api, settings=settings, on_change=self._on_change)
         self.handover = self._keep_handovers(watch)
@@ -445,7 +449,9 @@ class Process:
 
     def readiness(self) -> tuple[bool, dict[str, Any]]:
         """Return whether the process is ready, and details for `/readyz`. A standby is ready too."""
-        watch, reader, policy = self._watch, self._reader, self.setting.policy
+        watch = self._watch
+        reader = self._reader
+        policy = self.setting.policy
         ready = watch is not None and watch.synced
         resources = policy.current.policy.signals.resources
         standby = self._stands_by()
@@ -496,7 +502,8 @@ class Process:
         return self.metrics.text()
 
     def _runner(self, clusters: ClusterSource, plans: PlanService | None) -> CycleRunner:
-        setting, queue = self.setting, plans.queue if plans else PlanRequestQueue()
+        setting = self.setting
+        queue = plans.queue if plans else PlanRequestQueue()
         deps = CycleDependencies(
             api=setting.api,
             clusters=clusters,
@@ -589,7 +596,9 @@ class Process:
 
     def _keep_handovers(self, watch: ClusterWatch | None) -> ClosedNodeController:
         setting = self.setting
-        api, namespace, clock = setting.api, setting.namespace, setting.clock
+        api = setting.api
+        namespace = setting.namespace
+        clock = setting.clock
         deps = HandoverDependencies(
             api=api,
             namespace=namespace,
@@ -631,7 +640,8 @@ class Process:
         )
 
     def _events(self) -> EventWriter:
-        setting, on_failure = self.setting, self.metrics.events_failed.inc
+        setting = self.setting
+        on_failure = self.metrics.events_failed.inc
         return EventWriter(setting.api, instance=setting.holder, clock=setting.clock, on_failure=on_failure)
 
     def _on_change(self, change: ObjectChange) -> None:
@@ -662,7 +672,8 @@ class Process:
         watch = self._watch
         if watch is None or not watch.synced or self._stands_by():
             return None
-        nodes, pods = watch.values(cluster.NODES), watch.values(cluster.PODS).values()
+        nodes = watch.values(cluster.NODES)
+        pods = watch.values(cluster.PODS).values()
         return Targets.of(policy, nodes=nodes, pods=pods, at=watch.server_time.now())
 
     def _close_reader(self) -> None:

@@ -201,7 +201,9 @@ def _refused(proposal: Proposal, refusal: Refusal, candidate: Candidate | None =
 
 
 def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision:
-    victim, answer, refusal = attempt.victim, attempt.answer, attempt.refusal
+    victim = attempt.victim
+    answer = attempt.answer
+    refusal = attempt.refusal
     candidate = victim.candidate
     if refusal is None and answer is not None and answer.state is RecordState.REFUSED:
         refusal = Refusal(API, str(answer))
@@ -277,7 +279,8 @@ def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
         if one.pods and (problem := one.problem or seen.unmeasured.get(name)):
             reason = "ObjectiveIgnored" if one.problem else "ObjectiveNotMeasured"
             message = problem if one.goal is None else f"the objective '{one.goal}' has no effect: {problem}"
-            pod, key = next(iter(one.pods.values())), f"{one.goal}/{one.problem}"
+            pod = next(iter(one.pods.values()))
+            key = f"{one.goal}/{one.problem}"
             told = _to_workload(seen.bound_pods.workload(pod), seen.cluster.workloads, reason, message, key)
             yield replace(next(told, events.about_pod(pod, reason=reason, message=message, key=key)), type="Warning")
 
@@ -329,7 +332,9 @@ def _route(line: EvictionDecision) -> str:
 
 def describe_surge(record: EvictionRecord) -> str:
     """Return a message that describes how a surge ended."""
-    pod, surge, seen = f"{record.namespace}/{record.pod}", surge_of(record), record.verification
+    pod = f"{record.namespace}/{record.pod}"
+    surge = surge_of(record)
+    seen = record.verification
     if surge.phase is SurgePhase.DONE:
         return f"{pod} evicted from {record.node} after its replacement {seen.replacement} was Ready on {seen.node}"
     verb = f"left {record.node} early" if surge.phase is SurgePhase.ABANDONED else f"stays on {record.node}"
@@ -337,7 +342,8 @@ def describe_surge(record: EvictionRecord) -> str:
 
 
 def _surge_events(record: EvictionRecord, workloads: Mapping[WorkloadRef, Workload]) -> Iterator[Notice]:
-    reason, message = "Evicted" if record.counts else _UNDONE, describe_surge(record)
+    reason = "Evicted" if record.counts else _UNDONE
+    message = describe_surge(record)
     pod = Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid)
     yield events.about_pod(pod, reason=reason, message=message)
     yield from _to_workload(record.workload, workloads, reason, message, record.name)
@@ -381,7 +387,8 @@ class DecisionLogger:
     def __init__(self, *, warm_up: float = 0.0) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
         self._state: tuple[State, int, str, str] | None = None
-        self._warm_up, self._warm_at = warm_up, math.inf
+        self._warm_up = warm_up
+        self._warm_at = math.inf
         self._policy_hash: str | None = None
 
     def log(self, result: CycleResult) -> None:

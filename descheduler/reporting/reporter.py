@@ -203,12 +203,14 @@ class Reporter:
         if self._asked_before is None or not (usage := METER.total.since(self._asked_before)).queries:
             return report
         at = int(unix_seconds(report["status"]["lastRun"]["at"]))
-        metadata, text = report["metadata"], encode_run_usage(decode_run_usage(report) | {at: usage})
+        metadata = report["metadata"]
+        text = encode_run_usage(decode_run_usage(report) | {at: usage})
         return report | {"metadata": metadata | {"annotations": metadata.get("annotations", {}) | {RUN_USAGE: text}}}
 
     def _try(self, change: _Edit) -> None:
         path = custom_resources.reports_path(self._namespace, NAME)
-        known, self._written = self._written, None
+        known = self._written
+        self._written = None
         if known is not None:
             with suppress(api.Conflict, api.NotFound):
                 self._replace(path, known, change)
@@ -269,7 +271,8 @@ def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dic
     def condition(state: State) -> dict[str, str]:
         holds = state in status.causes
         shown = state if holds else status.state
-        kind, value = _camel_case(state), str(holds)
+        kind = _camel_case(state)
+        value = str(holds)
         return {
             "type": kind,
             "status": value,

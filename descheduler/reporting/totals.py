@@ -36,7 +36,8 @@ def with_totals(report: dict[str, Any], *, count: Count, now: float) -> dict[str
 
 
 def _encode_bounded(account: Account) -> str:
-    account, rows = with_fewer_marks(account, _MOST_MARKS), _MOST_NAMED_ROWS
+    account = with_fewer_marks(account, _MOST_MARKS)
+    rows = _MOST_NAMED_ROWS
     account = replace(account, followed=_newest_that_fit(account.followed))
     while True:
         text = encode_account(replace(account, totals=with_fewer_names(account.totals, rows)))

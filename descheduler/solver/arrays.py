@@ -55,11 +55,13 @@ class ProblemArrays:
 
 def tabulate(problem: Problem) -> ProblemArrays:
     """Convert a problem to arrays. An overcommitted node is closed, and its room is raised to its current usage."""
-    items, sites = problem.items, problem.sites
+    items = problem.items
+    sites = problem.sites
     amounts = _amounts(problem)
     node = np.array([NOWHERE if item.node is None else item.node for item in items], dtype=np.int64)
     leaving = np.array([item.must_leave for item in items], dtype=np.bool_) & (node >= 0)
-    room, requests = amounts.room, amounts.requests
+    room = amounts.room
+    requests = amounts.requests
     np.subtract.at(room, node[leaving], requests[leaving])  # a relief victim's capacity is not freed
     origin = np.where(leaving, NOWHERE, node)
     use = np.zeros_like(room)

@@ -79,7 +79,9 @@ class TargetLadder:
     """
 
     def __init__(self, search: IncumbentSearch, model: Model, known: LowerBounds) -> None:
-        self._search, self._model, self._known = search, model, known
+        self._search = search
+        self._model = model
+        self._known = known
 
     def climb(self, most: float) -> None:
         """Place more pods without evicting any."""
@@ -94,7 +96,8 @@ class TargetLadder:
 
     def _joint(self, most: float) -> None:
         """Try to reach the targets of all tiers at once, which leaves only disruptions to minimise."""
-        search, model = self._search, self._model
+        search = self._search
+        model = self._model
         unplaced = total(model.unplaced)
         limits = [
             *zip(model.evicted, search.score.evicted, strict=True),
@@ -104,7 +107,8 @@ class TargetLadder:
         search.attempt(model, limits, total(model.weights), most=most)
 
     def _tier(self, tier: int, until: float) -> None:
-        search, model = self._search, self._model
+        search = self._search
+        model = self._model
         above = sum(search.score.unplaced[:tier])
         goal = max(0, self._known.without_eviction[tier] - above)
         while goal < search.score.unplaced[tier]:
@@ -145,7 +149,9 @@ class Prover:
     """
 
     def __init__(self, search: IncumbentSearch, model: Model, known: LowerBounds) -> None:
-        self._search, self._model, self._known = search, model, known
+        self._search = search
+        self._model = model
+        self._known = known
         self._numbers = _numbers(search, model)
         self._claims: dict[int, int] = {}
 
@@ -174,7 +180,8 @@ class Prover:
 
     def _lower(self, at: int, most: float) -> CpSatResult:
         """Search for a plan that improves one component of the objective without worsening an earlier one."""
-        search, number = self._search, self._numbers[at]
+        search = self._search
+        number = self._numbers[at]
         values = search.key(search.score)
         limits: list[Limit] = [(self._numbers[before].total, values[before]) for before in range(at)]
         if number.weight:
@@ -192,7 +199,8 @@ class Prover:
 
     def _evident(self, at: int) -> bool:
         """Whether the known bounds already prove a component minimal."""
-        score, number = self._search.score, self._numbers[at]
+        score = self._search.score
+        number = self._numbers[at]
         if self._search.key(score)[at] == 0:
             return True
         if number.weight and self._known.weight is not None and not any(score.evicted):

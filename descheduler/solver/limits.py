@@ -27,7 +27,8 @@ class DisruptionLimits:
         self.allowed, self.of = _budgets(problem, tables)
         self.movable: Bools = tables.running & (self.allowed[self.of] > 0).all(axis=1)
         # Charging each pod to its tightest budget alone is a relaxation in which the budgets add up.
-        charged, width = self.of[home >= 0, 0], len(self.allowed)
+        charged = self.of[home >= 0, 0]
+        width = len(self.allowed)
         self.total = int(np.minimum(np.bincount(charged, minlength=width), self.allowed).sum())
         if problem.max_disruptions is not None:
             self.total = min(self.total, max(0, problem.max_disruptions))

@@ -16,7 +16,9 @@ from descheduler.solver.exact import Limit, frozen_tier_limits, placement_limits
 from descheduler.solver.search import IncumbentSearch, Status
 
 _GROW: Final = 10  # initial nodes in a grow round
-_FEWEST, _MOST = 6, 24  # range within which the node count adapts
+# range within which the node count adapts
+_FEWEST = 6
+_MOST = 24
 _POLISH: Final = 10  # initial nodes in a polish round
 _GROWING: Final = 0.25  # initial time limit of a grow round, in seconds
 _LONGEST: Final = 0.8  # maximum to which timeouts raise that limit
@@ -34,7 +36,8 @@ class NeighbourhoodSearch:
         self._random = np.random.default_rng(search.options.seed)
         self._failures = 0
         self._rounds = 0
-        self._size, self._polished = _GROW, _POLISH
+        self._size = _GROW
+        self._polished = _POLISH
         self._patience = _GROWING
         self._exhausted = False
 
@@ -54,7 +57,8 @@ class NeighbourhoodSearch:
 
     def polish(self, until: float, failures: int) -> None:
         """Reduce disruptions until they reach zero, the deadline passes or `failures` rounds in a row fail."""
-        search, failed = self._search, 0
+        search = self._search
+        failed = 0
         clock = search.clock
         while clock.used() < until and clock.allows_model() and search.score.weight and failed < failures:
             failed = 0 if self._polish() else failed + 1
@@ -102,7 +106,8 @@ class NeighbourhoodSearch:
     def _linked(self, count: int) -> Ints:
         """Choose a random node that the plan changes, nodes connected to it by moves, and others with free room."""
         search = self._search
-        tables, where = search.prepared.tables, search.where
+        tables = search.prepared.tables
+        where = search.where
         moved = np.flatnonzero(tables.running & (where >= 0) & (where != tables.origin))
         touched = np.unique(np.concatenate([where[moved], tables.origin[moved]]))
         chosen = np.zeros(len(tables.room), dtype=np.bool_)
@@ -139,7 +144,8 @@ class NeighbourhoodSearch:
 
     def _shares(self) -> "np.ndarray[tuple[int], np.dtype[np.float64]]":
         """Return each node's free room, summed over resources as fractions of the largest node."""
-        tables, where = self._search.prepared.tables, self._search.where
+        tables = self._search.prepared.tables
+        where = self._search.where
         free = tables.room.copy()
         placed = where >= 0
         np.subtract.at(free, where[placed], tables.requests[placed])

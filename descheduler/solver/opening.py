@@ -77,7 +77,8 @@ def _without_gangs(problem: Problem, closed: Collection[Gang]) -> Problem:
     """Return the problem with the members of the `closed` gangs made ineligible for every node."""
     if not closed:
         return problem
-    items, nowhere = list(problem.items), len(problem.eligibility)
+    items = list(problem.items)
+    nowhere = len(problem.eligibility)
     for at in {at for gang in closed for at in gang.members}:
         items[at] = replace(items[at], eligible=nowhere)
     return replace(problem, items=tuple(items), eligibility=(*problem.eligibility, ()))
@@ -97,7 +98,8 @@ def _merge_rounds(answers: list[Solution]) -> Solution:
 
     If a round dropped a gang, the answer no longer counts as proven optimal.
     """
-    first, last = answers[0], answers[-1]
+    first = answers[0]
+    last = answers[-1]
     if first is last:
         return last
     counts = sum((Counter(dict(answer.counts)) for answer in answers), Counter[str]())

@@ -107,7 +107,9 @@ def decode_answer(content: bytes, problem: Problem) -> Answer:
 
 def last_complete_object(content: bytes) -> bytes | None:
     """Return the last complete object of a stream of concatenated JSON objects."""
-    text, at, found = content.decode(errors="replace"), 0, None
+    text = content.decode(errors="replace")
+    at = 0
+    found = None
     objects = json.JSONDecoder()
     while True:
         begins = _SPACE.match(text, at).end()  # type: ignore[union-attr]  # matches the empty string

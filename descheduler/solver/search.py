@@ -157,7 +157,9 @@ class IncumbentSearch:
     """Holds the incumbent (the best plan so far) and replaces it when a better plan is offered."""
 
     def __init__(self, prepared: PreparedProblem, options: Options, clock: SolveClock, engine: CpSatRunner) -> None:
-        self.prepared, self.options, self.clock = prepared, options, clock
+        self.prepared = prepared
+        self.options = options
+        self.clock = clock
         self._engine = engine
         self.key = ordering(options)
         self.where: Ints = prepared.tables.origin.copy()
@@ -172,7 +174,8 @@ class IncumbentSearch:
         found = score(self.prepared.tables, settled)
         if self.key(found) >= self.key(self.score):
             return False
-        self.where, self.score = settled, found
+        self.where = settled
+        self.score = found
         self.path.append(ProgressPoint(at=self.clock.wall(), placed=self._placed(found), disruptions=found.disruptions))
         return True
 

@@ -36,14 +36,19 @@ from descheduler.solver.solution import Assignment, Options, Solution, SolverRep
 MAX_FULL_MODEL_VARIABLES: Final = 12_000  # variables up to which the whole problem is one model
 # (Variables, share of the time) for the full model: small models are solved to optimality, large ones leave a gap.
 _SHARES: Final = ((1_000, 0.95), (4_000, 0.45), (MAX_FULL_MODEL_VARIABLES, 0.1))
-_GREEDY, _MIN_GREEDY_SECONDS = 0.15, 0.25  # share of the time for the heuristic before the size-based model
+# share of the time for the heuristic before the size-based model
+_GREEDY = 0.15
+_MIN_GREEDY_SECONDS = 0.25
 _SIZES: Final = 0.5  # largest share of the remaining time for the size-based model
 _BEFORE: Final = 0.1  # share of the time for reworking before column generation
 # Share of the remaining time for column generation, without and with constraints that it ignores.
-_GENERATE, _GENERATE_TIED = 0.7, 0.3
+_GENERATE = 0.7
+_GENERATE_TIED = 0.3
 _CELLS: Final = 600  # most (pod, node) pairs per remaining second for which column generation is tried
 _OFFERED: Final = 4  # greedy placements between incumbent updates, which take 1 ms each at 1,000 nodes
-_DONE, _NEVER = 10, 1_000_000  # failed polish rounds in a row before stopping, with and without a proof to try
+# failed polish rounds in a row before stopping, with and without a proof to try
+_DONE = 10
+_NEVER = 1_000_000
 _GROW: Final = 0.8  # share of the time after which grow rounds stop
 _REWORK: Final = 0.5  # share of the remaining time for reworking
 _REWORK_FULL: Final = 0.85  # the same once every tier has reached its target
@@ -59,7 +64,8 @@ class SolveState:
     def __init__(
         self, problem: Problem, options: Options, stop: Stop, engine: CpSatRunner, failures: Path | None
     ) -> None:
-        self.problem, self.options = problem, options
+        self.problem = problem
+        self.options = options
         self.clock = SolveClock(options, stop, pods=len(problem.items))
         self.tables = tabulate(problem)
         self.prepared = PreparedProblem(problem, self.tables, classify(problem, self.tables))
@@ -134,7 +140,8 @@ class SolveState:
 
     def _disruptions_bound(self) -> float | None:
         """Return the disruption bound if it still applies: later stages may have placed or evicted pods."""
-        known, score = self.known, self.search.score
+        known = self.known
+        score = self.search.score
         same = score.unplaced == known.beside and not any(score.evicted)
         return known.weight if same and self.tables.exact else None
 
@@ -173,7 +180,9 @@ class _Stages:
     """Runs the stages that suit the problem's size; each one may improve the incumbent."""
 
     def __init__(self, run: SolveState) -> None:
-        self._run, self._search, self._clock = run, run.search, run.clock
+        self._run = run
+        self._search = run.search
+        self._clock = run.clock
 
     def go(self) -> None:
         """Run the stages until the plan is proven optimal or time runs out."""
@@ -204,7 +213,9 @@ class _Stages:
             self._search.offer(state.where)
 
     def _greedy(self, start: Ints, options: Options, *, until: float = math.inf) -> None:
-        run, state, asked = self._run, self._run.standing(), itertools.count()
+        run = self._run
+        state = self._run.standing()
+        asked = itertools.count()
 
         def after() -> bool:
             if next(asked) % _OFFERED == 0:
@@ -224,7 +235,10 @@ class _Stages:
         Pods that need the fewest moves are placed first. `SizeSearch` then improves the plan, and a greedy pass uses
         any moves that remain.
         """
-        run, search, clock, options = self._run, self._search, self._clock, self._run.options
+        run = self._run
+        search = self._search
+        clock = self._clock
+        options = self._run.options
         if options.price is None:
             options = replace(options, price=run.limits.total * int(run.tables.weight.max(initial=0)))
         until = clock.used() + max(clock.left() * _GREEDY, _MIN_GREEDY_SECONDS)
@@ -268,7 +282,9 @@ class _Stages:
 
     def _closable(self) -> bool:
         """Whether to use column generation: the problem's size is suitable and only disruptions can still improve."""
-        run, options, score = self._run, self._run.options, self._search.score
+        run = self._run
+        options = self._run.options
+        score = self._search.score
         cells = len(run.tables.room) * len(run.tables.requests)
         return (
             run.model is not None
@@ -289,7 +305,8 @@ class _Stages:
         closer.generate(until=self._clock.used() + self._clock.left() * share)
         if not run.tied:
             closer.choose(until=self._clock.limit)
-        run.known.weight, run.known.beside = closer.bound, self._search.score.unplaced
+        run.known.weight = closer.bound
+        run.known.beside = self._search.score.unplaced
         if closer.proven:
             self._prove()  # otherwise the remaining time is better spent on reducing disruptions
 
@@ -333,7 +350,8 @@ class _Stages:
         rework(state, self._run.rules, over=over, better=lambda: self._search.offer(state.where))
 
     def _preempt(self) -> None:
-        run, state = self._run, self._run.standing()
+        run = self._run
+        state = self._run.standing()
         preempt(state, run.options, hopeless=run.hopeless, over=self._clock.over)
         self._search.offer(state.where)
 

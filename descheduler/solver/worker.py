@@ -98,7 +98,8 @@ class ResidentSolver:
 
     def close(self) -> None:
         """Stop the worker; a solve in progress returns the empty plan."""
-        worker, self._worker = self._worker, None
+        worker = self._worker
+        self._worker = None
         if worker is not None:
             worker.close()
 
@@ -118,7 +119,8 @@ class ResidentSolver:
             # Wait for `Ready` first, so that import time is not charged to the solve.
             if worker is not self._ready_worker and worker.request(timeout=STARTS_WITHIN, stop=stop) is None:
                 return "starting"
-            self._ready_worker, failure = worker, "late"
+            self._ready_worker = worker
+            failure = "late"
             timeout = _longest(task.options) + self._late_after
             answer: Answer | None = worker.request([task], timeout=timeout, stop=stop)
             if answer is not None:

@@ -61,7 +61,9 @@ class Readiness:
 
     def report(self) -> dict[str, Any]:
         """Return the body of `/readyz`."""
-        standby, lacking, remarks = self.standby(), self.lacking(), list(self.remarks())
+        standby = self.standby()
+        lacking = self.lacking()
+        remarks = list(self.remarks())
         return {
             "ready": not lacking,
             "lacking": list(lacking),

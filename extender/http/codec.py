@@ -24,7 +24,8 @@ _NO_PRIORITIES: Final[Mapping[str, int]] = {}
 _TEXT: Final = frozenset({str})
 _FEW: Final = 2  # `itemgetter` with a single key does not return a tuple
 _NEXT_HOST: Final = ',{"Host":"'
-_NAMES_BEGIN, _NAMES_END = b',"NodeNames":["', b'"]}'
+_NAMES_BEGIN = b',"NodeNames":["'
+_NAMES_END = b'"]}'
 _PACKED_FROM: Final = 20_000  # bytes, about 700 names: fewer are quicker as strings
 VETO: Final = b'{"NodeNameToMetaVictims":{}}'
 
@@ -74,7 +75,8 @@ def read_nodes_request(body: bytes, decode: PodDecoder = decode_lean_pod) -> Nod
     if (packed := _read_packed(body, decode)) is not None:
         return packed
     args = _object(body)
-    names, whole = args.get("NodeNames"), args.get("Nodes")
+    names = args.get("NodeNames")
+    whole = args.get("Nodes")
     pod = _pod(args.get("Pod"), decode)
     if names is not None:
         return NodesRequest(pod, _names(names))
@@ -109,7 +111,8 @@ def read_preempt_request(body: bytes) -> PreemptRequest:
         return usual
     args = _object(body)
     pod = _pod(args.get("Pod"))
-    meta, whole = args.get("NodeNameToMetaVictims"), args.get("NodeNameToVictims")
+    meta = args.get("NodeNameToMetaVictims")
+    whole = args.get("NodeNameToVictims")
     named = meta if isinstance(meta, dict) and (meta or not whole) else whole
     if not isinstance(named, dict):
         return PreemptRequest(pod, {})
@@ -219,9 +222,11 @@ def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
 
     The list is written with scores of 0, which are then overwritten in place. Each score must be a single digit.
     """
-    ends, starts = b',"Score":0}', b',{"Host":'
+    ends = b',"Score":0}'
+    starts = b',{"Host":'
     reply = bytearray().join((b'[{"Host":"', names.text.replace(b",", ends + starts), b'"', ends, b"]"))
-    first, grown = len(b'[{"Host":""') + ends.index(b"0"), len(ends + starts) - 1
+    first = len(b'[{"Host":""') + ends.index(b"0")
+    grown = len(ends + starts) - 1
     digits = names.starts + names.lengths + np.arange(first, first + grown * len(names), grown)
     np.frombuffer(reply, np.uint8)[digits] = scores + ord("0")
     return bytes(reply)
@@ -302,7 +307,8 @@ def _read_victims(victims: object) -> Victims | None:
     """Read one node's victims; return None if they cannot be echoed back unchanged."""
     if not isinstance(victims, dict):
         return None
-    pods, violations = victims.get("Pods") or [], victims.get("NumPDBViolations") or 0
+    pods = victims.get("Pods") or []
+    violations = victims.get("NumPDBViolations") or 0
     if not isinstance(pods, list) or type(violations) is not int:
         return None
     try:

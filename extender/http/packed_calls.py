@@ -60,7 +60,8 @@ def score_fullest(
     pod: Pod, names: IndexedNames, view: PlacementView, table: NodeTable
 ) -> tuple[Scores, str | None] | None:
     """Return the scores under `pack` and the node that they favour, or None if the names must be decoded."""
-    ranking, claimed = view.ratings.ranking, special_nodes(pod, view)
+    ranking = view.ratings.ranking
+    claimed = special_nodes(pod, view)
     known = table.ranked(names, ranking)
     if ranking is None or known is None or claimed is None or view.packing is None or pod.nominated_node:
         return None

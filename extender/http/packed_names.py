@@ -69,7 +69,8 @@ class IndexedNames(PackedNames):
 
     def __init__(self, text: bytes, data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> None:
         super().__init__(text, len(starts))
-        self.starts, self.lengths = starts, lengths
+        self.starts = starts
+        self.lengths = lengths
         self._data = data
         self.hashes = _hashes(data, starts, lengths)
 
@@ -160,7 +161,8 @@ class NodeTable:
     def rate(self, node: str, *, score: int | None, congested: bool) -> None:
         """Change the rating of one node."""
         if (row := self._row.get(node)) is not None:
-            self._scores[row], self._congested[row] = UNRATED if score is None else score, congested
+            self._scores[row] = UNRATED if score is None else score
+            self._congested[row] = congested
 
     def scores_of(self, names: IndexedNames, pod: Pod | None = None) -> Scores:
         """Return the score of each name, or `UNRATED`. If nodes are ranked, they are for `pod` without siblings."""
@@ -182,7 +184,8 @@ class NodeTable:
         The first marks the nodes that need an individual check, because they are in `special` or unknown. The second
         marks which of the remaining nodes are congested.
         """
-        rows, unknown = self._rows(names), len(self._row)
+        rows = self._rows(names)
+        unknown = len(self._row)
         marked = np.zeros(unknown + 1, np.bool_)
         marked[[unknown, *map(self._row.get, special, repeat(unknown))]] = True
         listed = marked.take(rows)

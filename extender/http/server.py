@@ -261,7 +261,8 @@ def _read_body(sock: socket.socket, start: bytes, length: int) -> tuple[bytes, b
 
     Return the whole body, and any bytes that were received after its end.
     """
-    parts, missing = [start], length - len(start)
+    parts = [start]
+    missing = length - len(start)
     while missing > 0:
         part = sock.recv(max(missing, _READ_SIZE))
         if not part:
@@ -302,7 +303,8 @@ class ExtenderServer(BaseApplication):
 
     def _bind_both_families(self) -> None:
         """Hand gunicorn a socket, since its own serve one family, or whatever the kernel's settings say."""
-        host, port = self._listening.host, self._listening.port
+        host = self._listening.host
+        port = self._listening.port
         try:
             self._bound = {"bind": f"fd://{listen(host, port).detach()}"}
         except OSError as error:

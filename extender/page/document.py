@@ -28,7 +28,8 @@ def render_document(title: str, recording: Mapping[str, Any] | None = None) -> s
 
     Its Content Security Policy allows only its own script and style, and no request to another host.
     """
-    script, style = "\n".join(map(_asset, (*_LIBRARIES, *_SCRIPTS))), _asset("page.css")
+    script = "\n".join(map(_asset, (*_LIBRARIES, *_SCRIPTS)))
+    style = _asset("page.css")
     connect = "'self'" if recording is None else "'none'"
     return Template(_asset("page.html")).substitute(
         title=html.escape(title),

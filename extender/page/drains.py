@@ -40,7 +40,8 @@ class HoldWatch:
 
     def describe(self, *, now: float) -> Json | None:
         """Return the open holds and a sentence on the ended ones, or why they are unknown. None if drains are off."""
-        policy, reflector = self._policy, self._reflector
+        policy = self._policy
+        reflector = self._reflector
         if not policy.drains.enabled:
             return None
         if reflector.problem or not reflector.synced:

@@ -74,11 +74,9 @@ class FrameReader:
     def frame(self, *, now: float, warnings: Iterable[str] = ()) -> Json:
         """Return the state at `now` (Unix seconds), with `warnings` to show above it."""
         memory = self.memory
-        compiled, report, slacks = (
-            memory.compiled_policies.current,
-            memory.reports.status,
-            memory.scores.readings.slacks,
-        )
+        compiled = memory.compiled_policies.current
+        report = memory.reports.status
+        slacks = memory.scores.readings.slacks
         policy = compiled.policy
         resources = sorted(policy.signals.resources)
         full_at = policy.signals.full_shares()
@@ -89,7 +87,8 @@ class FrameReader:
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
         objectives = self._objectives(records, now)
         slack = _lowest(workload["slack"] for workload in slacks.workloads)
-        mode, daily = report.last_run.get("mode", policy.eviction.mode), report.daily
+        mode = report.last_run.get("mode", policy.eviction.mode)
+        daily = report.daily
         return {
             "at": now,
             "balances": describe_usual_period(daily, now=now, observing=mode == "observe") if daily else [],

@@ -72,7 +72,8 @@ class LivePage:
         self._warnings = warnings
         self._html = render_document(title)
         self._lock = threading.Lock()
-        self._encoded, self._expires = b"", -math.inf
+        self._encoded = b""
+        self._expires = -math.inf
         self.routes = loopback_blueprint()
         self.routes.get("/")(self._document)
         self.routes.get("/frame")(self._frame)
@@ -90,7 +91,8 @@ class LivePage:
             return Response(self._encoded, mimetype="application/json")
 
     def _pods(self) -> Response:
-        by, value = request.args.get("by", ""), request.args.get("value", "")
+        by = request.args.get("by", "")
+        value = request.args.get("value", "")
         matches = _POD_FILTERS.get(by)
         if matches is None:
             return error_response(400, f"by: expected one of {', '.join(_POD_FILTERS)}, got {by!r}")

@@ -27,7 +27,8 @@ class ServiceDescriber:
     """Describes what the descheduler last reported about services, as of `now`."""
 
     def __init__(self, known: Tolerances, *, now: float) -> None:
-        self._known, self._now = known, now
+        self._known = known
+        self._now = now
         self._actions: dict[str, str] = {}
 
     def add_actions(self, policy: Policy, records: Iterable[EvictionRecord], last_run: Mapping[str, Any]) -> None:

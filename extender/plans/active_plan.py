@@ -85,7 +85,8 @@ class ActivePlan:
 
         A plan ends as soon as the slot stops naming it, even if the next plan cannot be activated.
         """
-        obeyed, heard = self.obeyed, self._heard
+        obeyed = self.obeyed
+        heard = self._heard
         named = obeyed is not None and heard is not None and heard.slot.plan_uid == obeyed.plan.uid
         return named and obeyed is not None and obeyed.plan.uid not in self.dropped and not self._silent(obeyed, now)
 

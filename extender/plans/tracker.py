@@ -222,7 +222,8 @@ class PlanTracker:
         """Expire plans, holds and claims."""
         self.review(now)
         with self._lock:
-            everybody, self._everybody = self._everybody, self.active_plan.holds_everybody(now)
+            everybody = self._everybody
+            self._everybody = self.active_plan.holds_everybody(now)
             if everybody and not self._everybody:
                 self._nudged.set()
             self._claiming.expire(now)
@@ -237,7 +238,8 @@ class PlanTracker:
             if obeyed is None or obeyed.plan.version != self.active_plan.version:
                 self._activate(obeyed)
                 return
-            installing, self.active_plan.obeyed = self._is_installing, obeyed
+            installing = self._is_installing
+            self.active_plan.obeyed = obeyed
             if installing and not self._is_installing:
                 self._nudged.set()
 

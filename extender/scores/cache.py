@@ -134,7 +134,8 @@ class NodeScoreCache:
 
     def expires(self) -> float:
         """Return when (Unix seconds) the next value becomes stale."""
-        history, known = self.readings.history, self._expiry
+        history = self.readings.history
+        known = self._expiry
         if known is None or known[0] is not history:  # a policy change replaces the history too
             known = self._expiry = history, next_expiry(history, stale_after=self._policy(history).signals.stale_after)
         return known[1]
@@ -168,10 +169,12 @@ class NodeScoreCache:
 
         That is its expected load, or that of a predecessor among its workload's `records` if this was busier.
         """
-        computed, standing = self._computed, self.standing(node)
+        computed = self._computed
+        standing = self.standing(node)
         if computed is None or standing is None or not standing.refusable:
             return False
-        added, nodes = computed.expected.shares(pod, workload_of(pod), node), computed.expected.nodes
+        added = computed.expected.shares(pod, workload_of(pod), node)
+        nodes = computed.expected.nodes
         for record in records:
             if record.counts and record.verification.landing is Landing.PENDING and node in nodes:
                 had = load_moved_to(nodes[node], record, nodes)
@@ -197,7 +200,8 @@ class NodeScoreCache:
         When many pods preempt, each is offered the same victims on up to 1,000 nodes. So a node's last option is used
         again until the next poll, unless one of its victims has changed.
         """
-        residents, computed = self._cache.residents(victims.uids), self._computed
+        residents = self._cache.residents(victims.uids)
+        computed = self._computed
         if computed is None or victims.priorities:
             return self._option(node, victims, residents, computed)
         last = computed.options.get(node)
@@ -299,7 +303,8 @@ class NodeScoreCache:
         fewer = self.ratings.below.keys() - ratings.below.keys()
         table = self.table if self.table.nodes == nodes else NodeTable(nodes)
         table.rate_all(ratings)
-        self.ratings, self.table = ratings, table
+        self.ratings = ratings
+        self.table = table
         fixed = ratings.scores if ratings.ranking is None else {}
         self.lines = dict(zip(fixed, starmap(score_line, fixed.items()), strict=True))
         if fewer:

@@ -131,7 +131,8 @@ class Poller:
 
     def poll(self) -> None:
         """Read all sources once and schedule the next poll."""
-        began, sources = self._clock.monotonic(), self.sources
+        began = self._clock.monotonic()
+        sources = self.sources
         history = sources.signals.latest(self._asks_at())
         slacks = NO_SLACKS if sources.slacks is None else sources.slacks.newest()
         if sources is not self.sources:
@@ -251,7 +252,8 @@ class SubprocessSignalReader:
         messages: list[object] = []
         try:
             if self._worker is None:
-                self._worker, self._sent = self._start_worker("extender.scores.reader_process"), {}
+                self._worker = self._start_worker("extender.scores.reader_process")
+                self._sent = {}
                 messages.append(dump(self._policy))
             nodes = dict(self._inventory().nodes)
             kept, timeout = (self._kept, START_UP_FACTOR * self._timeout) if messages else (None, self._timeout)
@@ -260,7 +262,8 @@ class SubprocessSignalReader:
         except OSError as error:
             self._close_worker()
             return self._nothing(at, f"the worker failed and will be restarted: {error}")
-        self._sent, self.rate_windows = nodes, history.rate_windows
+        self._sent = nodes
+        self.rate_windows = history.rate_windows
         return history
 
     def _nothing(self, at: float, cause: str) -> SignalHistory:

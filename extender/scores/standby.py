@@ -21,9 +21,11 @@ class Standby:
     """A replica rests while it is `spare` and has not been used of late."""
 
     def __init__(self, clock: Clock, *, spare: Callable[[], bool] = lambda: False) -> None:
-        self._clock, self._spare = clock, spare
+        self._clock = clock
+        self._spare = spare
         self._used_at = clock.monotonic()
-        self._roused, self._current = threading.Event(), threading.Event()
+        self._roused = threading.Event()
+        self._current = threading.Event()
         self._current.set()
 
     def rests(self) -> bool:
@@ -69,8 +71,11 @@ class SchedulerLease:
     def __init__(
         self, api: KubeApi, name: str, *, own_pod: tuple[str, str], clock: Clock, on_handover: Callable[[], None]
     ) -> None:
-        self._namespace, self._hosts = own_pod[0], {own_pod[1], socket.gethostname()}
-        self._name, self._clock, self._on_handover = name, clock, on_handover
+        self._namespace = own_pod[0]
+        self._hosts = {own_pod[1], socket.gethostname()}
+        self._name = name
+        self._clock = clock
+        self._on_handover = on_handover
         self._elsewhere_until = -math.inf
         select = {"fieldSelector": f"metadata.name={name}"}
         kind = WatchedKind(name="leases", path=leases_path(self._namespace), decode=_decode, key=by_name, select=select)

@@ -52,7 +52,8 @@ class PinTracker:
 
     def step(self, *, synced: bool, now: float) -> None:
         """Apply the queued changes. No node counts as pinned until the caches are synced. `now` is monotonic."""
-        compiled, cache = self._compiled_policies.current, self._cache
+        compiled = self._compiled_policies.current
+        cache = self._cache
         self._tracking = synced and compiled.policy.consolidates  # set before the cache is read, to miss no event
         if not self._tracking:
             self.index = self._shares = None
@@ -87,7 +88,8 @@ class PinTracker:
         if (index := self.index) is None:
             return None
         # The choices are read first, because `step` drops one only after the index has counted its pod.
-        workload, choices = workload_of(pod), self._choices.copy().items()
+        workload = workload_of(pod)
+        choices = self._choices.copy().items()
         expected_on = (one.node for uid, one in choices if workload_of(one.pod) == workload and uid != pod.uid)
         return index.gathering(pod, expected_on=expected_on)
 

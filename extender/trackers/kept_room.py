@@ -45,16 +45,20 @@ class RoomTracker:
 
     def step(self, *, synced: bool) -> None:
         """Update the reserved capacity in `kept`. Nothing is reserved until the pod and node caches are synced."""
-        policy, cache = self._compiled_policies.current.policy, self._cache
-        entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholders_keep_room
+        policy = self._compiled_policies.current.policy
+        cache = self._cache
+        entries = policy.plan.keep_room
+        placeholder_room = policy.eviction.placeholders_keep_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed
         if not self._tracking:
-            self._index, self.kept = None, _NO_ROOM
+            self._index = None
+            self.kept = _NO_ROOM
             return
         if (left_out := self._left_out()) is not self._without:
             self._nodes.extend(left_out.keys() ^ self._without.keys())
             self._without = left_out
-        index, terms = self._index, scheduler_node_terms(policy)
+        index = self._index
+        terms = scheduler_node_terms(policy)
         if index is None or (index.entries, index.placeholder_room, index.node_terms) != (
             entries,
             placeholder_room,

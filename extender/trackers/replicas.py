@@ -48,7 +48,8 @@ class ReplicaTracker:
             return False
         since = now - _REMEMBERED_FOR
         with self._lock:
-            first, bound = self._first.get(workload), self._bound.get(workload, ())
+            first = self._first.get(workload)
+            bound = self._bound.get(workload, ())
             if first is not None and first.uid != pod.uid and self._is_on_its_way(first, now):
                 return False
             if not bound and self._vacated_at.get(workload, since) <= since:

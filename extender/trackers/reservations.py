@@ -91,7 +91,8 @@ class ReservationTracker:
         """Note that a pod is the replacement that a reservation waits for. One `on_detour` has yet to be sent there."""
         with self._lock:
             if (entry := self._entries.get(reservation.record.name)) is not None:
-                entry.claimed_by, entry.on_detour = pod.uid, on_detour
+                entry.claimed_by = pod.uid
+                entry.on_detour = on_detour
 
     def known(self, *, now: float) -> list[str]:
         """Drop the reservations that have lapsed, and return the record names of the others."""

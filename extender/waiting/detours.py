@@ -52,7 +52,8 @@ class _Detour:
 
 def _wanted(pod: Pod, view: PlacementView, detour: _Detour) -> list[str]:
     """Return the nodes for which a nomination still holds."""
-    intended, node = intended_nodes(pod, view), detour.preferred
+    intended = intended_nodes(pod, view)
+    node = detour.preferred
     if node is None or view.planned or any(node in nodes for nodes in last_resorts(view)):
         return intended
     return intended or [node]
@@ -88,8 +89,11 @@ class DetourTracker:
         if not (is_sample or pod.uid in self._detours) or view.scope.exemption(pod) is not None:
             return None
         with self._lock:
-            detour, nominated = self._detours.get(pod.uid) or _Detour(until=now + _LONGEST), pod.nominated_node
-            awaited, detour.node, detour.refused = detour.node, None, None
+            detour = self._detours.get(pod.uid) or _Detour(until=now + _LONGEST)
+            nominated = pod.nominated_node
+            awaited = detour.node
+            detour.node = None
+            detour.refused = None
             if nominated is not None and nominated not in detour.nominated:
                 return None  # the pod has preempted
             # Nothing was preempted for our own nomination, so that node gets every check.
@@ -102,7 +106,8 @@ class DetourTracker:
             if detour.preferred is not None and [*names] != [detour.preferred]:
                 self._review_preference(pod, names, detour=detour, now=now)
             if is_sample and now < detour.until and self._skips(plain, names, view, detour=detour, awaited=awaited):
-                self._detours[pod.uid], detour.refused = detour, pod
+                self._detours[pod.uid] = detour
+                detour.refused = pod
                 # kube-scheduler would seek victims on the full nodes that it passed, unless these are refused too.
                 return FilterDecision(passed=[], refused={Reason.SAMPLE: [*{*names, *view.nodes}]})
         return decide_filter(plain, names, view, asked=nodes_judged(view, len(names)) if is_sample else None)

@@ -30,11 +30,21 @@ SOLVED_WITHIN: Final = 1.25
 
 # Keys of `evidence`. Candidates and records have a typed attribute for each.
 ACTION_KEYS: Final = {Action.RESTART: "action.restart", Action.CLEAN_UP: "action.cleanUp"}
-NODE_PREFIX, POD_PREFIX = "node.", "pod."
-OPTIONAL, SWAP, UNREADY, ATTEMPT = "optional", "swap", "unready", "restart.attempt"
-GRACE, PRESSURE, WORKING_SET = "grace", "pressure", "workingSet"
-GAIN, PRICE, OUTSTANDING = "overload.gain", "overload.price", "set.outstanding"
-DESTINATION, PREEMPTS, RESERVED_FOR = "destination.headroom", "destination.preemptsUpTo", "destination.reservedSeconds"
+NODE_PREFIX = "node."
+POD_PREFIX = "pod."
+OPTIONAL = "optional"
+SWAP = "swap"
+UNREADY = "unready"
+ATTEMPT = "restart.attempt"
+GRACE = "grace"
+PRESSURE = "pressure"
+WORKING_SET = "workingSet"
+GAIN = "overload.gain"
+PRICE = "overload.price"
+OUTSTANDING = "set.outstanding"
+DESTINATION = "destination.headroom"
+PREEMPTS = "destination.preemptsUpTo"
+RESERVED_FOR = "destination.reservedSeconds"
 
 
 def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:

@@ -136,7 +136,8 @@ def newest_samples(saturation: Saturation, k: int) -> Floats:
 def loads_of(saturation: Saturation, signals: Signals, population: PodPopulation) -> Floats:
     """Return the assumed load by resource and node, ordered as in `Saturation`; 0 for non-additive resources."""
     loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
-    pods, gone = tuple(population.pods), tuple(population.gone)
+    pods = tuple(population.pods)
+    gone = tuple(population.gone)
     for k, resource in enumerate(saturation.resources):
         signal = signals.resources[resource]
         if not signal.additive:
@@ -244,7 +245,8 @@ class LoadEstimator(ExpectedUse):
         rooms = self._rooms.get(node)
         if rooms is None:
             rooms = self._rooms[node] = self._rooms_on(node)
-        ratios, uses = self.ratios, dict.fromkeys(rooms, 0.0)
+        ratios = self.ratios
+        uses = dict.fromkeys(rooms, 0.0)
         for pod, workload in pods:
             amounts = pod.requests.amounts
             for resource in rooms:
@@ -464,7 +466,8 @@ def requested_by_workload(pods: Iterable[Pod]) -> Requested:
 
 def _by_full_name(readings: ResourceReadings, workloads: Collection[str]) -> ResourceReadings:
     """Return the readings with long workloads under their own names, and without rows that mix several."""
-    grid, past = readings.workload, readings.history
+    grid = readings.workload
+    past = readings.history
     if grid is None or not (full := full_names(workloads, measured=grid.row)):
         return readings
     kept = {name: row for row, measured in enumerate(grid.objects) if (name := full.get(measured, measured))}

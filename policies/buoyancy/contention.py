@@ -158,7 +158,8 @@ def without_departed(
             recorded[k, row] += _taken(share, part)
             peak[k, row] += _taken(np.ceil(share), part)
     for one in left:
-        at, scores = (saturation.resources.index(one.resource), saturation.row[one.node]), _since_first(one, saturation)
+        at = (saturation.resources.index(one.resource), saturation.row[one.node])
+        scores = _since_first(one, saturation)
         (measured if one.evicted else others)[at] += scores
         peak[at] += 0.0 if one.evicted else np.where(scores > 0, np.maximum.accumulate(scores), 0.0)
     taken = np.maximum(recorded, measured) + others
@@ -255,7 +256,8 @@ class NodeContention:
 
         The gate is the usage at which pressure starts to count.
         """
-        layer, row = self.saturation.resources.index(resource), self.saturation.row[node]
+        layer = self.saturation.resources.index(resource)
+        row = self.saturation.row[node]
         pressure = float(self.saturation.pressure[layer, row, -1])
         return pressure, float(self.scores[layer, row] - pressure - self.saturation.gates[layer])
 

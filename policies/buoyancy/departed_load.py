@@ -164,7 +164,8 @@ def split_by_grace(
     patience = patience_for(resource)
     slow = (one.pod for one in candidates if one.pod.grace_seconds > patience)
     most = min((move_cost(pod, policy) for pod in slow), default=None)
-    first, rest = list[Candidate](), list[Candidate]()
+    first = list[Candidate]()
+    rest = list[Candidate]()
     for one in candidates:
         preferred = most is None or (one.pod.grace_seconds <= patience and move_cost(one.pod, policy) <= most)
         (first if preferred else rest).append(one)

@@ -62,7 +62,8 @@ def present_load(scores: Floats, pressure: Floats, buoyancy: Buoyancy) -> Floats
     Pressure does not move with a pod, so it is left out. But a node that is oversubscribed because of it counts as
     being at the limit, or bursts that averages hide would never be worth a move.
     """
-    limit, hot = 1.0 - buoyancy.filter_below, 1.0 - buoyancy.deschedule_below
+    limit = 1.0 - buoyancy.filter_below
+    hot = 1.0 - buoyancy.deschedule_below
     return np.maximum(np.maximum(scores - pressure, 0.0), limit + np.minimum(scores - hot, 0.0))
 
 
@@ -159,7 +160,8 @@ def matters(nodes: NodeLoads, source: int, use: Floats) -> Flags:
     Any pod lowers the expected load above the limit by its own size, which can pay the price of a move. A small one
     must also shorten the time above the limit.
     """
-    load, share = nodes.load[source], use / nodes.capacity[source]
+    load = nodes.load[source]
+    share = use / nodes.capacity[source]
     shorter = time_over_limit(load - share, nodes.model) <= (1.0 - _NOTABLE_FALL) * time_over_limit(load, nodes.model)
     return np.asarray(shorter | (share[..., 0] >= SMALL_SHARE))
 

@@ -121,7 +121,8 @@ class ExpectedUse:
 
     def node_deviations(self, resource: str, nodes: Sequence[Sequence[str]]) -> Floats:
         """Return a row of deviations for each node, given as the workloads of its pods with one entry per pod."""
-        sums, table = np.zeros((len(nodes), HISTORY_POINTS)), self.replicas.get(resource, _NO_HISTORY)
+        sums = np.zeros((len(nodes), HISTORY_POINTS))
+        table = self.replicas.get(resource, _NO_HISTORY)
         for first in range(0, len(nodes) if table.row else 0, _NODES_AT_ONCE):
             some = nodes[first : first + _NODES_AT_ONCE]
             counts = np.fromiter(map(len, some), np.intp, len(some))

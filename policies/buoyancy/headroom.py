@@ -38,7 +38,8 @@ def lacks_headroom(
     """
     lacking = np.asarray(a=False)
     for name, score in scores.items():
-        more, less = added.get(name, 0.0), freed.get(name, 0.0) if freed else 0.0
+        more = added.get(name, 0.0)
+        less = freed.get(name, 0.0) if freed else 0.0
         short = below(spare_load(np.asarray(score + more - less), policy), 0.0)
         lacking = lacking | (short & (more > less) if only_rising else short)
         if name == MEMORY and less:
@@ -48,7 +49,8 @@ def lacks_headroom(
 
 def load_moved_to(target: Node, record: EvictionRecord, nodes: Mapping[str, Node]) -> dict[str, float]:
     """Return the measured load of an evicted pod as shares of another node."""
-    source, shares = nodes.get(record.node, target), {}
+    source = nodes.get(record.node, target)
+    shares = {}
     for name, score in record.pod_scores.items():
         ratio = capacity(source.allocatable, name) / capacity(target.allocatable, name)
         shares[name] = score * ratio if math.isfinite(ratio) else score
@@ -96,7 +98,8 @@ def move_effects(moves: BatchMoveScores, *, keep: float) -> BatchMoveEffects:
     after = {name: _after(moves, name) for name in moves.destinations}
     count = len(next(iter(after.values()), ()))
     uncountable = dict.fromkeys(after.keys() - moves.pod.keys(), UNCOUNTABLE_MARGIN)
-    fits, known = ~below(headroom_with(after, uncountable), keep), _known(moves, count)
+    fits = ~below(headroom_with(after, uncountable), keep)
+    known = _known(moves, count)
     headroom = np.nan_to_num(headroom_with(after, {}))
     return BatchMoveEffects(headroom=headroom, fits=fits & known, gains=known & _gains_by_node(moves, after, count))
 
@@ -120,7 +123,8 @@ def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: i
         if contested is None:
             return np.zeros(count, np.bool_)
         return np.asarray(below(contested, moves.source.get(moves.contested, math.nan)))
-    then, now = np.full(count, np.nan), np.full(count, np.nan)
+    then = np.full(count, np.nan)
+    now = np.full(count, np.nan)
     for name in moves.pod.keys() & moves.source.keys() & moves.destinations.keys():
         measured = np.isfinite(moves.destinations[name])
         source = moves.source[name]

@@ -50,7 +50,8 @@ class PodsToSize:
         candidates: Iterable[Pod], bound: Collection[Pod], cluster: Cluster, replacements: Collection[str]
     ) -> "PodsToSize":
         """Select the pods from `bound`. Of many young pods, `replacements` (UIDs) and the largest are taken."""
-        since, workload_of = cluster.now - _YOUNG_FOR, cluster.workload_of
+        since = cluster.now - _YOUNG_FOR
+        workload_of = cluster.workload_of
         young = heapq.nlargest(
             _MOST_YOUNG,
             (pod for pod in bound if pod.bound_at is not None and pod.bound_at > since),
@@ -127,7 +128,8 @@ def memory_outlook(
     origins: Mapping[str, EvictionRecord],
 ) -> MemoryOutlook:
     """Compare pods with their siblings and predecessors. `origins` holds each replacement's record by its UID."""
-    growing, rules = _growing(past), memory_rules(policy)
+    growing = _growing(past)
+    rules = memory_rules(policy)
 
     def describe(pod: Pod, size: float) -> PodMemory:
         others = (one for one in wanted.oldest.get(cluster.workload_of.get(pod.uid), ()) if one.uid != pod.uid)

@@ -261,7 +261,8 @@ def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
             proven.append(score)
     room = 1.0 - max(scores.values()) if scores else None
     verified_room = 1.0 - max(proven) if proven else None
-    slack, verified_slack = newest.slack.item(at), newest.verified_slack.item(at)
+    slack = newest.slack.item(at)
+    verified_slack = newest.verified_slack.item(at)
     by_filter = _least(verified_room, verified_slack if newest.include == "filter" else math.nan)
     by_score = _least(room, slack if newest.include != "off" else math.nan)
     return NodeStanding(

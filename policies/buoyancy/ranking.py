@@ -101,8 +101,11 @@ class RiskRanking:
         count = len(standings.nodes)
         self.row = standings.row
         self.layout = NodeLayout(standings.nodes, estimator.nodes)
-        self._standings, self._estimator, self._buoyancy = standings, estimator, buoyancy
-        self._model, self._tolerances = risk_model(buoyancy), tolerances
+        self._standings = standings
+        self._estimator = estimator
+        self._buoyancy = buoyancy
+        self._model = risk_model(buoyancy)
+        self._tolerances = tolerances
         self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
         self._resources = self._ranked_resources()
         ranked = {one.index for one in self._resources}
@@ -242,7 +245,8 @@ class RiskRanking:
 
     def describe(self, node: str, pod: Pod | None = None) -> Mapping[str, ExpectedLoad]:
         """Return a node's expected load by resource, with a new pod on it if one is given."""
-        row, found = self.row.get(node, -1), dict[str, ExpectedLoad]()
+        row = self.row.get(node, -1)
+        found = dict[str, ExpectedLoad]()
         for one in self._resources if self._ceilings[row] != UNRANKED else ():
             load = one.load[row] + (0.0 if pod is None else self._use(pod)[one.columns] / one.capacity[row])
             over = float(time_over_limit(load, self._model))
@@ -307,20 +311,26 @@ class RiskRanking:
 
     def _use(self, pod: Pod) -> NDArray[np.float32]:
         """Return the factor for each column of the weights: the pod's `expected_use` of each resource, and then 1."""
-        estimator, workload, use = self._estimator, workload_of(pod), [1.0] * self._weights.shape[1]
+        estimator = self._estimator
+        workload = workload_of(pod)
+        use = [1.0] * self._weights.shape[1]
         for one in self._resources:  # for so few numbers, lists are faster than arrays
-            now, least = estimator.present(pod, workload, one.name), one.least_use
+            now = estimator.present(pod, workload, one.name)
+            least = one.least_use
             changes = (0.0, *estimator.deviation(workload, one.name).tolist())
             use[one.columns] = [then if (then := now + change) > least else least for change in changes]
         return np.array(use, np.float32)
 
     def _ranked_resources(self) -> list[_Resource]:
-        estimator, nodes, found = self._estimator, self._standings.nodes, list[_Resource]()
+        estimator = self._estimator
+        nodes = self._standings.nodes
+        found = list[_Resource]()
         for index, name in enumerate(self._standings.resources):
             capacity = estimator.capacities(name) if estimator.signals.resources[name].additive else np.empty(0)
             if len(known := capacity[capacity > 0]):
                 columns = slice(len(found) * _SCENARIOS, (len(found) + 1) * _SCENARIOS)
-                least, load = _LEAST_SHARE * float(known.mean()), np.full((len(nodes), _SCENARIOS), math.nan)
+                least = _LEAST_SHARE * float(known.mean())
+                load = np.full((len(nodes), _SCENARIOS), math.nan)
                 peak = np.full(len(nodes), math.nan)
                 found.append(
                     _Resource(
@@ -337,11 +347,14 @@ class RiskRanking:
         return found
 
     def _fill(self, rows: slice, assumed: Floats, workloads: Sequence[Sequence[str]]) -> None:
-        standings, newest = self._standings, self._standings.newest
-        scores, known = with_load(newest.scores[:, rows], assumed), standings.full[rows]
+        standings = self._standings
+        newest = self._standings.newest
+        scores = with_load(newest.scores[:, rows], assumed)
+        known = standings.full[rows]
         weights = np.zeros((len(workloads), self._weights.shape[1]))
         for place, one in enumerate(self._resources):
-            capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
+            capacity = one.capacity[rows]
+            pressure = self._estimator.saturation.pressure[one.index, rows, -1]
             present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
             changes = self._estimator.node_deviations(one.name, workloads)
             if self._services is not None and one is self._cpu:  # limits are learned without pressure

@@ -22,7 +22,8 @@ DIGITS: Final = 9
 # `1 - 0.9` is 0.09999999999999998: without a tolerance, a node at R = 0.9 would be refused at a threshold of 0.1.
 TOLERANCE: Final = 1e-9
 # Use never exceeds 1, so alone it would never oversubscribe a node. With these, it does above 0.9.
-_WAITING_FROM, _WAITING_SLOPE = 0.85, 2.0
+_WAITING_FROM = 0.85
+_WAITING_SLOPE = 2.0
 
 Kind = TypeVar("Kind", bound=np.generic)
 
@@ -212,7 +213,8 @@ def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Seque
     Raises:
         ValueError: a grid does not cover the evaluation times; the message names the resource and both lengths.
     """
-    names, resources = tuple(nodes), tuple(sorted(signals.resources))
+    names = tuple(nodes)
+    resources = tuple(sorted(signals.resources))
     layers = [_layer(history, signals.resources[name], name=name, nodes=names) for name in resources]
     shape = (len(names), len(history.times))
     return Saturation(
@@ -240,7 +242,9 @@ def fresh_values(grid: Grid) -> Floats:
 def _layer(history: SignalHistory, signal: ResourceSignal, *, name: str, nodes: tuple[str, ...]) -> _Layer:
     readings = history.resources.get(name) or ResourceReadings(node=Grid.empty())
     use = _aligned(readings.node, nodes, times=history.times, what=f"{name}.node")
-    values, states, verified = use.values, use.states, readings.node.verified
+    values = use.values
+    states = use.states
+    verified = readings.node.verified
     lacking = np.zeros(values.shape, dtype=np.bool_)
     if signal.pressure is not None:
         grid = readings.pressure or Grid.empty()
@@ -292,9 +296,12 @@ def _aligned(grid: Grid, nodes: tuple[str, ...], *, times: Floats, what: str) ->
         return _Aligned(values=fresh, states=grid.states, newest_sample=times[-1] - grid.ages[:, -1])
     rows = np.fromiter((grid.row.get(name, -1) for name in nodes), dtype=np.intp, count=shape[0])
     absent = rows < 0
-    values, states = fresh[rows], grid.states[rows]
+    values = fresh[rows]
+    states = grid.states[rows]
     newest = times[-1] - grid.ages[rows, -1]
-    values[absent], states[absent], newest[absent] = np.nan, Freshness.MISSING, np.nan
+    values[absent] = np.nan
+    states[absent] = Freshness.MISSING
+    newest[absent] = np.nan
     return _Aligned(values=values, states=states, newest_sample=newest)
 
 

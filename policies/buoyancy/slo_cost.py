@@ -45,7 +45,8 @@ class ServiceCosts:
     """
 
     def __init__(self, known: Tolerances, nodes: Sequence[str], *, model: RiskModel, scenarios: int) -> None:
-        self._known, self._model = known, model
+        self._known = known
+        self._model = model
         limits = {name: known.node_limit([name]) for name, one in known.services.items() if one.tolerates is not None}
         # Workloads with the same limit are of one kind. Kind 0 has none.
         self._kind_limits = np.array([math.inf, *{round(limit, 2) for limit in limits.values()}])
@@ -66,7 +67,8 @@ class ServiceCosts:
 
     def fill(self, rows: slice, workloads: Sequence[Sequence[str]], *, use: Floats, capacity: Floats) -> None:
         """Set some nodes from the workload of each of their pods, and their expected use and capacity in cores."""
-        count, kinds = len(workloads), len(self._kind_limits)
+        count = len(workloads)
+        kinds = len(self._kind_limits)
         cells = np.repeat(kinds * np.arange(count), np.fromiter(map(len, workloads), np.intp, count))
         cells += np.fromiter(map(self._kinds.get, chain.from_iterable(workloads), repeat(0)), np.intp)
         pods = np.bincount(cells, minlength=count * kinds).reshape(count, kinds)
@@ -142,5 +144,6 @@ class ServiceCosts:
         at = ((load - SHARED_UP_TO) / _STEP).clip(0, len(_USES) - 2)
         whole = np.floor(at)
         cells = whole.astype(np.intp) + rows[:, None] * len(_USES)
-        low, high = self._tables.take(cells), self._tables.take(cells + 1)
+        low = self._tables.take(cells)
+        high = self._tables.take(cells + 1)
         return np.asarray((low + (at - whole) * (high - low)) @ self._chances, np.float32)

@@ -19,12 +19,16 @@ _STEP: Final = 0.05  # of use; the samples within one step are averaged
 _MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
 _FORGOTTEN: Final = 0.05
 _HALF_LIFE: Final = 12 * 3600.0  # seconds; yesterday's peak is still known today
-_USUAL_SLOPE, _STEEPEST = 1.5, 3.0  # measured for nginx, with honest CPU requests and with far too low ones
+# measured for nginx, with honest CPU requests and with far too low ones
+_USUAL_SLOPE = 1.5
+_STEEPEST = 3.0
 _WIDE: Final = 0.15  # of use; samples this far apart show a slope
 _FLAT: Final = 0.25  # a slope; from 30 to 70% of use, latency grows by a quarter
 _FULL: Final = 0.97
 _QUIETEST: Final = 0.2  # a service that needs a quieter node is not slowed by its neighbours
-_FASTEST, _SLOWEST = 0.25, 20.0  # times the objective; bounds what one sample can say
+# times the objective; bounds what one sample can say
+_FASTEST = 0.25
+_SLOWEST = 20.0
 
 
 def log_ratio(slack: float) -> float:
@@ -56,7 +60,8 @@ def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
     """Return the use at which the service begins to miss; None if it is unknown, or no node would be quiet enough."""
     if not (points := _rising(curve)):
         return None
-    first, last = points[0], points[-1]
+    first = points[0]
+    last = points[-1]
     if last.log_ratio <= 0:
         return _crossing(last, _slope_beyond(points))
     is_wide = last.use - first.use >= _WIDE

@@ -66,8 +66,10 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
     if (held := next(_obstacles(moves, context), None)) is not None:
         failure = next((one for one in _obstacles(moves, context) if one.rail in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
-    occupancy, replacements = context.new_occupancy(), context.replacements
-    today, chosen = context.new_occupancy(), list[Move]()
+    occupancy = context.new_occupancy()
+    replacements = context.replacements
+    today = context.new_occupancy()
+    chosen = list[Move]()
     first_refusal = None
     # Cluster Autoscaler drains a half-empty node by itself after a while, and would take single replicas down.
     for move in sorted(moves, key=lambda move: not move.surge_only):
@@ -77,7 +79,8 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
         if isinstance(answer, Refusal):
             first_refusal = first_refusal or answer
             continue
-        surge, replacement = answer.candidate.surge, replacements.of(answer.candidate.pod)
+        surge = answer.candidate.surge
+        replacement = replacements.of(answer.candidate.pod)
         arriving = beside_original(replacement) if surge else replacement
         refusal = why_infeasible(arriving, move.target, occupancy)
         if chosen and refusal is None:
@@ -104,7 +107,8 @@ def _obstacles(moves: Sequence[Move], context: EvictionContext) -> Iterator[Refu
 def seconds_needed(moves: Sequence[Move], context: EvictionContext) -> float:
     """Estimate how long outstanding moves take under the limits, counting the evictions that are in their windows."""
     context = under_consolidation(context)
-    candidates, eviction = [_candidate(move, context) for move in moves], context.policy.eviction
+    candidates = [_candidate(move, context) for move in moves]
+    eviction = context.policy.eviction
     if not candidates:
         return 0.0
     if not context.policy.plan.max_disruptions:
@@ -122,7 +126,8 @@ def _last_allowed(limit: Limit, candidates: Sequence[Candidate], context: Evicti
     """Return in how many seconds a limit allows the last of the evictions."""
     times: dict[LimitKey, list[float]] = {}
     for candidate in candidates:
-        most, key = sized_limit(limit, candidate, context).max, limit_key_of(candidate, limit, context)
+        most = sized_limit(limit, candidate, context).max
+        key = limit_key_of(candidate, limit, context)
         if not most:
             return math.inf
         if key not in times:

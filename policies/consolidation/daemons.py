@@ -63,7 +63,8 @@ class DaemonBudgets:
     """What DaemonSets' PDBs still allow as nodes go. No pod replaces theirs, so such a budget never recovers."""
 
     def __init__(self, context: EvictionContext, *, lifted: Container[str]) -> None:
-        self._context, self._lifted = context, lifted
+        self._context = context
+        self._lifted = lifted
         self._spent: Counter[str] = Counter()
 
     def spend(self, nodes: Iterable[str]) -> Iterator[str]:

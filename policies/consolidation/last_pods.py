@@ -36,7 +36,8 @@ def is_bayplan(pod: Pod, context: EvictionContext) -> bool:
 
 def is_only_observed(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's namespace could be in `enforce`, but is not. No node is then closed to have it drained."""
-    policy, namespace = context.policy, pod.namespace
+    policy = context.policy
+    namespace = pod.namespace
     if policy.enforce is None or context.observing or namespace == context.own_namespace:
         return False
     return not policy.lists(namespace) and barring_setting(policy, namespace) is None
@@ -72,7 +73,8 @@ def release_volumes(pod: Pod, ref: WorkloadRef | None) -> str | None:
 
 def _find_gaps(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> Iterator[DrainObstacle]:
     """Rely only on a PDB: a held drain passes at its deadline, or if the webhook fails."""
-    workload, pdbs = None if ref is None else context.cluster.workloads.get(ref), context.view.pdbs_of(pod)
+    workload = None if ref is None else context.cluster.workloads.get(ref)
+    pdbs = context.view.pdbs_of(pod)
     if workload is None or (workload.wanted or 0) <= 1:
         scales = workload and workload.strategy and not (pod.claims or runs_alone(pod, workload, context.cluster))
         zoned = context.policy.plan.consolidation.keep_zones and ZONE in context.cluster.nodes[pod.node or ""].labels
@@ -89,7 +91,9 @@ def _find_gaps(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> I
 
 def _may_lose_zone(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> bool:
     """Return whether one of a workload's zones depends on a pod's node, and kube-scheduler is not told to mind."""
-    soft, hard, nodes = preferences_of(pod), pod.constraints, context.cluster.nodes
+    soft = preferences_of(pod)
+    hard = pod.constraints
+    nodes = context.cluster.nodes
     apart = (*hard.anti_affinity, *(term for weight, term in soft.pods if weight < 0))
     if ZONE in {*(one.topology_key for one in (*hard.spread, *soft.spread)), *(one.topology_key for one in apart)}:
         return False

@@ -89,7 +89,8 @@ def why_out_of_service(node: Node, context: EvictionContext, *, closed: bool) ->
 
 def why_not_yet(node: Node, context: EvictionContext) -> Stay | None:
     """Return why a node must not be closed for a while, or None."""
-    age, least = ready_for(node, context.now), context.policy.plan.eviction.min_pod_age
+    age = ready_for(node, context.now)
+    least = context.policy.plan.eviction.min_pod_age
     if age < least:
         message = f"it has been Ready for {format_duration(age)}; plan.eviction.minPodAge is {format_duration(least)}"
         return Stay(reason=StayReason.NEW, message=message)

@@ -113,7 +113,8 @@ class PinFinder:
 
     def pins_of_drain(self, pod: Pod) -> Iterator[Pin]:
         """Yield all that keeps a pod from being left to a drain. No autoscaler starts one against a PDB."""
-        context, candidate = self._context, as_candidate(pod)
+        context = self._context
+        candidate = as_candidate(pod)
         for rail in _ASKED:
             if rail.name not in IGNORED_BY_DRAINS | _ABOUT_GAPS and (refusal := rail.check(candidate, context)):
                 yield pin_by(pod, refusal, lasting=rail.duration_for(candidate, context) is RefusalDuration.LASTING)
@@ -160,7 +161,8 @@ class PinFinder:
 
     def pins_of_move(self, pod: Pod) -> Iterator[Pin]:
         """Yield all that keeps Bayplan from moving a pod."""
-        context, candidate = self._context, as_candidate(pod)
+        context = self._context
+        candidate = as_candidate(pod)
         yield from self._pins_by(_ASKED, candidate)
         yield from self._pins_of_namespace(pod)
         if context.records or self._resting:

@@ -34,14 +34,17 @@ def why_not_quiet(context: EvictionContext, remembered: Mapping[str, float]) -> 
 
 def unquiet_nodes(context: EvictionContext, remembered: Collection[Trouble]) -> dict[str, str]:
     """Return why each node may not be closed yet. `remembered` has the troubles that left no trace in the cluster."""
-    cluster, quiet_for = context.cluster, context.policy.plan.consolidation.quiet_for
+    cluster = context.cluster
+    quiet_for = context.policy.plan.consolidation.quiet_for
     for node in cluster.nodes.values():
-        at, cause = opened_at(node), node.annotations.get(OPENED_BECAUSE, "")
+        at = opened_at(node)
+        cause = node.annotations.get(OPENED_BECAUSE, "")
         if at is not None and cause in CLUSTER_RESTS and (left := at + CLUSTER_RESTS[cause] - context.now) > 0:
             why = f"{node.name} was opened again ({cause}), so no node is closed for another {format_duration(left)}"
             return dict.fromkeys(cluster.nodes, why)
     occupancy = context.new_occupancy()
-    found, quiet = dict[str, str](), occupancy.rows.where(lambda _: True)
+    found = dict[str, str]()
+    quiet = occupancy.rows.where(lambda _: True)
     for what, at, pods in sorted((*_in_cluster(context, remembered, occupancy), *remembered), key=lambda one: -one.at):
         if (age := max(0.0, context.now - at)) >= quiet_for or not quiet.any():
             break

@@ -27,7 +27,8 @@ class Remedies:
     """Finds the narrowest changes that lift pins. The context comes from `under_consolidation`."""
 
     def __init__(self, context: EvictionContext) -> None:
-        self._context, self._finder = context, PinFinder(context, resting={})
+        self._context = context
+        self._finder = PinFinder(context, resting={})
 
     def of(self, pod: Pod) -> Remedy | None:
         """Return what lifts all lasting pins of a pod, or None if one of them has no safe remedy."""
@@ -37,7 +38,8 @@ class Remedies:
         if not all(pin.lasting or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
             return None
         pins = {pin.rail: pin for pin in found if pin.lasting}
-        drainable, grace = not IGNORED_BY_DRAINS.isdisjoint(pins), 0.0
+        drainable = not IGNORED_BY_DRAINS.isdisjoint(pins)
+        grace = 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
             grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
         if pins.keys() & {stateful.DATA_STORE, workload_rails.GATEWAY} and _would_surge(pod, self._context):
@@ -45,14 +47,17 @@ class Remedies:
             pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
         lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
         if by_drain := None in lines and drainable:
-            lines, grace = [*self._for_drain(pod)], 0.0
+            lines = [*self._for_drain(pod)]
+            grace = 0.0
         if None in lines or not (lines or grace):
             return None
         return Remedy(changes=tuple(filter(None, lines)), max_grace=grace, by_drain=by_drain)
 
     def _for_daemon(self, pod: Pod) -> Remedy | None:
-        candidate, ref = as_candidate(pod), self._context.cluster.workload_of.get(pod.uid)
-        veto, budget = self._finder.veto_of_daemon(candidate), pin_by_pdb(candidate, self._context)
+        candidate = as_candidate(pod)
+        ref = self._context.cluster.workload_of.get(pod.uid)
+        veto = self._finder.veto_of_daemon(candidate)
+        budget = pin_by_pdb(candidate, self._context)
         if pod.static or ref is None or not all(pin.lasting for pin in (veto, budget) if pin):
             return None
         changes = [f"if {ref} can do without it, remove the annotation {DO_NOT_DISRUPT}"] if veto else []
@@ -95,13 +100,15 @@ class Remedies:
         return not context.policy.lists(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(pod)
 
     def _lacks_label(self, pod: Pod) -> bool:
-        policy, cluster = self._context.policy, self._context.cluster
+        policy = self._context.policy
+        cluster = self._context.cluster
         unlabelled = ENROLL not in cluster.namespace_labels.get(pod.namespace, {}) and not opts_out(pod, cluster)
         scope = PodScope.under(policy, self._context.own_namespace, cluster)
         return (policy.enrols or policy.steers_by_webhook) and unlabelled and scope.only_scheduler_differs(pod)
 
     def _for_surge(self, pod: Pod, ref: WorkloadRef) -> list[str | None]:
-        enable, probe = "set eviction.surge.enabled to true", f"give {ref} a readiness probe"
+        enable = "set eviction.surge.enabled to true"
+        probe = f"give {ref} a readiness probe"
         return [*steps_to_surge(self._context, partial(_would_surge, pod), enable=enable, probe=probe)]
 
 

@@ -37,7 +37,8 @@ class Opening:
 
 def why_abandoned(node: Node, *, namespace: str, now: float) -> Opening | None:
     """Return why a node that this process did not close is opened, or None while another installation holds it."""
-    by, until = closed_by(node), closed_until(node)
+    by = closed_by(node)
+    until = closed_until(node)
     if by.partition("/")[0] not in {namespace, ""} and until is not None and now < until + _FOREIGN_GRACE:
         return None
     if not is_closed(node):

@@ -44,7 +44,9 @@ def _as_if_open(pod: Pod) -> Pod:
 
 def find_pools(context: EvictionContext, occupancy: Occupancy, *, among: Mask) -> list[Pool]:
     """Return the distinct pools of the running workloads, the largest first. Pools may overlap."""
-    cluster, pools, known = context.cluster, dict[bytes, Pool](), dict[object, Pool]()
+    cluster = context.cluster
+    pools = dict[bytes, Pool]()
+    known = dict[object, Pool]()
     for pod in cluster.pods.values():
         if pod.node is None or goes_with_node(pod):
             continue
@@ -76,7 +78,8 @@ def largest_extra_pods(
 
     If `before` is given, the pod must have fitted in that room too.
     """
-    found, nodes = dict[Resources, str](), pool.nodes & among
+    found = dict[Resources, str]()
+    nodes = pool.nodes & among
     for name in free:
         for requests in sorted(pool.extra_pods, key=lambda requests: (-requests[name], -requests[CPU])):
             if all((fitting_nodes(requests, room) & nodes).any() for room in (free, before or free)):
@@ -94,7 +97,8 @@ def free_room(context: EvictionContext) -> FreeRoom:
 
 def pods_without_node(context: EvictionContext, out_of_service: Iterable[str]) -> list[Pod]:
     """Return the pods that will need a node, largest first: pending ones, and those of nodes that are going away."""
-    cluster, view = context.cluster, context.view
+    cluster = context.cluster
+    view = context.view
     pending = (pod for pod in view.pods_on.get(None, ()) if not pod.gated and not pod.terminating)
     drained = (pod for node in out_of_service if node not in view.left_out for pod in view.pods_on.get(node, ()))
     recreated = (pod for pod in drained if pod.uid in cluster.workload_of and not is_leaving(pod, context))

@@ -35,7 +35,8 @@ def _successor_name(name: str) -> str:
 
 def _successor(node: Node) -> Node:
     """Change every label that names the node, since local volumes are bound by such labels."""
-    name, own = _successor_name(node.name), {node.name, node.labels.get("kubernetes.io/hostname")}
+    name = _successor_name(node.name)
+    own = {node.name, node.labels.get("kubernetes.io/hostname")}
     labels = {key: name if value in own else value for key, value in node.labels.items()}
     taints = tuple(one for one in node.taints if not (belongs_to_drain(one.key) or is_temporary(one.key)))
     return replace(node, name=name, labels=labels, taints=taints, cordoned=False, ready=True, terminating=False)

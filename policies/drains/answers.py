@@ -102,7 +102,8 @@ def _find_stranded(pod: Pod, drainer: Drainer | None, context: EvictionContext, 
 
 
 def _identify(request: EvictionRequest, context: EvictionContext, surroundings: Surroundings) -> Drainer:
-    node, settings = surroundings.node(), context.policy.drains
+    node = surroundings.node()
+    settings = context.policy.drains
     return (
         identify_drainer(request.caller, node, settings, cordoned_by=surroundings.cordoned_by())
         if node

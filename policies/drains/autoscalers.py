@@ -49,7 +49,8 @@ def _format_veto(pod: Pod, *, until: float) -> str | None:
 
 def shorter_veto(pod: Pod, *, until: float) -> str | None:
     """Return the new value for Bayplan's own veto on a pod, if that lasts beyond `until`."""
-    old, new = pod.annotations.get(DO_NOT_DISRUPT, ""), _format_veto(pod, until=until)
+    old = pod.annotations.get(DO_NOT_DISRUPT, "")
+    new = _format_veto(pod, until=until)
     seconds = old.removesuffix(OWN_DURATION)
     if new is None or pod.detached is None or seconds == old or not seconds.isdecimal():
         return None
@@ -61,7 +62,9 @@ def why_looping(hold: EvictionHold, pod: Pod, others: Iterable[EvictionHold], co
     if hold.drainer is not Drainer.KARPENTER or not is_evictable(pod, context):
         return None
     drained = (one for one in others if one.drainer is Drainer.KARPENTER and one.phase is HoldPhase.DONE)
-    since, until = context.now - _LOOP_WITHIN, (pod.created_at or 0.0) + 1  # creation times are whole seconds
+    # creation times are whole seconds
+    since = context.now - _LOOP_WITHIN
+    until = (pod.created_at or 0.0) + 1
     nodes = {one.node for one in drained if since <= one.requested_at < until and not one.observed}
     if len(nodes) < _LOOP_ROUNDS:
         return None

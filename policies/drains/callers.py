@@ -104,7 +104,8 @@ def why_impatient(new: EvictionHold, drainer: Drainer, surroundings: Surrounding
 
 def _why_in_turns(new: EvictionHold, drainer: Drainer, surroundings: Surroundings, settings: Drains) -> str | None:
     """Describe a caller that asks for a pod only after a held one has left."""
-    caller, now = new.caller, new.requested_at
+    caller = new.caller
+    now = new.requested_at
     earlier = sorted(surroundings.holds_on(new.node), key=lambda one: one.requested_at)
     if not earlier:
         return None

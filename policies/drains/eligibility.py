@@ -86,7 +86,8 @@ def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
 
 def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
     """Name a PDB that would let another workload's pod go for this pod's replacement. It needs all of the replicas."""
-    view, ref = context.view, context.cluster.workload_of.get(pod.uid)
+    view = context.view
+    ref = context.cluster.workload_of.get(pod.uid)
 
     def count_serving() -> int:
         return sum(one.ready and not one.terminating for one in view.pods_in(ref))
@@ -142,7 +143,8 @@ def can_be_spared(pod: Pod, context: EvictionContext, *, leaving: Container[str]
 
     `leaving` has the UIDs of all pods whose eviction is asked for.
     """
-    nodes, others = context.cluster.nodes, (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving)
+    nodes = context.cluster.nodes
+    others = (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving)
     served = any(keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in others)
     return served and is_evictable(pod, context)
 
@@ -167,7 +169,8 @@ def needs_own_node(pod: Pod) -> bool:
 
 
 def _exclusive_topologies(pod: Pod) -> list[str]:
-    labels, terms = detached_labels(pod), pod.constraints.anti_affinity
+    labels = detached_labels(pod)
+    terms = pod.constraints.anti_affinity
     return [term.topology_key for term in terms if term.selector is not None and term.selector.matches(labels)]
 
 

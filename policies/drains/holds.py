@@ -101,7 +101,8 @@ def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> l
 
     A caller that limits itself for each ReplicaSet, as VPA does, counts them again only once they are given back.
     """
-    new, namespace = context.cluster.pods.get(hold.replacement_uid or ""), context.own_namespace
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    namespace = context.own_namespace
     if hold.drainer is not Drainer.UNKNOWN or not is_detached_for_drain(pod, namespace) or (new and new.ready):
         return []
     one_by_one = any((pdb.disruptions_allowed or 0) <= 1 for pdb in context.view.pdbs_of(pod))
@@ -242,7 +243,8 @@ def _is_tried_again(hold: EvictionHold, pod: Pod, context: EvictionContext) -> b
 def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
     """Yield why waiting for the replacement is in vain."""
     context = state.context
-    new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    workload = _workload(hold, context)
     if new is None:
         # If a PDB refuses the eviction anyway, keep waiting: the ReplicaSet may yet create the pod.
         if state.failure and eligibility.is_evictable(pod, context):
@@ -344,7 +346,8 @@ def _longest_gap(hold: EvictionHold, context: EvictionContext) -> float:
 def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[PassCause | None, str]:
     if hold.observed:
         return PassCause.OBSERVING, _why_only_observed(hold, context)
-    new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    workload = _workload(hold, context)
     whole = workload is not None and len(context.view.ready_in(workload.ref)) >= (workload.wanted or 0)
     if (new is not None and new.ready) or (whole and hold.phase in {HoldPhase.SURGING, HoldPhase.LANDED}):
         return None, "its replacement was Ready first"
@@ -365,7 +368,8 @@ def _cause_of_going_early(hold: EvictionHold, context: EvictionContext) -> _Reas
             PassCause.FAILED,
             "the caller stopped at the first refusal; if it can wait, add it to drains.patientCallers",
         )
-    nodes, pods = context.cluster.nodes, context.view.pods_in(hold.workload)
+    nodes = context.cluster.nodes
+    pods = context.view.pods_in(hold.workload)
     serving = (
         eligibility.keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in pods
     )

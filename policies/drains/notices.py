@@ -11,7 +11,9 @@ from policies.values.drains import Drainer
 from policies.values.pods import Pod
 from policies.values.workload_kinds import traits_of
 
-_LONG, _SHORT = 120.0, 30.0  # seconds of notice: on AWS, and on Azure and Google Cloud
+# seconds of notice: on AWS, and on Azure and Google Cloud
+_LONG = 120.0
+_SHORT = 30.0
 _HANDLER_TAINTS: Final = "aws-node-termination-handler/"
 _NOTICE_TAINTS: Final = {
     "aws-node-termination-handler/spot-itn": _LONG,
@@ -86,7 +88,8 @@ def shutdown_time(grace: float, neighbours: Iterable[Pod], node: Node, drainer: 
     if drainer is not Drainer.KARPENTER:
         return max([grace, *(one.grace_seconds for one in running if not traits_of(one.owner).per_node)])
     # Karpenter evicts daemons and critical pods in later turns, each once the last has ended.
-    turns, removal = {(False, False): grace}, tuple(one for one in node.taints if one.key in REMOVAL_TAINTS)
+    turns = {(False, False): grace}
+    removal = tuple(one for one in node.taints if one.key in REMOVAL_TAINTS)
     for one in running:
         turn = one.priority_class in SYSTEM_CRITICAL, traits_of(one.owner).per_node
         if any(turn) and not tolerated(removal, one.constraints.tolerations):

@@ -167,18 +167,21 @@ class DrainPreviewer:
     def _may_lose_quorum(self, pod: Pod) -> bool:
         if not (pod.data_store and is_stateful(pod)):
             return False
-        here, total = self._count_serving(pod)[pod.node], self._count_serving(pod).total()
+        here = self._count_serving(pod)[pod.node]
+        total = self._count_serving(pod).total()
         return here > 1 and 2 * here >= total and not self._leaves_in_turns(pod)
 
     def _predict_surge(self, found: PodPreview) -> PodPreview:
-        pod, settings = found.pod, self._context.policy.drains
+        pod = found.pod
+        settings = self._context.policy.drains
         node = self._context.cluster.nodes.get(pod.node or "")
         longest = longest_hold(Drainer.KUBECTL, node, settings)
         if eligibility.is_evictable(pod, self._context):
             longest = min(longest, spare_time(node, Drainer.KUBECTL, shutdown=pod.grace_seconds))
         if not longest:
             return found.without_surge("no surge: the pod needs a spot node's whole notice to shut down")
-        start, deadline = self._estimate_start(pod), format_duration(longest)
+        start = self._estimate_start(pod)
+        deadline = format_duration(longest)
         took = f"it took {format_duration(start)} to start"
         if start > longest:
             return found.without_surge(f"{took}, and the deadline is {deadline}")
@@ -206,7 +209,8 @@ class DrainPreviewer:
         return self._context.view.memo(may_grow, find)
 
     def _why_short_of_room(self, pod: Pod) -> str | None:
-        view, node = self._context.view, pod.node or ""
+        view = self._context.view
+        node = pod.node or ""
         noticed = math.isfinite(notice_of(view.cluster.nodes.get(node), Drainer.KUBECTL))
         fixed = why_room_stays_short(
             Drainer.KUBECTL, self._context.policy.drains, noticed=noticed, is_growing=self._is_growing
@@ -214,7 +218,8 @@ class DrainPreviewer:
         return f"{SHORT_OF_ROOM}, and {fixed}" if fixed and self._is_rival(pod) else None
 
     def _why_hurried(self, pod: Pod) -> str | None:
-        context, node = self._context, self._context.cluster.nodes.get(pod.node or "")
+        context = self._context
+        node = self._context.cluster.nodes.get(pod.node or "")
         if self._occupancy is None or node is None or is_doomed(node) or not eligibility.is_evictable(pod, context):
             return None
         if node.name not in self._stranded:
@@ -238,7 +243,8 @@ class DrainPreviewer:
         return bool(leaves) and not self._fits_elsewhere(pod, surging=False)
 
     def _is_rival(self, pod: Pod) -> bool:
-        view, node = self._context.view, pod.node or ""
+        view = self._context.view
+        node = pod.node or ""
         if self._occupancy is None or self._added:
             return False
 
@@ -278,7 +284,8 @@ class DrainPreviewer:
             return not any(one.node is None and one.unschedulable_since for one in siblings)
         if self._occupancy is None:
             return True
-        new, node = self._context.replacements.of(pod), pod.node or ""
+        new = self._context.replacements.of(pod)
+        node = pod.node or ""
         sees_old = surging and (new.constraints.spread or new.constraints.anti_affinity)
         # `beside_original` leaves out the constraints that do not see the old pod, so both forms must fit.
         forms = (new, beside_original(new)) if sees_old else (new,)

@@ -31,7 +31,8 @@ class OpenRoom:
         self._nodes = [one for one in nodes if one.ready and not is_draining(one)]
         self._names = np.array([one.name for one in self._nodes], dtype=str)
         sizes = [[one.allocatable[kind] for kind in (CPU, MEMORY, "pods")] for one in self._nodes]
-        self._sizes, self._used_on = np.array(sizes, dtype=float), used_on
+        self._sizes = np.array(sizes, dtype=float)
+        self._used_on = used_on
         self._masks: dict[object, Mask] = {}
         self.recount()
 
@@ -48,7 +49,8 @@ class OpenRoom:
         """
         moving, others = self._line_up(filter(_gets_replacement, pods))
         left = self._free.copy()
-        fits, place = partial(self._fits, among=others), partial(self._place, room=left, among=others)
+        fits = partial(self._fits, among=others)
+        place = partial(self._place, room=left, among=others)
         unplaced = [one for one in moving if not place(one)]
         pushing = {one.uid for one in moving if unplaced and preempts_others(one) and not fits(one, left).any()}
         if not any(fits(one, self._free).any() for one in unplaced):
@@ -61,7 +63,8 @@ class OpenRoom:
 
     def find_unplaced(self, pods: Iterable[Pod]) -> list[Pod]:
         """Pack pods likewise, and return those that are left over."""
-        (moving, others), left = self._line_up(pods), self._free.copy()
+        (moving, others) = self._line_up(pods)
+        left = self._free.copy()
         return [one for one in moving if not self._place(one, left, among=others)]
 
     def _line_up(self, pods: Iterable[Pod]) -> tuple[list[Pod], Mask]:

@@ -28,7 +28,8 @@ def is_replica(pod: Pod) -> bool:
 
 def is_sure_to_be_replaced(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a new pod will follow this one. An unknown controller may run tasks, as a CI system does."""
-    kind, workload = traits_of(pod.owner), _workload_of(pod, context)
+    kind = traits_of(pod.owner)
+    workload = _workload_of(pod, context)
     return kind.ordered or (kind.replaces_at_once and workload is not None and bool(workload.wanted))
 
 

@@ -51,7 +51,8 @@ def is_no_better(record: EvictionRecord) -> bool:
 
     A move for an objective must have brought the service within it. Without slack, `soft-slo` goes by headroom.
     """
-    before, after = record.verification.before, record.verification.after
+    before = record.verification.before
+    after = record.verification.after
     if _is_for_objective(record) and ("slack" in after or record.for_services):
         return "slack" in after and not _is_cured(record)
     both = before.keys() & after.keys()
@@ -64,7 +65,8 @@ def _is_for_objective(record: EvictionRecord) -> bool:
 
 def _is_cured(record: EvictionRecord) -> bool:
     """Return whether the service is within its objective. If it was moved ahead of a miss, it must have gained."""
-    before, after = record.verification.before["slack"], record.verification.after.get("slack", -math.inf)
+    before = record.verification.before["slack"]
+    after = record.verification.after.get("slack", -math.inf)
     return after >= 0 if before < 0 else after > before + _MIN_IMPROVEMENT
 
 
@@ -220,7 +222,8 @@ def _with_sample(record: EvictionRecord, sample: Mapping[str, float], *, now: fl
 def _verdict(record: EvictionRecord, benefit: Benefit, policy: Policy) -> Verdict:
     if _has_cut_overload(benefit) and not _is_for_objective(record):
         return Verdict.HELPED
-    before, after = record.verification.before, record.verification.after
+    before = record.verification.before
+    after = record.verification.after
     for_objective = "slack" in before and (
         before["slack"] < 0 or before.get("headroom", math.inf) >= policy.buoyancy.deschedule_below
     )
@@ -240,7 +243,8 @@ def _overload_removed(
     one plan only help together, and share their amount equally. A source that is still nearly full gives the little
     that was freed to the pods that wait, so it has gained nothing. Memory is not handed on like that.
     """
-    loads, found = dict(use.nodes), dict[str, float]()
+    loads = dict(use.nodes)
+    found = dict[str, float]()
     full_from = max(1.0 - policy.buoyancy.filter_below, 1.0 - SMALL_SHARE)
     for group in _together(moves):
         before = {record.node: loads.get(record.node, math.nan) for record in group}
@@ -280,7 +284,8 @@ def _undo(
     policy: Policy,
 ) -> float | None:
     """Put a pod's use back on its source in `loads`. Return the rise in overload, or None if a value is unknown."""
-    source, target = record.node, record.verification.node or ""
+    source = record.node
+    target = record.verification.node or ""
     taken = pods.get(record.verification.replacement_uid or "")
     if taken is None or source not in loads or target not in loads:
         return None

@@ -67,7 +67,8 @@ def check_relief(
     If the victim is too small by itself, the load of smaller pods that could be evicted after it counts too. `check`
     says whether such a pod could be evicted. Without a `forecast`, those pods are assumed to fit on other nodes.
     """
-    candidate, gain = victim.candidate, victim.candidate.gain
+    candidate = victim.candidate
+    gain = victim.candidate.gain
     shortfall = gain.shortfall(candidate, forecast) if forecast and isinstance(gain, OverloadGain) else None
     if shortfall is not None:  # the pods that wait take up the little that it frees, so pressure does not fall either
         overload = replace(overload, needed=max(overload.needed, shortfall), leverage=1.0)
@@ -75,10 +76,13 @@ def check_relief(
         return victim
     if not overload.additive:
         return _refusal(_too_small(candidate, overload), overload, check)
-    needed, own = _still_needed(candidate, overload, context), overload.relief(candidate)
-    closed, count = 0.0, 0
+    needed = _still_needed(candidate, overload, context)
+    own = overload.relief(candidate)
+    closed = 0.0
+    count = 0
     for member in _members(victim, overload, context, check=check, forecast=forecast):
-        closed, count = closed + overload.relief(member), count + 1
+        closed = closed + overload.relief(member)
+        count = count + 1
         if not below(closed, needed):
             return _in_set(victim, count=count, outstanding=needed - own)
     who = f"the {count} pods that can be evicted within an hour" if count > 1 else f"evicting {candidate.pod}"
@@ -126,7 +130,8 @@ def _members(
     forecast: ClusterForecast | None,
 ) -> Iterator[Candidate]:
     """Yield a victim and the pods that could be evicted after it, largest first."""
-    allowance, room = _Allowance(context), _SharedRoom(forecast, overload.resource)
+    allowance = _Allowance(context)
+    room = _SharedRoom(forecast, overload.resource)
     allowance.use(first.candidate)
     room.take(first)
     yield first.candidate
@@ -150,7 +155,8 @@ class _Allowance:
         self._members: list[Candidate] = []
 
     def covers(self, candidate: Candidate) -> bool:
-        context, eviction = self._context, self._context.policy.eviction
+        context = self._context
+        eviction = self._context.policy.eviction
         siblings = sum(context.ref(member) == context.ref(candidate) for member in self._members)
         if siblings * eviction.cool_down.initial >= SET_WITHIN:
             return False
@@ -178,12 +184,14 @@ class _SharedRoom:
 
     def take(self, victim: Victim) -> bool:
         """Add a victim to its first destination that still has room for it; return False if none has."""
-        forecast, candidate = self._forecast, victim.candidate
+        forecast = self._forecast
+        candidate = victim.candidate
         if forecast is None or forecast.context.policy.eviction.destination == "off":
             return True
         occupancy = forecast.occupancy if candidate.preempts_up_to is None else forecast.vacated
         requests = forecast.replacements.of(candidate.pod).requests.without(occupancy.ignored).amounts
-        scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]
+        scores = forecast.scores[self._resource]
+        ratios = forecast.moves(candidate).ratios[self._resource]
         for row in map(occupancy.rows.row.__getitem__, victim.alternatives):
             load = self._load.get(row, 0.0) + candidate.scores[self._resource] * float(ratios[row])
             wanted = (name for name, amount in requests.items() if amount > 0)

@@ -31,7 +31,8 @@ class VictimIndex:
     """Lookups into the victims of a cycle, so that a rail does not take longer with each victim."""
 
     def __init__(self, victims: tuple[Victim, ...], cluster: Cluster) -> None:
-        self.victims, self.cluster = victims, cluster
+        self.victims = victims
+        self.cluster = cluster
 
     @cached_property
     def uids(self) -> frozenset[str]:
@@ -133,7 +134,9 @@ class EvictionContext:
     @property
     def scope(self) -> PodScope:
         """The pods that may move. While observing, every namespace is taken to be in `enforce`."""
-        policy, own, observing = self.policy, self.own_namespace, self.observing
+        policy = self.policy
+        own = self.own_namespace
+        observing = self.observing
         # The memo keeps the policy, so that no other can get its id.
         key = PodScope, id(policy), own, observing
         return self.view.memo(key, lambda: (policy, PodScope.under(policy, own, self.cluster, observing=observing)))[1]

@@ -87,7 +87,8 @@ class ClusterForecast:
     @cached_property
     def congested(self) -> Mask:
         """The mask of the nodes that the extender refuses to new pods, whether or not they are fully measured."""
-        least, table = self.context.policy.buoyancy.filter_below, self.standings
+        least = self.context.policy.buoyancy.filter_below
+        table = self.standings
         if isinstance(table, Standings):
             return self.occupancy.rows.named(table.marked(least))
         ratings = ((name, rate_node(one, filter_below=least)) for name, one in table.items())
@@ -206,7 +207,8 @@ class ClusterForecast:
 
     @cached_property
     def _capacities(self) -> Mapping[str, Floats]:
-        rows, names = self.occupancy.rows, self.additive
+        rows = self.occupancy.rows
+        names = self.additive
         return rows.memo(
             (capacity, names),
             lambda: {name: np.array([capacity(node.allocatable, name) for node in rows.nodes]) for name in names},
@@ -231,7 +233,8 @@ class ClusterForecast:
     @cached_property
     def _per_unit(self) -> Mapping[str, Floats]:
         """The score that one core or byte adds to each node; 0 where the capacity is unknown."""
-        signals, found = self.context.policy.signals.resources, {}
+        signals = self.context.policy.signals.resources
+        found = {}
         for name in self.additive:
             full = self._capacities[name] * Anchors(signals[name].zero, signals[name].full).span
             found[name] = np.divide(1.0, full, out=np.zeros(len(full)), where=full > 0)

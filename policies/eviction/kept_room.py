@@ -162,7 +162,9 @@ class RoomIndex:
         """Assign room to each `keepRoom` entry in order, using the first nodes by name that still have capacity."""
         while self._changed:
             self._refresh(self._changed.pop())
-        places, largest, spare = [], dict[str, Resources](), dict[str, Resources]()
+        places = []
+        largest = dict[str, Resources]()
+        spare = dict[str, Resources]()
         for entry, pod, fitting in zip(self.entries, self._placeholders, self._fitting, strict=True):
             found: list[str] = []
             for node in sorted(fitting):

@@ -20,7 +20,9 @@ def predict_scheduling(candidate: Candidate, forecast: ClusterForecast) -> tuple
 
     A ReplicaSet creates it while the old pod is terminating. Only if no node can take it then, it is placed afterwards.
     """
-    pod, occupancy, policy = candidate.pod, forecast.occupancy, forecast.context.policy
+    pod = candidate.pod
+    occupancy = forecast.occupancy
+    policy = forecast.context.policy
     placing = replacement_to_place(pod, forecast)
     possible = possible_nodes(pod, placing.pod, occupancy, surge=candidate.surge)
     if forecast.context.is_steered(pod) and policy.steering.avoid_source and not policy.steers_by_webhook:
@@ -28,7 +30,8 @@ def predict_scheduling(candidate: Candidate, forecast: ClusterForecast) -> tuple
     if candidate.surge:
         return replace(placing, original=replace(pod, labels=detached_labels(pod))), possible
     if pod.grace_seconds and traits_of(pod.owner).replaces_at_once:
-        at_once, beside = possible & with_room(placing.pod, occupancy), replace(placing.pod, uid="")
+        at_once = possible & with_room(placing.pod, occupancy)
+        beside = replace(placing.pod, uid="")
         for rejected in (*filter_anti_affinity(beside, occupancy), *filter_host_ports(beside, occupancy)):
             at_once &= ~rejected.rows
         if at_once.any():

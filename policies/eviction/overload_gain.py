@@ -141,17 +141,20 @@ class OverloadGain:
 
         That much takes the node clearly below the limit, now and for most of the time.
         """
-        nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[candidate.node]
+        nodes = self.nodes(forecast)
+        row = forecast.occupancy.rows.row[candidate.node]
         if expected_overload.matters(nodes, row, self.use(candidate, forecast)):
             return None
         return float(max(nodes.load[row, 0], np.median(nodes.load[row]))) - self.model.limit + self.model.error
 
     def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
         """Return the victim with the deciding numbers in its reason and evidence."""
-        candidate, rows = victim.candidate, forecast.occupancy.rows.row
+        candidate = victim.candidate
+        rows = forecast.occupancy.rows.row
         if victim.destination is None:
             return victim
-        gain, price = float(self._gains(candidate, forecast)[rows[victim.destination]]), self.price(candidate, forecast)
+        gain = float(self._gains(candidate, forecast)[rows[victim.destination]])
+        price = self.price(candidate, forecast)
         here = " to ".join(self._time_over(candidate, forecast, candidate.node, sign=-1))
         there = " to ".join(self._time_over(candidate, forecast, victim.destination, sign=1))
         known = forecast.context.expected.has_history(workload_of(candidate.pod), self.resource)
@@ -184,7 +187,8 @@ class OverloadGain:
 
     def _time_over(self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int) -> tuple[str, str]:
         """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1), as text."""
-        nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[node]
+        nodes = self.nodes(forecast)
+        row = forecast.occupancy.rows.row[node]
         change = sign * self.use(candidate, forecast) / nodes.capacity[row]
         before, after = expected_overload.time_over_limit(
             np.stack([nodes.load[row], nodes.load[row] + change]), self.model
@@ -193,8 +197,10 @@ class OverloadGain:
 
     def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         def compute() -> Floats:
-            source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
-            nodes, costs = self.nodes(forecast), self._miss_costs(forecast)
+            source = forecast.occupancy.rows.row[candidate.node]
+            use = self.use(candidate, forecast)
+            nodes = self.nodes(forecast)
+            costs = self._miss_costs(forecast)
             gains = expected_overload.move_gains(nodes, source, use[None]).ravel()
             if costs is None:
                 return gains
@@ -205,8 +211,10 @@ class OverloadGain:
 
     def _gain_on(self, row: int, candidate: Candidate, forecast: "ClusterForecast") -> float:
         """Return one of the `_gains`."""
-        source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
-        both, costs = self.nodes(forecast).only(source, row), self._miss_costs(forecast)
+        source = forecast.occupancy.rows.row[candidate.node]
+        use = self.use(candidate, forecast)
+        both = self.nodes(forecast).only(source, row)
+        costs = self._miss_costs(forecast)
         gain = expected_overload.move_gains(both, 0, use[None]).item(1) if row != source else -np.inf
         if costs is None or not np.isfinite(gain):
             return gain
@@ -214,9 +222,11 @@ class OverloadGain:
         return float(gain + cured.item() - costs.added_on(row, candidate, use))
 
     def _nodes(self, forecast: "ClusterForecast") -> NodeLoads:
-        context, rows = forecast.context, forecast.occupancy.rows
+        context = forecast.context
+        rows = forecast.occupancy.rows
         measured = context.view.memo((self, id(context.expected)), lambda: self._measure(forecast))
-        deviation, pods = measured.deviation.copy(), measured.pods.copy()
+        deviation = measured.deviation.copy()
+        pods = measured.pods.copy()
         for pod, node, sign in forecast.shifted:
             if (row := rows.row.get(node)) is not None:
                 deviation[row] += sign * context.expected.deviation(workload_of(pod), self.resource)
@@ -226,13 +236,15 @@ class OverloadGain:
         return NodeLoads(use=expected_use(present, deviation), capacity=measured.capacity, pods=pods, model=self.model)
 
     def _measure(self, forecast: "ClusterForecast") -> _MeasuredNodes:
-        context, rows = forecast.context, forecast.occupancy.rows
+        context = forecast.context
+        rows = forecast.occupancy.rows
         residents = context.expected.residents or context.view.pods_on
         inputs = self, context.expected, residents, context.policy.signals
         return rows.last((type(self), self.resource), inputs, lambda: self._measure_anew(forecast, residents))
 
     def _measure_anew(self, forecast: "ClusterForecast", residents: Mapping[Any, Sized]) -> _MeasuredNodes:
-        context, nodes = forecast.context, forecast.occupancy.rows.nodes
+        context = forecast.context
+        nodes = forecast.occupancy.rows.nodes
         return _MeasuredNodes(
             capacity=capacities(nodes, self.resource, context.policy.signals),
             pressure=np.array([self.pressure.get(node.name, 0.0) for node in nodes]),
@@ -254,7 +266,8 @@ def best_first(
 
     Pods that leave soon come first. Other rules' candidates keep their order.
     """
-    rows, gain = forecast.occupancy.rows.row, candidates[0].gain if candidates else None
+    rows = forecast.occupancy.rows.row
+    gain = candidates[0].gain if candidates else None
     if not isinstance(gain, OverloadGain) or candidates[0].node not in rows:
         return [*candidates]
     groups = split_by_grace(candidates, gain.resource, policy=forecast.context.policy)

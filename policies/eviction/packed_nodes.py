@@ -22,7 +22,8 @@ def packed_nodes(context: EvictionContext) -> frozenset[str]:
 
 def empty_packed_nodes(context: EvictionContext) -> frozenset[str]:
     """Return the packed nodes that run nothing but their own pods, and so are left for the autoscaler to remove."""
-    packed, pods_on = packed_nodes(context), context.view.pods_on
+    packed = packed_nodes(context)
+    pods_on = context.view.pods_on
 
     def find() -> frozenset[str]:
         return frozenset(name for name in packed if all(map(_needs_no_node, pods_on.get(name, ()))))

@@ -62,7 +62,9 @@ class Reservation:
 
         The controller must be the same, because a rollout's new pods have a template that was not checked.
         """
-        record, owner, controller = self.record, pod.owner, self.record.controller
+        record = self.record
+        owner = pod.owner
+        controller = self.record.controller
         if owner is None or controller is None or pod.uid == record.pod_uid:
             return False
         if (owner.name, owner.kind, pod.namespace) != (controller.name, controller.kind, controller.namespace):

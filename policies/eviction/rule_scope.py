@@ -40,7 +40,8 @@ class CompiledRuleScope:
         return None
 
     def _selectors(self) -> Iterator[tuple[str, _Test]]:
-        scope, nodes = self._scope, self._view.cluster.nodes
+        scope = self._scope
+        nodes = self._view.cluster.nodes
         if scope.namespaces.include or scope.namespaces.exclude:
             yield "namespaces", lambda pod: _admits(scope.namespaces, {pod.namespace})
         if (by_namespace := scope.namespace_selector.compiled()).requirements:
@@ -56,7 +57,8 @@ class CompiledRuleScope:
             yield "ownerKinds", lambda pod: _admits(scope.owner_kinds, self._owner_kinds(pod))
 
     def _protections(self) -> Iterator[tuple[str, _Test]]:
-        scope, view = self._scope, self._view
+        scope = self._scope
+        view = self._view
         if (below := scope.priority_below) is not None:
             threshold = below if isinstance(below, int) else self._priority_of(below)
             yield "priorityBelow", lambda pod: pod.priority < threshold

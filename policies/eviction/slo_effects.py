@@ -60,7 +60,8 @@ def _find_residents(forecast: "ClusterForecast") -> _Residents:
 
 
 def _present_residents(forecast: "ClusterForecast") -> _Residents:
-    known, rows = forecast.context.tolerances, forecast.occupancy.rows.row
+    known = forecast.context.tolerances
+    rows = forecast.occupancy.rows.row
     by_name = summarise(forecast.context.cluster.pods, live_workload, _nodes_by_kind_and_uid, only=known.services)
     places: dict[str, dict[str, str]] = {}
     for workload, by_kind in by_name.items():
@@ -68,7 +69,8 @@ def _present_residents(forecast: "ClusterForecast") -> _Residents:
             name = known.name_of(workload, kind)
             places[name] = places[name] | nodes_by_uid if name in places else nodes_by_uid
     names = [name for name in known.services if name in places and known.own_limit(name) < math.inf]
-    counts, nodes = [len(places[name]) for name in names], chain.from_iterable(places[name].values() for name in names)
+    counts = [len(places[name]) for name in names]
+    nodes = chain.from_iterable(places[name].values() for name in names)
     at = np.fromiter(map(rows.get, nodes, repeat(-1)), np.intp)
     return _Residents(
         uids=np.array([*chain.from_iterable(places[name] for name in names)], object)[at >= 0],
@@ -90,7 +92,8 @@ def expected_cpu_use(forecast: "ClusterForecast") -> Floats:
     """Return each node's CPU use without pressure, after the moves that are chosen or in flight; NaN if unknown."""
 
     def compute() -> Floats:
-        rows, table = forecast.occupancy.rows, forecast.context.samples.saturation
+        rows = forecast.occupancy.rows
+        table = forecast.context.samples.saturation
         scores = forecast.scores.get(CPU, np.full(len(rows.row), np.nan))
         if table is None:
             return scores
@@ -110,7 +113,8 @@ class MissCosts:
 
     def relief(self, candidates: Sequence[Candidate], uses: Floats) -> Floats:
         """Return how far the cost on a node falls without each of these pods of it, their own included."""
-        residents, row = residents_of(self.forecast), self.forecast.occupancy.rows.row[candidates[0].node]
+        residents = residents_of(self.forecast)
+        row = self.forecast.occupancy.rows.row[candidates[0].node]
         here = np.flatnonzero(residents.rows == row)
         stays = residents.uids[here] != np.array([one.pod.uid for one in candidates], object)[:, None]
         after = self._cost((self._load[row] - uses / self.nodes.capacity[row])[:, None, :], residents.limits[here])
@@ -125,13 +129,15 @@ class MissCosts:
 
     def added(self, candidate: Candidate, use: Floats) -> Floats:
         """Return how far the cost on each node rises with a pod, its own included."""
-        residents, after = residents_of(self.forecast), self._load + use / self.nodes.capacity[:, None]
+        residents = residents_of(self.forecast)
+        after = self._load + use / self.nodes.capacity[:, None]
         rise = self._cost(after[residents.rows], residents.limits) - self._present
         return np.asarray(self._own_cost(candidate, after) + np.bincount(residents.rows, rise, len(after)))
 
     def added_on(self, row: int, candidate: Candidate, use: Floats) -> float:
         """Return one element of `added`."""
-        residents, after = residents_of(self.forecast), self._load[row] + use / self.nodes.capacity[row]
+        residents = residents_of(self.forecast)
+        after = self._load[row] + use / self.nodes.capacity[row]
         limits = residents.limits[residents.rows == row]
         rise = self._cost(after, limits) - self._cost(self._load[row], limits)
         return float(self._own_cost(candidate, after) + rise.sum())

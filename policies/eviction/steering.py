@@ -24,7 +24,9 @@ _MOST_RETRIES: Final = 3  # each scores every node again
 
 def why_move_would_miss(victim: Victim, forecast: ClusterForecast) -> str | None:
     """Return why the replacement is not expected on a checked node although the webhook prefers those, or None."""
-    candidate, policy, node = victim.candidate, forecast.context.policy, victim.destination
+    candidate = victim.candidate
+    policy = forecast.context.policy
+    node = victim.destination
     if node is None or (candidate.surge and policy.steering.gates):
         return None
     grace = candidate.pod.grace_seconds
@@ -36,9 +38,11 @@ def why_move_would_miss(victim: Victim, forecast: ClusterForecast) -> str | None
 
 
 def _why_outscored(victim: Victim, node: str, forecast: ClusterForecast) -> str | None:
-    candidate, rows = victim.candidate, forecast.occupancy.rows
+    candidate = victim.candidate
+    rows = forecast.occupancy.rows
     placing, feasible = predict_scheduling(candidate, forecast)
-    added, checked = _added_weights(victim, node, placing.pod, forecast), rows.named([node, *victim.alternatives])
+    added = _added_weights(victim, node, placing.pod, forecast)
+    checked = rows.named([node, *victim.alternatives])
     scores = score_nodes(placing, forecast.occupancy, feasible, added=added)
     rivals = np.where(checked, -1, scores)
     winners = scores > rivals.max()
@@ -61,7 +65,8 @@ def _why_outscored(victim: Victim, node: str, forecast: ClusterForecast) -> str 
 
 def likelier_landings(victim: Victim, ranked: Sequence[str], forecast: ClusterForecast) -> list[str]:
     """Return the next few nodes that would beat the rivals of the first one, and that the pod would not overload."""
-    occupancy, rows = forecast.occupancy, forecast.occupancy.rows
+    occupancy = forecast.occupancy
+    rows = forecast.occupancy.rows
     placing, feasible = predict_scheduling(victim.candidate, forecast)
     scores = score_nodes(placing, occupancy, feasible, added=_added_weights(victim, ranked[0], placing.pod, forecast))
     rival = scores[~rows.named([ranked[0], *victim.alternatives])].max(initial=-1)
@@ -91,14 +96,16 @@ def _overloaded_by(candidate: Candidate, forecast: ClusterForecast) -> Mask:
 
 def why_plans_would_miss(context: EvictionContext) -> str | None:
     """Return why the steps of a plan, which have one node each, would often land elsewhere, or None."""
-    policy, nodes = context.policy, len(context.cluster.nodes)
+    policy = context.policy
+    nodes = len(context.cluster.nodes)
     if not policy.steers_by_webhook or policy.steering.gates or scored_share(nodes, nodes) >= CERTAIN_ENOUGH:
         return None
     return f"kube-scheduler scores only a sample of the {nodes} nodes: set steering.gates"
 
 
 def _added_weights(victim: Victim, node: str, pod: Pod, forecast: ClusterForecast) -> Counts:
-    rows, others = forecast.occupancy.rows, tuple(name for name in victim.alternatives if name != node)
+    rows = forecast.occupancy.rows
+    others = tuple(name for name in victim.alternatives if name != node)
     avoided = victim.candidate.node if forecast.context.policy.steering.avoid_source else None
     preference = Preference(node=node, alternatives=others[: MOST_PREFERRED - 1], avoided=avoided)
     terms = preference.terms(beside=sum(weight for weight, _ in preferences_of(pod).nodes))

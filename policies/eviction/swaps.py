@@ -62,7 +62,8 @@ def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) 
 
     If there are too many for one cycle, they take turns.
     """
-    rules, stuck = swapping_rules(policy), list[Proposal]()
+    rules = swapping_rules(policy)
+    stuck = list[Proposal]()
     for outcome in outcomes:
         if outcome.proposal.rule in rules and (outcome.victim is None or outcome.victim.candidate.hypothetical):
             lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
@@ -109,9 +110,12 @@ class _SwapSearch:
     """Pairs the candidates of one oversubscribed node with the pods of the coolest nodes that they could go to."""
 
     def __init__(self, proposal: Proposal, gain: OverloadGain, forecast: ClusterForecast) -> None:
-        self._candidates, self._excess = proposal.candidates, proposal.overload
-        self._gain, self._forecast = gain, forecast
-        self._hot, self._rows = proposal.node or "", forecast.occupancy.rows
+        self._candidates = proposal.candidates
+        self._excess = proposal.overload
+        self._gain = gain
+        self._forecast = forecast
+        self._hot = proposal.node or ""
+        self._rows = forecast.occupancy.rows
         self._loads = gain.nodes(forecast)
         self._allowed: dict[str, Mask] = {}
         self.partner_nodes = self._coolest_nodes()
@@ -124,7 +128,9 @@ class _SwapSearch:
 
     def best(self, measured: Mapping[str, Candidate], *, taken: Collection[str]) -> Swap | None:
         """Return the allowed swap whose gain exceeds its price by the most. `taken` nodes belong to other swaps."""
-        gain, forecast, rule = self._gain, self._forecast, self._candidates[0].rule
+        gain = self._gain
+        forecast = self._forecast
+        rule = self._candidates[0].rule
         found = (measured[pod.uid] for pod in self.pods() if pod.uid in measured)
         known = [replace(one, rule=rule) for one in found if gain.resource in one.scores and one.node not in taken]
         leaving, partners = ([one for one in known if (one.node == self._hot) is hot] for hot in (True, False))
@@ -155,7 +161,8 @@ class _SwapSearch:
             if uid not in protected:
                 protected[uid] = not self._may_be_partner(pair[1])
             if not protected[uid] and self._fit(*pair) and (self._has_order(*pair) or self._has_order(*pair[::-1])):
-                gained, price = float(gains[row, column]), float(prices[row, column])
+                gained = float(gains[row, column])
+                price = float(prices[row, column])
                 return self._describe(*pair, as_evidence(overload_gain=gained, overload_price=price, is_swap=True))
         return None
 
@@ -172,7 +179,8 @@ class _SwapSearch:
         return isinstance(release_for_plan(candidate, self._forecast.context, asking=True), Victim)
 
     def _coolest_nodes(self) -> list[str]:
-        forecast, policy = self._forecast, self._forecast.context.policy
+        forecast = self._forecast
+        policy = self._forecast.context.policy
         usable = np.logical_or.reduce([self._allowed_nodes(one) for one in self._candidates])
         usable &= ~self._rows.named({*forecast.giving, *forecast.expecting})
         usable &= self._loads.load[:, 0] < self._gain.model.limit
@@ -202,7 +210,8 @@ class _SwapSearch:
 
     def _relieves_enough(self, leaving: Candidate, partner: Candidate) -> bool:
         """Return whether the difference between two pods meets `eviction.minRelief`, as a single pod would have to."""
-        resource, capacity = self._gain.resource, self._loads.capacity
+        resource = self._gain.resource
+        capacity = self._loads.capacity
         coming = partner.scores[resource] * capacity[self._rows.row[partner.node]] / capacity[self._rows.row[self._hot]]
         difference = leaving.noting(pod_scores={resource: leaving.scores[resource] - coming})
         return self._excess is None or self._excess.suffices(difference)
@@ -215,7 +224,8 @@ class _SwapSearch:
         return all(self._allowed_nodes(coming)[self._rows.row[going.node]] for coming, going in pairs)
 
     def _has_room(self, coming: Candidate, going: Candidate) -> bool:
-        occupancy, row = self._forecast.occupancy, self._rows.row[going.node]
+        occupancy = self._forecast.occupancy
+        row = self._rows.row[going.node]
         wanted = self._forecast.replacements.of(coming.pod).requests.without(occupancy.ignored).amounts
         return all(
             amount <= occupancy.free(name)[row] + going.pod.requests[name] for name, amount in wanted.items() if amount
@@ -223,7 +233,8 @@ class _SwapSearch:
 
     def _has_headroom(self, coming: Candidate, going: Candidate) -> bool:
         """Return whether a node suits its services, and keeps its headroom where the exchange raises a score."""
-        forecast, row = self._forecast, self._rows.row[going.node]
+        forecast = self._forecast
+        row = self._rows.row[going.node]
         scores = {name: one.item(row) for name, one in forecast.scores.items()}
         added, freed = ({name: one.item(row) for name, one in forecast.load_of(pod).items()} for pod in (coming, going))
         intent = SWAP_LEAVER if coming.node == self._hot else SWAP_PARTNER
@@ -237,7 +248,8 @@ class _SwapSearch:
 
     def _has_order(self, first: Candidate, second: Candidate) -> bool:
         """Return whether the rails let two pods move in this order. The second one always finds room to surge."""
-        context, occupancy = self._forecast.context, self._forecast.occupancy
+        context = self._forecast.context
+        occupancy = self._forecast.occupancy
 
         def check(one: Candidate) -> Victim | Refusal:
             gone = Victim(candidate=one, destination=second.node)
@@ -252,11 +264,14 @@ class _SwapSearch:
 
     def _describe(self, leaving: Candidate, partner: Candidate, both: Mapping[str, float]) -> Swap:
         """Return the swap, with the reasons and evidence for its two records."""
-        gain, forecast, loads = self._gain, self._forecast, self._loads
+        gain = self._gain
+        forecast = self._forecast
+        loads = self._loads
         shift = gain.use(leaving, forecast) - gain.use(partner, forecast)
         changes = []
         for node, sign in ((leaving.node, -1), (partner.node, 1)):
-            load, capacity = loads.load[self._rows.row[node]], loads.capacity[self._rows.row[node]]
+            load = loads.load[self._rows.row[node]]
+            capacity = loads.capacity[self._rows.row[node]]
             before, after = expected_overload.time_over_limit(
                 np.stack([load, load + sign * shift / capacity]), gain.model
             )

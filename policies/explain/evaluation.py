@@ -128,7 +128,8 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     candidate = unproposed_candidate(case, uid)
     if wanted:  # a rule that reads no signals gives no scores
         candidate = replace(wanted[0][0], pod=candidate.pod, scores=wanted[0][0].scores or candidate.scores)
-    ref, destination = context.ref(candidate), None
+    ref = context.ref(candidate)
+    destination = None
     refusals = tuple(_refusals(case, context, candidate))
     overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
     if not refusals and case.standings is not None:
@@ -178,7 +179,8 @@ def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate
 
 def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
     """Build a candidate for a pod that no rule proposes, with scores from its recorded usage."""
-    cluster, scores = case.context.cluster, {}
+    cluster = case.context.cluster
+    scores = {}
     pod = cluster.pods[uid]
     for name, signal in case.context.policy.signals.resources.items():
         if uid in case.use.get(name, {}) and pod.node is not None and pod.node in cluster.nodes:

@@ -66,7 +66,8 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
             found.append(_change((text,), before, after))
     found.sort(key=lambda one: len(one.leaves))
     if before and found and found[0].leaves:
-        texts, left = list[str](), before
+        texts = list[str]()
+        left = before
         for variation in tuple(_variations(case, uid)):
             if left and (steps := _nearest(case, uid, variation, left)):
                 text, case, left = steps[-1]
@@ -140,7 +141,8 @@ def _resume(case: EvictionCase, _value: None) -> EvictionCase:
 
 
 def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
-    ref, scheduler = case.context.cluster.workload_of.get(pod.uid), case.context.policy.scope.scheduler_names[0]
+    ref = case.context.cluster.workload_of.get(pod.uid)
+    scheduler = case.context.policy.scope.scheduler_names[0]
     yield _without_vetoes(case, pod)
     veto, opted_in, surging = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD, SURGE))
     edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
@@ -247,8 +249,10 @@ def _scale_slo(slo: str, row: str, case: EvictionCase, percent: int) -> Eviction
 
 
 def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
-    eviction, buoyancy = case.context.policy.eviction, case.context.policy.buoyancy
-    floor, shares = eviction.min_ready_replicas, [number / 100 for number in range(101)]
+    eviction = case.context.policy.eviction
+    buoyancy = case.context.policy.buoyancy
+    floor = eviction.min_ready_replicas
+    shares = [number / 100 for number in range(101)]
     yield _setting("eviction.minReadyReplicas", range(floor - 1, -1, -1))
     yield _setting("eviction.minReadyReplicas", range(floor + 1, floor + _MOST))
     yield _setting("eviction.misplacedFor", range(int(eviction.misplaced_wait), -1, -1), duration_text)
@@ -282,7 +286,8 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
 
 
 def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
-    discarded, ref = case.context.policy.eviction.discard_empty_dirs, case.context.cluster.workload_of.get(pod.uid)
+    discarded = case.context.policy.eviction.discard_empty_dirs
+    ref = case.context.cluster.workload_of.get(pod.uid)
     unmatched = (discarded.unmatched(one, owner_kind=ref.kind if ref else "") for one in pod.node_volumes)
     paths = tuple(sorted({path for some in unmatched for path in some if path}))
     values = ((*discarded.matching, MountMatch.model_construct(paths=paths)),) if paths else ()
@@ -292,12 +297,14 @@ def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
 
 
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
-    context, limits = case.context, case.context.policy.eviction.limits
+    context = case.context
+    limits = case.context.policy.eviction.limits
     proposed = (one for proposal in case.proposals for one in proposal.candidates if one.pod.uid == pod.uid)
     candidate = next(proposed, None) or unproposed_candidate(case, pod.uid)
 
     def raise_limit(limit: Limit) -> Limit:
-        used, now = len(evictions_in_window(candidate, limit, context)), sized_limit(limit, candidate, context).max
+        used = len(evictions_in_window(candidate, limit, context))
+        now = sized_limit(limit, candidate, context).max
         enough = next(most for most in itertools.count(now) if most - kept_places(most, candidate, context) > used)
         return limit if enough == now else _updated(limit, "max", enough)
 

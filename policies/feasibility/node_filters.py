@@ -130,7 +130,8 @@ def _tolerates(toleration: Toleration, taint: Taint) -> bool:
         return False
     if toleration.operator in {"Lt", "Gt"}:
         # The API server admits these only with TaintTolerationComparisonOperators, so the gate is taken to be on.
-        value, bound = _integer(taint.value), _integer(toleration.value)
+        value = _integer(taint.value)
+        bound = _integer(toleration.value)
         if value is None or bound is None:
             return False
         return value < bound if toleration.operator == "Lt" else value > bound

@@ -264,7 +264,8 @@ class _SnapshotIndex(PodIndex):
 
     def __init__(self, view: ClusterIndex, rows: NodeRows, planned: Iterable[Pod]) -> None:
         super().__init__(view.cluster, planned)
-        self._view, self._rows = view, rows
+        self._view = view
+        self._rows = rows
         self._opposed: dict[Label | None, dict[PodTerm, list[Pod]]] = {}
         self._found: dict[tuple[PodTerm, bool], tuple[Pod, ...]] = {}
 
@@ -290,7 +291,8 @@ class _SnapshotIndex(PodIndex):
 
 def shortlist(term: PodTerm, view: ClusterIndex) -> Iterable[PodGroup]:
     """Return few groups of pods with equal labels, among which are all that a term matches."""
-    index, required = view.by_labels, term.selector.requirements if term.selector else ()
+    index = view.by_labels
+    required = term.selector.requirements if term.selector else ()
     ways: list[Collection[Hashable]] = [
         [(one.key, value) for value in one.values] for one in required if one.operator is Operator.IN
     ]
@@ -403,7 +405,8 @@ class AttachedVolumes:
     """The volumes attached to each node, counted by CSI driver and once per node. Nothing is ever subtracted."""
 
     def __init__(self, rows: NodeRows, cluster: Cluster) -> None:
-        self._nodes, self._cluster = rows, cluster
+        self._nodes = rows
+        self._cluster = cluster
         self._rows: dict[Attachment, set[int]] = {}
         self._used: dict[str, Counts] = {}
         self._limits: dict[str, Counts] = {}
@@ -539,10 +542,12 @@ class Occupancy:
 
     def staying_rows(self, term: PodTerm, *, besides: Pod) -> NDArray[np.intp]:
         """Return the node's row for each other pod that matches a term and stays. Replicas share the search."""
-        matches, found = self.crowd.matching(term), self._staying.get(term)
+        matches = self.crowd.matching(term)
+        found = self._staying.get(term)
         if found is None or found.matches is not matches or found.leaving != len(self._leaving):
             pods = [*filter(self.stays, matches)]
-            uids, rows = np.array([pod.uid for pod in pods], object), np.fromiter(map(self.row_of, pods), np.intp)
+            uids = np.array([pod.uid for pod in pods], object)
+            rows = np.fromiter(map(self.row_of, pods), np.intp)
             found = self._staying[term] = _StayingPods(matches, len(self._leaving), uids, rows)
         return found.rows[np.flatnonzero(found.uids != besides.uid)]
 

@@ -149,7 +149,8 @@ def filter_attach_limits(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNod
     Each attached volume counts once per node, even if no pod uses it. A node that reports no limit has none. If the
     limits could not be read, every node is rejected.
     """
-    wanted, cluster = attachments(pod, occupancy.cluster), occupancy.cluster
+    wanted = attachments(pod, occupancy.cluster)
+    cluster = occupancy.cluster
     if wanted and why_attach_limits_unknown(cluster) is not None:
         yield RejectedNodes("attach limits unknown", occupancy.rows.where(lambda _node: True))
     else:

@@ -71,7 +71,8 @@ def pod_affinity_weights(pod: Pod, occupancy: Occupancy, *, counts: PodFilter, o
     That covers the pod's own terms, and the terms of other pods that select it. `counts` says which other pods count.
     `original` is the pod that it replaces, if that pod still counts too.
     """
-    cluster, weights = occupancy.cluster, _zeros(occupancy)
+    cluster = occupancy.cluster
+    weights = _zeros(occupancy)
     originals = () if original is None else (replace(original, uid=""),)  # so that it is not taken for the pod itself
 
     def count_others(pods: Iterable[Pod], term: PodTerm) -> Counts:
@@ -179,7 +180,8 @@ def with_room(pod: Pod, occupancy: Occupancy) -> Mask:
 
 def allowed_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
     """Return the usable nodes that a pod's node affinity and tolerations allow, whether or not they have room."""
-    own, rows = pod.constraints, occupancy.rows
+    own = pod.constraints
+    rows = occupancy.rows
 
     def allowed() -> Mask:
         mask = ~rows.named(occupancy.view.unusable) & node_affinity_mask(own, occupancy)

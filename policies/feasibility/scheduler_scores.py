@@ -83,7 +83,8 @@ def _share_of_highest(values: Counts) -> Counts:
 
 def _least_allocated(placing: PodToPlace, occupancy: Occupancy) -> Counts:
     """Score by the mean share of CPU and memory that stays free (NodeResourcesFit)."""
-    shares, offered = [], []
+    shares = []
+    offered = []
     for name in _SCORED:
         allocatable = occupancy.allocatable(name)
         left = _free(placing, occupancy, name) - _assumed_on_nodes(placing, occupancy, name)
@@ -173,14 +174,16 @@ def _topology_spread(placing: PodToPlace, occupancy: Occupancy, feasible: Mask) 
         counts = _spread_counts(placing, constraint, occupancy, together=together)
         crowding += np.where(codes >= 0, counts * np.log(domains + 2) + (constraint.max_skew - 1), 0.0)
     rounded = np.floor(crowding + 0.5).astype(np.int64)
-    least, most = int(rounded[scored].min()), int(rounded[scored].max())
+    least = int(rounded[scored].min())
+    most = int(rounded[scored].max())
     return np.where(scored, _BEST * (most + least - rounded) // most if most else _BEST, 0)
 
 
 def _spread_counts(
     placing: PodToPlace, constraint: SpreadConstraint, occupancy: Occupancy, *, together: tuple[SpreadConstraint, ...]
 ) -> Counts:
-    pod, original = placing.pod, placing.original
+    pod = placing.pod
+    original = placing.original
     term = spread_term(constraint, pod.namespace)
     others = [one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and occupancy.stays(one)]
     if original and not original.terminating and term_matches_pod(term, original, occupancy.cluster, unknown=False):

@@ -16,7 +16,8 @@ def changed_settings(first: Policy, second: Policy) -> dict[str, tuple[object, o
 
 def _changed(first: Any, second: Any, at: Location) -> Iterator[tuple[str, tuple[object, object]]]:  # noqa: ANN401  # YAML values
     if isinstance(first, list) and isinstance(second, list) and len(first) == len(second):
-        first, second = dict(enumerate(first)), dict(enumerate(second))
+        first = dict(enumerate(first))
+        second = dict(enumerate(second))
     if isinstance(first, dict) and isinstance(second, dict):
         for key in first | second:
             yield from _changed(first.get(key), second.get(key), (*at, key))

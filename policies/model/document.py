@@ -190,19 +190,19 @@ def _syntax(error: yaml.YAMLError, file: str, text: str) -> PolicyProblem:
     mark = getattr(error, "problem_mark", None)
     if mark is not None:
         said = (getattr(error, "context", None), getattr(error, "problem", error))
-        line, words = mark.line + 1, ", ".join(str(words) for words in said if words)
+        line = mark.line + 1
+        words = ", ".join(str(words) for words in said if words)
         if _is_bare_star(error, text):
             words = 'a bare * begins an alias; put it in quotes, as in ["*"]'
         for number, before in enumerate(text.split("\n")[:line], 1):  # the parser stumbles only on a later line
             if odd := _ODD_SPACE.match(before):
-                line, words = (
-                    number,
-                    f"expected a plain space, got U+{ord(odd[1]):04X} ({unicodedata.name(odd[1]).lower()})",
-                )
+                line = number
+                words = f"expected a plain space, got U+{ord(odd[1]):04X} ({unicodedata.name(odd[1]).lower()})"
                 break
     else:  # a character that YAML does not allow, with its position
         position = getattr(error, "position", 0)
-        line, words = text.count("\n", 0, position) + 1, f"character {text[position]!r} is not allowed"
+        line = text.count("\n", 0, position) + 1
+        words = f"character {text[position]!r} is not allowed"
     return PolicyProblem(file=file, line=line, path="", message=f"invalid YAML: {words}")
 
 

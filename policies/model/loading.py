@@ -154,7 +154,8 @@ def describe_validation_error(
     error: ErrorDetails, *, written: object, root: type[Section] = Policy, data: object = None
 ) -> str:
     """Describe a pydantic error for an operator; `written` is the value in the YAML text."""
-    kind, context = error["type"], error.get("ctx", {})
+    kind = error["type"]
+    context = error.get("ctx", {})
     match kind:
         case "extra_forbidden":
             return _unknown_key(tuple(error["loc"]), root, data)
@@ -179,7 +180,8 @@ def _describe_wrong_list(at: Location, written: object) -> str:
 
 
 def _allowed(error: ErrorDetails) -> str:
-    kind, context = error["type"], error.get("ctx", {})
+    kind = error["type"]
+    context = error.get("ctx", {})
     if kind in _BOUNDS:
         key, words = _BOUNDS[kind]
         return f"{words} {context[key]:g}"
@@ -285,7 +287,8 @@ def _told_to_observe(document: YamlDocument) -> list[str]:
 def _mistaken_units(policy: Policy, document: YamlDocument) -> Iterable[Remark]:
     """Warn of a duration, which becomes seconds, against milliseconds. Only the text shows that it was one."""
     for index, slo in enumerate(policy.slos):
-        written, unit = value_at(document.data, at := ("slos", index, "atMost")), slo.latency_unit
+        written = value_at(document.data, at := ("slos", index, "atMost"))
+        unit = slo.latency_unit
         if isinstance(written, str) and slo.at_most and unit and unit != 1:
             message = f"{written} means {slo.at_most:g}, but the indicator seems to be in milliseconds"
             yield Remark(at=at, message=f"{message}, so every pod would miss it: write {slo.at_most / unit:g}")
@@ -341,7 +344,8 @@ def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyPr
 
 
 def _validated(document: YamlDocument, root: type[_Root]) -> tuple[_Root | None, list[PolicyProblem]]:
-    problems, mended = list(document.problems), _RepairedCopy(copy.deepcopy(document.data), root)
+    problems = list(document.problems)
+    mended = _RepairedCopy(copy.deepcopy(document.data), root)
     while True:
         try:
             return root.model_validate(mended.data, context=FROM_TEXT, by_alias=True, by_name=False), problems
@@ -392,7 +396,8 @@ class _RepairedCopy:
     """A copy of the data in which invalid values are replaced by a default or an example."""
 
     def __init__(self, data: dict[str, Any], root: type[Section]) -> None:
-        self.data, self._root = data, root
+        self.data = data
+        self._root = root
         self._places: set[Location] = set()
 
     def explains(self, error: ErrorDetails) -> bool:
@@ -413,7 +418,9 @@ class _RepairedCopy:
         if not at or at in self._places:
             return
         self._places.add(at)
-        above, field = value_at(self.data, at[:-1]), field_at(at, self._root, data=self.data)  # None: removed
+        # None: removed
+        above = value_at(self.data, at[:-1])
+        field = field_at(at, self._root, data=self.data)
         if isinstance(above, list):
             self._mend_item(above, at)
         elif isinstance(above, dict) and field is not None and field.examples:

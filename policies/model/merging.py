@@ -54,7 +54,8 @@ class MergedPolicy:
         first, *patches = parse_yaml_documents(text, file=file)
         if any(one.data is None for one in (first, *patches)):
             raise PolicyErrors([problem for one in (first, *patches) for problem in one.problems])
-        self._keys_at, self._default_list = keys_at, default_list
+        self._keys_at = keys_at
+        self._default_list = default_list
         self._replaced: dict[Location, bool] = {}  # whether the list was last replaced without saying so
         self.warnings: list[PolicyProblem] = []
         self.patched: dict[Location, object] = {}
@@ -110,7 +111,8 @@ class MergedPolicy:
     def _expand_lists(self, changes: dict[str, Any], base: object, patch: YamlDocument, above: Location) -> None:
         """Turn each `add` and `replace` of a document into the plain list that it results in."""
         for key, value in changes.items():
-            at, before = (*above, key), value_at(base, (key,))
+            at = (*above, key)
+            before = value_at(base, (key,))
             operation = lists.operation_of(value)
             default = None if operation is None else self._default_of(at, patch)
             if operation is not None and default is not None:
@@ -129,7 +131,8 @@ class MergedPolicy:
 
     def _extended(self, kept: list[Any], added: list[Any], patch: YamlDocument, at: Location) -> list[Any]:
         """Return a list with the entries that it lacks, and move the lines of all to their places in it."""
-        whole, end = list(kept), len(at)
+        whole = list(kept)
+        end = len(at)
         written = {place: patch.lines.pop(place) for place in [*patch.lines] if place[:end] == at}
         for index, entry in enumerate(added):
             if entry not in kept:
@@ -173,7 +176,8 @@ class MergedPolicy:
         return bool(lists.namespaces_meant(at, value_at(patch.data, at))) and self._default_of(at, patch) is not None
 
     def _drop(self, base: dict[str, Any], patch: YamlDocument, at: Location) -> None:
-        key, known = str(at[-1]), self._keys_at(at[:-1])
+        key = str(at[-1])
+        known = self._keys_at(at[:-1])
         if known and key not in known and key not in base:
             base[key] = None  # validation reports it as unknown
         elif known or key in base:

@@ -555,7 +555,8 @@ class Plan(Section):
 
     def _below_price(self) -> Iterator[Remark]:
         """Warn about limits that no pod's full price fits in. Only the defaults are left to disagree."""
-        price, eviction = self.price, self.eviction
+        price = self.price
+        eviction = self.eviction
         unchanged = eviction.limits == DEFAULT_LIMITS and price == Plan.model_fields["price"].default
         if price == "any" or (unchanged and not eviction.follows_rolling_update):
             return

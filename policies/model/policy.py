@@ -407,7 +407,8 @@ class Policy(Section):
 
     def _placeholders(self) -> Iterator[Remark]:
         """Warn about unknown placeholders, short fixed ranges, and queries that lack `$selector`."""
-        selector, unreached = self.signals.prometheus.selector, []
+        selector = self.signals.prometheus.selector
+        unreached = []
         for at, query in self._queries():
             for name in placeholders_in(query):
                 if name not in PLACEHOLDERS:
@@ -468,7 +469,8 @@ class Policy(Section):
             return
         if self.signals.source != "metrics-server":
             return
-        consecutive, lasting = self.eviction.consecutive, self.buoyancy.deschedule_after
+        consecutive = self.eviction.consecutive
+        lasting = self.buoyancy.deschedule_after
         if consecutive > 1:
             yield Remark(
                 at=("eviction", "consecutive"), message=f"set to {consecutive}, but {why}", only_with="single-run"
@@ -590,7 +592,8 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
     longest = max(windows.values(), default=DEFAULT_RATE_WINDOW)
     if longest <= DEFAULT_RATE_WINDOW:
         return policy
-    signals, buoyancy = policy.signals, policy.buoyancy
+    signals = policy.signals
+    buoyancy = policy.buoyancy
     resources = {
         name: _resource_with_windows(one, dict(_windows_by_field(name, windows)))
         for name, one in signals.resources.items()

@@ -60,7 +60,8 @@ def _expanded(query: str, items: tuple[tuple[str, str], ...]) -> str:
         text = texts.get(found["name"] or "")
         if text is None:
             return found[0]
-        before, after = found["before"] or "", found["after"] or ""
+        before = found["before"] or ""
+        after = found["after"] or ""
         if not text:
             return "," if before and after else ""
         return f"{before}{text}{after}"

@@ -213,7 +213,8 @@ def _parts(path: str, schema: dict[str, Any], definitions: dict[str, Any]) -> It
 
 def _common_fields(parts: list[_Part]) -> Iterator[str]:
     """Yield the table of `COMMON_FIELDS`, each with the first sentence of its description."""
-    recommended, sections = policy_to_dict(load_preset("recommended-v2").policy), {part.path: part for part in parts}
+    recommended = policy_to_dict(load_preset("recommended-v2").policy)
+    sections = {part.path: part for part in parts}
     yield "| field | meaning | in `recommended-v2` |\n|---|---|---|"
     for path in COMMON_FIELDS:
         section, _, key = path.rpartition(".")

@@ -61,11 +61,14 @@ class NodeRequirement(Section):
         """Reject values that do not suit the operator."""
         match self.operator:
             case "In" | "NotIn":
-                expected, valid = "one value or more", bool(self.values)
+                expected = "one value or more"
+                valid = bool(self.values)
             case "Gt" | "Lt":
-                expected, valid = "one integer", len(self.values) == 1 and self.values[0].removeprefix("-").isdecimal()
+                expected = "one integer"
+                valid = len(self.values) == 1 and self.values[0].removeprefix("-").isdecimal()
             case _:
-                expected, valid = "no values", not self.values
+                expected = "no values"
+                valid = not self.values
         if not valid:
             message = f"expected {expected} for operator {self.operator}, got {list(self.values)}"
             yield Remark(at=("values",), message=message, about=(("operator",), ("values",)))

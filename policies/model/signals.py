@@ -471,7 +471,8 @@ def _figure_conflicts(resource: ResourceSignal, figures: Mapping[str, object], *
     for field in (*QUERY_FIELDS, "node_per", "pod_per"):
         info = ResourceSignal.model_fields[field]
         key = info.alias or field
-        given, expected = getattr(resource, field), figures.get(key, info.default)
+        given = getattr(resource, field)
+        expected = figures.get(key, info.default)
         dropped = given is None and field not in {"node", "node_per"}
         if given != expected and not dropped:
             wanted = "nothing" if expected is None else repr(expected)

@@ -61,7 +61,8 @@ def _changed_views(
         yield "the reserved destinations are filled or lapse", replace(view, reserved=NOTHING_RESERVED)
     if decision.emptied:
         yield "buoyancy.maxHold expires", replace(view, hold_over=True)
-    low, threshold = dict(view.ratings.below), view.buoyancy.filter_below
+    low = dict(view.ratings.below)
+    threshold = view.buoyancy.filter_below
     congested = [name for name in decision.refused.get(Reason.BUOYANCY, ()) if name in low]
     if congested:
         best = max(congested, key=low.__getitem__)
@@ -85,7 +86,8 @@ def _rate(names: Collection[str], standing: StandingOf, threshold: float) -> Rat
 
 def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mapping[str, NodeStanding]) -> PlacementView:
     """Build the extender's view from a snapshot's node scores and eviction records, without a plan or held pods."""
-    policy, refs = context.policy, () if pod is None else owners(pod)
+    policy = context.policy
+    refs = () if pod is None else owners(pod)
     records = [one for one in context.records if one.workload in refs or one.controller in refs]
     left_out = context.view.left_out
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
@@ -121,7 +123,10 @@ def _packing(pod: Pod, context: EvictionContext) -> Packing:
 
 def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing: StandingOf) -> dict[str, Any]:
     """Describe a filter answer node by node, with the score that prioritize would give."""
-    pod, view, decision, names = answer.pod, answer.view, answer.decision, list(nodes)
+    pod = answer.pod
+    view = answer.view
+    decision = answer.decision
+    names = list(nodes)
     reasons = {name: reason for reason, refused in decision.refused.items() for name in refused}
     # kube-scheduler scores only the nodes that passed the filter, and the neutral score depends on that set, so do the
     # same. Refused nodes are scored separately, for display.

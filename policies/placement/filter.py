@@ -173,7 +173,8 @@ def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
         return Reason.PLANNED, []
     destination = plan.destination(nodes.left)
     if destination is None and (plan.spare or view.hold_over or plan.left_out(len(nodes.left)) is None):
-        back, weighed = set(plan.no_way_back(nodes.left)), plan.is_replacement and not view.hold_over
+        back = set(plan.no_way_back(nodes.left))
+        weighed = plan.is_replacement and not view.hold_over
         return Reason.PLANNED, [name for name in nodes.left if name in back or (weighed and view.congests(pod, name))]
     return Reason.PLANNED, [name for name in nodes.left if name != destination]
 
@@ -259,7 +260,8 @@ def check_surge(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[
 
 def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
-    left_out, below = view.ratings.left_out, view.ratings.below
+    left_out = view.ratings.left_out
+    below = view.ratings.below
     if not (view.steered and left_out) or all(name in left_out or name in below for name in nodes.left):
         return Reason.LEFT_OUT, []
     return Reason.LEFT_OUT, [name for name in nodes.left if name in left_out]
@@ -267,7 +269,8 @@ def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tup
 
 def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
-    sick, below = view.ratings.sick, view.ratings.below
+    sick = view.ratings.sick
+    below = view.ratings.below
     if not sick or all(name in sick or name in below for name in nodes.left):
         return Reason.CONDITION, []
     return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
@@ -283,7 +286,8 @@ def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tup
     refused = [name for name in view.kept_room if name in nodes.left]
     if not refused or (view.hold_over and pod.unschedulable_since is not None):
         return Reason.KEPT_ROOM, []
-    below, kept = view.ratings.below, set(refused)
+    below = view.ratings.below
+    kept = set(refused)
     checked = view.reserved.choices() if view.reserved.own and view.reserved.own.record.takes_kept_room else ()
     if granted := next((name for name in reversed(refused) if name in checked and name not in below), None):
         refused.remove(granted)
@@ -310,7 +314,8 @@ def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tupl
     The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
     been unschedulable may go there.
     """
-    awaiting, below = view.reserved.others, view.ratings.below
+    awaiting = view.reserved.others
+    below = view.ratings.below
     if not awaiting or pod.unschedulable_since is not None:
         return Reason.AWAITING, []
     if all(name in awaiting or name in below for name in nodes.left):

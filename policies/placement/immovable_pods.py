@@ -47,7 +47,8 @@ def choose_pinned_node(
     refused = {*avoid, *gathering.replicas, *ratings.below.copy()}
     zones = emptiest_zones(names, gathering.zones, gathering.replicas)
     # If a signal is missing on every node, the pod gets a partly measured one wherever it goes.
-    scores, ranked = ratings.scores or ratings.capped, []
+    scores = ratings.scores or ratings.capped
+    ranked = []
     for name in filter(gathering.pinned.__contains__, names):
         if (gathering.measured and scores.get(name, 0) < _AMPLE_SCORE) or name in refused or name in ratings.left_out:
             continue

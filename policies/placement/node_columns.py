@@ -77,7 +77,8 @@ class NodeColumns:
             self._count(old, -1)
 
     def _count(self, pod: Pod, sign: int) -> None:
-        row, key = self._row_for(pod.node or ""), labels_key(pod)
+        row = self._row_for(pod.node or "")
+        key = labels_key(pod)
         for resource, amount in pod.requests.amounts.items():
             self.requested[resource][row] += sign * amount
         if (group := self._groups.get(key)) is None:
@@ -139,7 +140,8 @@ class NodeColumns:
     def _meeting(self, key: str, one: Requirement) -> Mask:
         if one.operator not in {Operator.IN, Operator.NOT_IN}:
             return self.column(one, lambda node: one.matches(node.labels)) > 0
-        domains, values = self.domains(key), self._values[key]
+        domains = self.domains(key)
+        values = self._values[key]
         listed = np.zeros(len(values), np.bool_)
         listed[[values[value] for value in one.values if value in values]] = True
         return listed[domains] if one.operator is Operator.IN else ~listed[domains]

@@ -38,7 +38,9 @@ class FullestFirst:
     def of(self, packing: "Packing", ranking: RiskRanking) -> _Order:
         """Return the order, sorting anew if the ranking has other rows."""
         if (known := self._known) is None or known.row is not ranking.row:
-            requested, zone_of = dict(packing.requested), dict(packing.zones)  # another thread changes them
+            # another thread changes them
+            requested = dict(packing.requested)
+            zone_of = dict(packing.zones)
             names = sorted(sorted(requested), key=requested.__getitem__, reverse=True)
             numbers = {zone: number for number, zone in enumerate({*zone_of.values()}, 1)}
             zones = np.zeros(len(ranking.row) + 1, np.intp)
@@ -81,10 +83,13 @@ def choose_fullest_row(
     """Do as `choose_fullest_node` for rows of the ranking. The search stops at the fullest nodes that fit."""
     if (ranking := ratings.ranking) is None:
         return None
-    requested, replicas, order = packing.requested, packing.replicas, packing.order.of(packing, ranking)
+    requested = packing.requested
+    replicas = packing.replicas
+    order = packing.order.of(packing, ranking)
     allowed = np.zeros(len(order.zones), np.bool_)
     allowed[rows] = True
-    most, hosts = (sum(replicas.values()) + 1) // 2, ranking.rows_of(replicas)
+    most = (sum(replicas.values()) + 1) // 2
+    hosts = ranking.rows_of(replicas)
     if replicas:
         allowed &= _in_emptiest_zones(order.zones, rows, hosts.repeat([*replicas.values()]))
     allowed &= ranking.may_fit_at_peak(pod)
@@ -92,13 +97,17 @@ def choose_fullest_row(
     # The order does not hold for nodes with replicas, so all of these are tested.
     shared = [name for name in compress(replicas, allowed[hosts]) if replicas[name] < most and name in requested]
     allowed[hosts] = False
-    places, count, fitting = np.flatnonzero(allowed.take(order.rows)), _FIRST_TESTED, list[str]()
+    places = np.flatnonzero(allowed.take(order.rows))
+    count = _FIRST_TESTED
+    fitting = list[str]()
     while names := [*shared, *map(order.names.__getitem__, places[:count].tolist())]:
         fits = ranking.fits_at_peak(pod, names, packing.coming).tolist()
         fitting += compress(names, fits)
         if any(fits[len(shared) :]):
             break
-        shared, places, count = [], places[count:], 8 * count
+        shared = []
+        places = places[count:]
+        count = 8 * count
     ranked = ((_PER_REPLICA * replicas.get(name, 0) - requested.get(name, 0.0), name) for name in fitting)
     return min(ranked, default=(0.0, None))[1]
 

@@ -53,7 +53,8 @@ class PinnedNodes:
 
     def set_pod(self, uid: str, pod: Pod | None) -> None:
         """Record a new or changed pod, or a deleted one if `pod` is None."""
-        old, new = self._pins.get(uid), None if pod is None else self._pin_of(pod)
+        old = self._pins.get(uid)
+        new = None if pod is None else self._pin_of(pod)
         if old == new:
             return
         _set(self._pins, uid, new)
@@ -89,7 +90,8 @@ class PinnedNodes:
         return 0 if why_never_emptied(node, self.policy) is None else _PROTECTED_WEIGHT
 
     def _weigh(self, node: str) -> None:
-        own, pins = self._own_weight.get(node), self._pins_on.get(node, {})
+        own = self._own_weight.get(node)
+        pins = self._pins_on.get(node, {})
         _set(self.weights, node, own + sum(pins.values()) if own is not None and (own or pins) else None)
 
 

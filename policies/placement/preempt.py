@@ -194,7 +194,8 @@ def _weighed(group: Sequence[PreemptionOption], scales: "_GainScorer") -> dict[s
         return {option.node: scales.gain(option.look()) for option in group}
     promised = [(option.most(), option) for option in group]
     promised.sort(key=_GAIN_BOUND, reverse=True)
-    best, weighed = -math.inf, {}
+    best = -math.inf
+    weighed = {}
     for most, option in promised:
         if most < best - TOLERANCE:  # rounding can put a gain slightly above its bound
             break
@@ -225,7 +226,8 @@ def _by_cost(options: Iterable[PreemptionOption], steered: Container[str]) -> It
             groups.setdefault(_cost(option, steered), []).append(option)
             continue
         if option.priorities != last:  # most nodes' victims have the same priorities
-            last, group = option.priorities, groups.setdefault(_cost(option, steered), [])
+            last = option.priorities
+            group = groups.setdefault(_cost(option, steered), [])
         group.append(option)
     yield from (groups[cost] for cost in sorted(groups))
 

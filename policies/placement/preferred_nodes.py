@@ -36,7 +36,8 @@ def preferred_node(
     """Return the node that a pod should try in place of the sample, or None if the sample is about as good."""
     if _is_plainly_met(pod, sample, view, columns):
         return None
-    offered, selected = columns.named(sample), _selected(pod, columns)
+    offered = columns.named(sample)
+    selected = _selected(pod, columns)
     shunned = columns.named([*skip, *view.reserved.others, *(name for one in last_resorts(view) for name in [*one])])
     fullness = _fullness(pod, columns)
     usable = (offered | (_allowed(pod, columns, selected) & (fullness <= 1))) & ~shunned
@@ -62,7 +63,8 @@ def _is_plainly_met(pod: Pod, sample: Collection[str], view: PlacementView, colu
 
     Terms about zones, or other large domains, need no count if each domain has a node that meets all the rest.
     """
-    own, wishes = pod.constraints, preferences_of(pod)
+    own = pod.constraints
+    wishes = preferences_of(pod)
     terms = [*wishes.pods, *((-1, spread_term(one, pod.namespace)) for one in wishes.spread)]
     key, *more = {term.topology_key for weight, term in terms if weight > 0 or term.topology_key != _HOSTNAME} or {""}
     domains = columns.count_domains(key) if key else 0
@@ -94,7 +96,8 @@ def _avoided_taints(pod: Pod, columns: NodeColumns) -> Counts:
 
 def _selected(pod: Pod, columns: NodeColumns) -> Mask:
     """Return the nodes that meet a pod's node selector and required node affinity."""
-    own, mask = pod.constraints, np.ones(len(columns.nodes), np.bool_)
+    own = pod.constraints
+    mask = np.ones(len(columns.nodes), np.bool_)
     for key, value in own.node_selector:
         mask &= columns.meeting(NodeSelectorTerm((Requirement(key, Operator.IN, (value,)),)))
     if own.node_terms is not None:

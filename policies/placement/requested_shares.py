@@ -55,7 +55,8 @@ class RequestedShares:
 
     def packing(self, pod: Pod, *, coming: Iterable[tuple[Pod, str]] = ()) -> Packing:
         """Return what is needed to pack a pod. `coming` are the pods that are about to be bound, with their nodes."""
-        replicas, by_node = self._replicas.get(_controller(pod), {}).copy(), defaultdict(list)
+        replicas = self._replicas.get(_controller(pod), {}).copy()
+        by_node = defaultdict(list)
         for other, node in coming:
             by_node[node].append(other)
             if _controller(other) == _controller(pod):
@@ -66,7 +67,8 @@ class RequestedShares:
         return Packing(requested=requested, zones=self._zones, replicas=replicas, coming=by_node, order=order)
 
     def _count(self, pod: Pod, step: int) -> None:
-        node, replicas = pod.node or "", self._replicas.setdefault(_controller(pod), {})
+        node = pod.node or ""
+        replicas = self._replicas.setdefault(_controller(pod), {})
         for name in _RESOURCES:
             self._requests[node, name] += step * pod.requests[name]
             if not self._requests[node, name]:

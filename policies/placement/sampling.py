@@ -66,7 +66,8 @@ def nodes_judged(view: PlacementView, sample_size: int = SAMPLE_SIZE) -> int:
 
 def is_closed_sample(sample: Collection[str], view: PlacementView) -> bool:
     """Return whether a plan, or the platforms checked for a move, rule out a whole sample but not the cluster."""
-    plan, own = view.plan, view.reserved.own
+    plan = view.plan
+    own = view.reserved.own
     if plan is None and own is None:
         return False
 

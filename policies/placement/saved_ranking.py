@@ -39,7 +39,8 @@ def rank_snapshot(
     context: EvictionContext, standings: Mapping[str, NodeStanding], *, use: Use, deviations: Deviations
 ) -> RiskRanking | None:
     """Return the ranking of a snapshot's nodes, or None if the policy does not rank them."""
-    policy, cluster = context.policy, context.cluster
+    policy = context.policy
+    cluster = context.cluster
     if not policy.ranks_by_risk:
         return None
     tolerances = placement_tolerances(context.tolerances, policy, now=cluster.now)

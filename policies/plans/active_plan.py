@@ -222,7 +222,8 @@ class PlanInForce:
             self.repelling.add(reservation_key)
 
     def _recompute(self, name: str) -> bool:
-        share, before = self._shares[name], self.promised.get(name)
+        share = self._shares[name]
+        before = self.promised.get(name)
         now = node_reservations(share, self._nodes.get(name), self._standing[name], leaving=self.leaving)
         now = replace(now, nominated=tuple(self._unpromised(name, now.promises)))
         for promise in share.promises:

@@ -40,7 +40,8 @@ def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Po
     """Return, by UID, why some of the pods that `may_get_a_node` are left to an autoscaler for now."""
     present: dict[Buyer, bool | None] = {**dict.fromkeys(_visible_buyers(seen, cluster)), **seen.buying}
     newest_node = max((node.created_at for node in cluster.nodes.values()), default=0.0)
-    now, patience = cluster.now, policy.plan.wait_for_autoscaler
+    now = cluster.now
+    patience = policy.plan.wait_for_autoscaler
 
     def wait_for(pod: Pod, buyer: Buyer) -> AutoscalerWait | None:
         events = [one for one in seen.events.get(pod.uid, ()) if one.buyer is buyer]

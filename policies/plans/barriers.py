@@ -146,7 +146,8 @@ class _BarrierFinder:
 
     def barriers(self, bound: BarrierKind) -> Iterator[Barrier]:
         """Yield the plan's violations of one kind of restriction."""
-        plan, victims = self.context.policy.plan, self.victims
+        plan = self.context.policy.plan
+        victims = self.victims
         if bound in _SCOPES:
             yield from self._limits(bound)
         elif bound is BarrierKind.PDB:
@@ -156,7 +157,8 @@ class _BarrierFinder:
         elif bound is BarrierKind.FLOOR:
             yield from _below("plan.eviction.minReadyReplicas", plan.eviction.min_ready_replicas, self._left_ready())
         elif bound is BarrierKind.TOGETHER:
-            most, needed = plan.eviction.victims_per_workload, self._together()
+            most = plan.eviction.victims_per_workload
+            needed = self._together()
             if needed > plan.eviction.fixed_victims:
                 yield Barrier(name="plan.eviction.victimsPerWorkload", allowed=str(most), enough=str(needed))
         elif bound is BarrierKind.SIZE:
@@ -169,7 +171,8 @@ class _BarrierFinder:
             yield from self._times(bound)
 
     def _times(self, bound: BarrierKind) -> Iterator[Barrier]:
-        plan, now = self.context.policy.plan, self.context.now
+        plan = self.context.policy.plan
+        now = self.context.now
         graces = [victim.pod.grace_seconds for victim in self._replicas]
         ages = [now - victim.pod.ready_since for victim in self.victims if victim.pod.ready_since is not None]
         nodes = self.context.cluster.nodes
@@ -181,7 +184,8 @@ class _BarrierFinder:
             yield _spans("plan.eviction.minPodAge", plan.eviction.min_pod_age, max(0, math.floor(min(ages))))
 
     def _limits(self, scope: str) -> Iterator[Barrier]:
-        context, needed = self.context, dict[tuple[str, float], tuple[Limit, int]]()
+        context = self.context
+        needed = dict[tuple[str, float], tuple[Limit, int]]()
         for victim in self.victims:
             for limit, section, rule, kept in allowances(victim, context):
                 count = len(evictions_in_window(victim, limit, context, rule=rule)) + kept + 1
@@ -194,7 +198,8 @@ class _BarrierFinder:
             yield Barrier(name=f"{section}.limits", allowed=str(limit.max), enough=str(count), says=says)
 
     def _jobs(self) -> Iterator[Barrier]:
-        context, found = self.context, dict[str, list[tuple[str, str]]]()
+        context = self.context
+        found = dict[str, list[tuple[str, str]]]()
         for victim in self.victims:
             if job := job_of(victim.pod, context.cluster):  # its last pod needs the most retries
                 found[str(job)] = [*job_obstacles(victim.pod, job, context)] or found.get(str(job), [])

@@ -25,7 +25,9 @@ class PlanClaims:
     """A running plan's workloads, nodes and places in the limits, as far as `context` shows its progress."""
 
     def __init__(self, plan: Plan, purpose: PlanPurpose, context: EvictionContext) -> None:
-        self.plan, self.purpose, self._context = plan, purpose, context
+        self.plan = plan
+        self.purpose = purpose
+        self._context = context
         self._urgency = context.policy.urgency_of
         self._force = PlanInForce(plan, context.cluster.nodes, context.cluster.pods.values())
         self._workloads = {entry.workload for entry in plan.entries} - {None}
@@ -38,7 +40,8 @@ class PlanClaims:
 
     def check(self, candidate: Candidate, destination: str | None) -> Refusal | None:
         """Refuse a single move that needs what the plan claims. Without a destination, it needs its own node."""
-        node, ref = destination or candidate.node, self._context.ref(candidate)
+        node = destination or candidate.node
+        ref = self._context.ref(candidate)
         if candidate.action is Action.CLEAN_UP:
             return None
         if ref in self._workloads:  # the extender would take the replacement for a planned pod
@@ -60,7 +63,8 @@ class PlanClaims:
 
     def steps_before(self, rule: str) -> tuple[Victim, ...]:
         """Return the steps that have yet to begin, and keep their places in the limits against this rule's moves."""
-        cluster, steps = self._context.cluster, () if self.yields_to(rule) else self.plan.disruptions
+        cluster = self._context.cluster
+        steps = () if self.yields_to(rule) else self.plan.disruptions
         return tuple(
             Victim(candidate=self.purpose.candidate(step, cluster.pods[step.uid]), destination=step.target)
             for step in steps
@@ -98,7 +102,8 @@ class PlanClaims:
         return None
 
     def _bars(self, candidate: Candidate, node: str) -> bool:
-        pod, nodes = candidate.pod, self._context.cluster.nodes
+        pod = candidate.pod
+        nodes = self._context.cluster.nodes
         if pod.uid not in self._barred:
             replacement = self._context.replacements.of(pod)
             self._barred[pod.uid] = frozenset(barred_by_anti_affinity(replacement, nodes, self._force, nodes))

@@ -125,7 +125,8 @@ class Claims:
 
     def put(self, claim: PlacementClaim) -> None:
         """Store a claim, replacing the pod's previous one."""
-        uid, requests = claim.uid, claim.requests
+        uid = claim.uid
+        requests = claim.requests
         self.drop(uid)
         self._by_pod[uid] = claim
         if claim.place is not None:

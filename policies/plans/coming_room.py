@@ -66,11 +66,14 @@ def _after_ending_pods(
 
 def _rollout_advances(ref: WorkloadRef, context: EvictionContext) -> bool:
     """Return whether an older revision's pod is ending, or is about to."""
-    workload, now, pods = context.cluster.workloads.get(ref), context.now, context.view.pods_in(ref)
+    workload = context.cluster.workloads.get(ref)
+    now = context.now
+    pods = context.view.pods_in(ref)
     if workload is None or (strategy := workload.strategy) is None or not pods:
         return False
     newest = max(pods, key=lambda pod: pod.created_at).owner
-    old, new = [pod for pod in pods if pod.node and pod.owner != newest], [pod for pod in pods if pod.owner == newest]
+    old = [pod for pod in pods if pod.node and pod.owner != newest]
+    new = [pod for pod in pods if pod.owner == newest]
     begins = strategy.max_unavailable > 0 and all(now - pod.created_at < _REACTS_WITHIN for pod in new)
     starting = (
         now - (pod.ready_since or 0.0) < strategy.min_ready_seconds + _REACTS_WITHIN

@@ -49,8 +49,10 @@ def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool 
 
     With `before_keepers`, the keepers that the plan will get count. Later, only those in the cluster do.
     """
-    pods, policy = context.cluster.pods, context.policy
-    scope, occupancy = scope_of_waiting(context), context.new_occupancy()
+    pods = context.cluster.pods
+    policy = context.policy
+    scope = scope_of_waiting(context)
+    occupancy = context.new_occupancy()
     waiting = sorted(filter(_is_queued, select(pods, is_unbound)), key=queue_order)
     keepers = [*keepers_for(plan, context.cluster)] if before_keepers and policy.plan.keeper else []
     for node in sorted({step.source or "" for step in plan.disruptions} & occupancy.rows.row.keys()):
@@ -85,11 +87,13 @@ def _first_in_the_way(
 
     Victims never end in the same instant. So a rival comes first if it is ahead in the queue, or fits beside the last.
     """
-    node, ignored = victims[0].node or "", occupancy.ignored
+    node = victims[0].node or ""
+    ignored = occupancy.ignored
     freed = occupancy.vacated_by(victims).without([pod.uid for pod in victims])
     names = {name for pod in (*rivals, *placed) for name in pod.requests.amounts}
     room = Resources({name: int(freed.free(name)[freed.rows.row[node]]) for name in names})
-    needed, longest = total(pod.requests for pod in placed).without(ignored), max(pod.grace_seconds for pod in victims)
+    needed = total(pod.requests for pod in placed).without(ignored)
+    longest = max(pod.grace_seconds for pod in victims)
     for rival in rivals:
         asks = rival.requests.without(ignored)
         early = not any(asks.lacking(room - pod.requests) for pod in victims if pod.grace_seconds == longest)

@@ -70,7 +70,8 @@ class _PlanPods:
     @staticmethod
     def of(plan: Plan, cluster: Cluster, scheduler: Scheduler) -> "_PlanPods":
         controllers = {entry.controller for entry in plan.entries}
-        waiting, samples = dict[str, Pod](), dict[PodKind, Pod]()
+        waiting = dict[str, Pod]()
+        samples = dict[PodKind, Pod]()
         for pod, of in PlanKinds.of_plan(plan).among(cluster.pods.values()):
             if of.controller not in controllers:
                 continue

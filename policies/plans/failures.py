@@ -13,11 +13,13 @@ def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container
 
     A controller's pods are interchangeable, so its entries go together. `evicted` has the UIDs of the pods that left.
     """
-    lost, more = list[PlanEntry](), list(failed)
+    lost = list[PlanEntry]()
+    more = list(failed)
     kept = plan.entries
     while more:
         lost += more
-        gone, controllers = {one.uid for one in lost}, {one.controller for one in lost} - {None}
+        gone = {one.uid for one in lost}
+        controllers = {one.controller for one in lost} - {None}
         kept = tuple(one for one in kept if one.uid not in gone)
         blocked = {one.source for one in lost if one.uid not in evicted} - {None}
         unneeded = {one.target for one in lost} - {one.target for one in kept} - {None}

@@ -37,14 +37,16 @@ def keepers_for(plan: Plan, cluster: Cluster) -> Iterator[Keeper]:
     """Yield a keeper for each freed node that has a pod slot to spare, and whose pending pods share a label's key."""
     pods_on = ClusterIndex(cluster, ()).pods_on
     for name in sorted({step.source or "" for step in plan.disruptions} & cluster.nodes.keys()):
-        node, coming = cluster.nodes[name], (cluster.pods.get(one.uid) for one in plan.entries if one.target == name)
+        node = cluster.nodes[name]
+        coming = (cluster.pods.get(one.uid) for one in plan.entries if one.target == name)
         wanted = [pod for pod in coming if pod is not None]
         if not wanted or any(pod.node for pod in wanted) or TOPOLOGY not in node.labels:
             continue
         keys = {key for key in wanted[0].labels if all(key in pod.labels for pod in wanted)}
         if not keys or len(pods_on.get(name, ())) + len(wanted) >= node.allocatable[PODS]:
             continue
-        key, first = min(keys & _NARROWEST or keys), max(wanted, key=lambda pod: pod.priority)
+        key = min(keys & _NARROWEST or keys)
+        first = max(wanted, key=lambda pod: pod.priority)
         critical = first.priority >= SYSTEM_PRIORITY  # a kubelet would end other pods to admit such a keeper
         yield Keeper(
             node=name,

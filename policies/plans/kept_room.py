@@ -25,7 +25,8 @@ def newly_unschedulable(
 
     With `near`, the pod must be able to use one of those nodes.
     """
-    scope, cluster = scope_of_waiting(context), context.cluster
+    scope = scope_of_waiting(context)
+    cluster = context.cluster
     occupancy = context.new_occupancy()
     nodes = None if near is None else occupancy.rows.named(near)
     for pod in cluster.pods.values():
@@ -45,7 +46,8 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     Only the nodes that could provide the missing room count. It waits while a newly unschedulable pod could use one,
     and for `plan.room.quietFor` after a pod was bound to one.
     """
-    quiet_for, cluster = context.policy.plan.room.quiet_for, context.cluster
+    quiet_for = context.policy.plan.room.quiet_for
+    cluster = context.cluster
     short = [
         placeholder(entry, room.node_terms)
         for entry, count in zip(room.entries, room.counts, strict=True)

@@ -185,7 +185,8 @@ def _pod(pod: Pod, memo: dict[int, str]) -> str:
     key = id(pod.constraints)
     if key not in memo:
         memo[key] = _text(pod.constraints)
-    labels, asks = sorted(pod.labels.items()), sorted(pod.requests.amounts.items())
+    labels = sorted(pod.labels.items())
+    asks = sorted(pod.requests.amounts.items())
     state = (pod.node, pod.nominated_node, pod.terminating, pod.gated, pod.ready, pod.priority, pod.deferred)
     return repr((pod.uid, state, labels, asks, pod.claims, pod.disks)) + memo[key]
 

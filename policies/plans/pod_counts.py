@@ -34,12 +34,14 @@ def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
     """
     workloads = dict.fromkeys(entry.workload for entry in plan.entries if entry.workload is not None)
     for planned in workloads:
-        old, new = before.workloads.get(planned), now.workloads.get(planned)
+        old = before.workloads.get(planned)
+        new = now.workloads.get(planned)
         if old is not None and new is not None and _revision(old) != _revision(new):
             return _changed(planned, _revision(old), _revision(new))
     controllers = {entry.controller for entry in plan.entries}
     for uid in sorted(now.pods.keys() - before.pods.keys()):
-        pod, ref = now.pods[uid], now.workload_of.get(uid)
+        pod = now.pods[uid]
+        ref = now.workload_of.get(uid)
         # A CronJob's next Job has the same template as its last.
         if ref not in workloads or pod.owner is None or pod.ended or traits_of(pod.owner).finishes:
             continue
@@ -151,12 +153,14 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     """Return the actual and planned pod counts of each controller in the plan."""
     bound, pending = _count(plan, now)
     # Group once: a plan with hundreds of controllers is checked several times a second.
-    goals, headcounts = dict[WorkloadRef, dict[KindOnNode, int]](), dict[WorkloadRef, list[Headcount]]()
+    goals = dict[WorkloadRef, dict[KindOnNode, int]]()
+    headcounts = dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
         goals.setdefault(place.kind.controller, {})[place] = count
     for each in plan.headcounts:
         headcounts.setdefault(each.controller, []).append(each)
-    losing, workloads = {entry.controller for entry in plan.disruptions}, workloads_by_controller(plan)
+    losing = {entry.controller for entry in plan.disruptions}
+    workloads = workloads_by_controller(plan)
     sources = move_sources(plan)
     return {
         controller: ControllerTally(
@@ -175,8 +179,10 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
 
 
 def _count(plan: Plan, now: Cluster) -> tuple[Mapping[WorkloadRef, Counter[KindOnNode]], Counter[WorkloadRef]]:
-    known, gone = kinds_of(plan), plan_victim_uids(plan)
-    bound, pending = dict[WorkloadRef, Counter[KindOnNode]](), Counter[WorkloadRef]()
+    known = kinds_of(plan)
+    gone = plan_victim_uids(plan)
+    bound = dict[WorkloadRef, Counter[KindOnNode]]()
+    pending = Counter[WorkloadRef]()
     for pod, of in PlanKinds.of_plan(plan).among(now.pods.values()):
         if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue

@@ -37,7 +37,8 @@ class PlanPodTracker:
     def put(self, pod: Pod, workload: WorkloadRef | None) -> bool:
         """Store a pod's current state, and return whether the update may affect the plan's progress."""
         mattered = self.drop(pod.uid)
-        own, place = self.is_own(pod, workload), node_of(pod)
+        own = self.is_own(pod, workload)
+        place = node_of(pod)
         if own:
             self._own[pod.uid] = pod
             self._count(pod, +1)
@@ -48,7 +49,8 @@ class PlanPodTracker:
 
     def drop(self, uid: str) -> bool:
         """Stop tracking a pod, and return whether its removal may affect the plan's progress."""
-        known, place = self._own.pop(uid, None), self._place.pop(uid, None)
+        known = self._own.pop(uid, None)
+        place = self._place.pop(uid, None)
         matters = known is not None or self._receives(place)
         if known is not None:
             self._count(known, -1)

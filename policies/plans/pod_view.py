@@ -157,7 +157,8 @@ class PodPlanView:
         """
         if self.kind is None or not self.is_replacement:
             return []
-        sources, nodes = self.force.sources[self.kind], self.nodes
+        sources = self.force.sources[self.kind]
+        nodes = self.nodes
         names = [*offered]
         barred = {*sources, *other_platforms(names, nodes, checked=(*sources, *self.awaited))}
         return [name for name in names if name in barred or ((node := nodes.get(name)) and is_closed(node))]
@@ -212,7 +213,8 @@ class PodPlanView:
         reserve = self.force.promised.get(node)
         if reserve is None or node in self.awaited:
             return reserve is not None
-        room, freed = reserve.room(self.pod.priority), self._freed(victims, node)
+        room = reserve.room(self.pod.priority)
+        freed = self._freed(victims, node)
         return room.closed_to(self.pod, claimed=self.claims.on(node), freed=freed)
 
     def kept_by_claims(self, closed: Iterable[str]) -> list[str]:
@@ -236,7 +238,8 @@ class PodPlanView:
 
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
         """Return the claim that results from approving these nodes for the pod; `now` is a monotonic time."""
-        node, reservation_key = self.destination(passed), self.reservation_key
+        node = self.destination(passed)
+        reservation_key = self.reservation_key
         if node is not None:
             # A bare pod needs no claim: no other pod can take its place.
             return (
@@ -286,7 +289,8 @@ def pod_plan_view(
     pod: Pod, force: PlanInForce, claims: Claims, *, nodes: Mapping[str, Node], held: bool = False
 ) -> PodPlanView:
     """Build a pod's current view of the plan."""
-    reservation_key, awaited = force.reservation_key(pod), force.places(pod)
+    reservation_key = force.reservation_key(pod)
+    awaited = force.places(pod)
     left = {node: count - _taken(reservation_key, node, claims, beside=pod.uid) for node, count in awaited.items()}
     unclaimed = {node: count for node, count in left.items() if count > 0}
     return PodPlanView(

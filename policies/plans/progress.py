@@ -92,7 +92,8 @@ def _cause(name: str, lost: str, force: PlanInForce, *, before: Cluster, now: Cl
     grown = _greediest(lost, (pod for pod in there if _grew(pod, lost, before)))
     if grown is not None:
         return f"{grown} was resized on {name} and takes {lost} that the plan reserves there"
-    old, new = before.nodes.get(name), now.nodes.get(name)
+    old = before.nodes.get(name)
+    new = now.nodes.get(name)
     if new is None:
         return f"node {name} is gone"
     if old is not None and old.allocatable[lost] > new.allocatable[lost]:
@@ -114,7 +115,8 @@ def _unplanned(name: str, comers: Iterable[Pod], plan: Plan) -> Iterator[Pod]:
     left = {place.kind: count for place, count in wanted_counts(plan).items() if place.node == name}
     kinds = PlanKinds.of_plan(plan)
     for pod in sorted(comers, key=lambda pod: (pod.bound_at or 0.0, pod.uid)):
-        kind, pin = kinds.of(pod), plan.pins.get(pod.uid)
+        kind = kinds.of(pod)
+        pin = plan.pins.get(pod.uid)
         if pin is not None and pin.target == name:
             continue
         if kind is not None and KindOnNode(kind, name) in wanted_counts(plan) and left[kind] > 0:

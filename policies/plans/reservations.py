@@ -177,7 +177,8 @@ def bound_counts(
 
     `places` is the result of `wanted_counts`, if the caller already has it.
     """
-    places, gone = wanted_counts(plan) if places is None else places, plan_victim_uids(plan)
+    places = wanted_counts(plan) if places is None else places
+    gone = plan_victim_uids(plan)
     counts = dict.fromkeys(places, 0)
     for pod, found in PlanKinds.of_plan(plan).among(pods):
         if pod.node is None or pod.uid in gone or not live(pod):
@@ -204,7 +205,8 @@ def terminating_predecessors(
     everybody = tuple(pods)
     left = remaining_counts(plan, everybody) if left is None else left
     awaited = {place for place, count in left.items() if count > 0}
-    kinds, gone = PlanKinds.of_plan(plan), plan_victim_uids(plan)
+    kinds = PlanKinds.of_plan(plan)
+    gone = plan_victim_uids(plan)
     ending = (pod for pod in everybody if pod.terminating and not pod.ended and pod.uid not in gone)
     return tuple(
         pod
@@ -273,7 +275,8 @@ class UnreservedCapacity:
 
         `claimed` is what other pods have claimed, `freed` what the victims of a preemption would release.
         """
-        left, wants = self.left, pod.requests.amounts
+        left = self.left
+        wants = pod.requests.amounts
         if self.beside_devices is not None and _may_take_devices(pod, self.beside_devices):
             return True
         for name, room in left.items():
@@ -332,7 +335,9 @@ def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
 
 def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
     """Return the pods that the plan wants on each node, by node name."""
-    counts, ignored, found = wanted_counts(plan), plan.ignored_resources, dict[str, NodeTargets]()
+    counts = wanted_counts(plan)
+    ignored = plan.ignored_resources
+    found = dict[str, NodeTargets]()
     empty = NodeTargets(kinds=PlanKinds.of_plan(plan))
     for place, quota in {place_of(quota): quota for quota in plan.quotas}.items():
         share = found.get(place.node, empty)

@@ -54,7 +54,8 @@ def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, R
 
     These are the plan's pending pods and the replacements of the pods that it has already evicted.
     """
-    cluster, taken = context.cluster, {victim.candidate.pod.uid for victim in context.victims}
+    cluster = context.cluster
+    taken = {victim.candidate.pod.uid for victim in context.victims}
     later = (step for step in plan.disruptions if step.uid not in taken and victim_is_running(step, cluster))
     awaited = Counter(remaining_counts(plan, cluster.pods.values()))
     awaited -= Counter(place for step in later if (place := place_for(step)) is not None)
@@ -98,7 +99,9 @@ class _Order:
     def __init__(self, plan: Plan, context: EvictionContext, *, able: set[str], surge_only: Collection[str]) -> None:
         self.waiting = sorted(_by_waves(plan, context), key=lambda step: step.uid not in surge_only)
         self.steps: list[PlanEntry] = []
-        self._context, self._able, self._surge_only = context, able, surge_only
+        self._context = context
+        self._able = able
+        self._surge_only = surge_only
         self._room = TargetRoom(plan, context)
         self._in_turn = plan.trigger == SWAP  # no solver could find it other moves
         self._awaited: set[str | None] = set()  # the targets that evicted pods wait for
@@ -147,7 +150,8 @@ def _by_waves(plan: Plan, context: EvictionContext) -> Sequence[PlanEntry]:
     """Return the steps with every workload's first wave first, so that a step that must wait holds up no other."""
     if not max_in_flight.is_paced_plan(context):
         return plan.disruptions
-    earlier, wave = Counter[WorkloadRef | None](), dict[str, int]()
+    earlier = Counter[WorkloadRef | None]()
+    wave = dict[str, int]()
     for step in plan.disruptions:
         most = max_in_flight.most_at_once(replace(_candidate_of(step, context), surge=True), context)
         wave[step.uid] = earlier[step.workload] // most

@@ -39,7 +39,8 @@ _Load = Mapping[str, float]
 
 def with_own_use(candidate: Candidate, context: EvictionContext) -> Candidate:
     """Return a candidate with the use that was measured by name, which its record then keeps."""
-    scores, uid = {}, candidate.pod.uid
+    scores = {}
+    uid = candidate.pod.uid
     for name, signal in context.policy.signals.resources.items():
         full = full_capacity(context.cluster.nodes.get(candidate.node), name, Anchors(signal.zero, signal.full))
         if uid in context.samples.use.get(name, ()) and full > 0:
@@ -51,7 +52,9 @@ class PlanTargets:
     """The targets of a plan's moves, as far as `context` shows its progress."""
 
     def __init__(self, plan: Plan, context: EvictionContext, purpose: PlanPurpose) -> None:
-        self._plan, self._context, self._purpose = plan, context, purpose
+        self._plan = plan
+        self._context = context
+        self._purpose = purpose
         self.forecast = forecast_of(replace(context, victims=()))  # the steps that were taken have records
         records = (one for step in plan.disruptions for one in context.view.pod_records(step.uid))
         self._taken = {one.pod_uid: one for one in records if one.counts}
@@ -69,7 +72,8 @@ class PlanTargets:
         if (failure := self._context.samples.failure) is not None:
             return Refusal(UNKNOWN_LOAD, f"the use of {step} could not be read: {failure}", Scope.CLUSTER)
         turn = self.due.index(step)
-        gone, freed = self._leaving(self.due[:turn], step.target), self._leaving(self.due[turn:], step.target)
+        gone = self._leaving(self.due[:turn], step.target)
+        freed = self._leaving(self.due[turn:], step.target)
         for record in (one for one in self._taken.values() if one.node == step.target):
             if not (at_once and record.surging and not self._purpose.indivisible):
                 still_runs = at_once and not has_left(record, self._context.cluster)
@@ -91,8 +95,11 @@ class PlanTargets:
         return {step.target for step in self.due if step.target in sources and self._judge(step, gone=(), freed=())}
 
     def _judge(self, step: PlanEntry, *, gone: Iterable[_Load], freed: Iterable[_Load]) -> Refusal | None:
-        node, before = step.target or "", self.due[: self.due.index(step)]
-        more, less, noise = _total(self._arriving(node, before)), _total(gone), _NOISE if self._taken else 0.0
+        node = step.target or ""
+        before = self.due[: self.due.index(step)]
+        more = _total(self._arriving(node, before))
+        less = _total(gone)
+        noise = _NOISE if self._taken else 0.0
         refusal = check_move(
             Victim(candidate=self._candidate(step), destination=step.target),
             self._purpose.intent_of(step),
@@ -111,7 +118,8 @@ class PlanTargets:
     def check_open(self, pending: Iterable[PlanEntry]) -> Refusal | None:
         """Refuse if a pending pod's target will be closed to it, even after the plan's moves."""
         for entry in pending:
-            pod, node = self._context.cluster.pods[entry.uid], entry.target or ""
+            pod = self._context.cluster.pods[entry.uid]
+            node = entry.target or ""
             why = why_closed(pod, node, PLACE_PENDING, self.forecast)
             if why and (why_closed(pod, node, PLACE_AFTER_MOVES, self.forecast) or not self._is_cooled(node)):
                 return Refusal(NO_NODE, why, Scope.NODE)
@@ -119,7 +127,8 @@ class PlanTargets:
 
     def _is_cooled(self, node: str) -> bool:
         """Return whether the pods that the plan takes off a node give it back its headroom."""
-        pods, row = self._context.cluster.pods, self.forecast.occupancy.rows.row[node]
+        pods = self._context.cluster.pods
+        row = self.forecast.occupancy.rows.row[node]
         # A surge's last check lacks its own record.
         steps = (one for one in self._plan.disruptions if one.uid in pods and one.uid not in self._taken)
         taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
@@ -129,7 +138,8 @@ class PlanTargets:
 
     def _measured_load(self, step: PlanEntry) -> _Load:
         """Return the load that is known to leave with a pod. A request says nothing about that."""
-        candidate, expected = self._candidate(step), self._context.expected
+        candidate = self._candidate(step)
+        expected = self._context.expected
         workload = workload_of(candidate.pod)
         return {
             name: share
@@ -141,11 +151,13 @@ class PlanTargets:
         """Refuse to make room for pending pods that would take a node over what its services tolerate."""
         if not (self.due and self._context.tolerances.services):
             return None
-        residents, rows = residents_of(self.forecast), self.forecast.occupancy.rows.row
+        residents = residents_of(self.forecast)
+        rows = self.forecast.occupancy.rows.row
         staying = ~np.isin(residents.uids, [step.uid for step in self.due] + [*self._taken])
         for node in sorted(rows.keys() & {one.target or "" for one in self._plan.entries if one.source is None}):
             taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
-            more, less = _total(self._arriving(node, self.due)), _total([*self._leaving(self.due, node), *taken])
+            more = _total(self._arriving(node, self.due))
+            less = _total([*self._leaving(self.due, node), *taken])
             change = more.get(CPU, 0.0) - less.get(CPU, 0.0) - _NOISE
             services = residents.workloads[staying & (residents.rows == rows[node])]
             if change > 0 and self._placed_on(node) and (why := self._check_services(node, services, change=change)):
@@ -202,7 +214,8 @@ class PlanTargets:
 
     def _still_shown(self, record: EvictionRecord) -> _Load:
         """Return the load of a pod that was taken off its node, as far as that node's samples still show it."""
-        context, load = self._context, self._load_of(record)
+        context = self._context
+        load = self._load_of(record)
         if not has_left(record, context.cluster):
             return load
         shown = partial(context.samples.still_shown, record.node, left_at=min(record.left_by, context.now))

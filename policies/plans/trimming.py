@@ -62,7 +62,8 @@ def gang_needs(waiting: Iterable[Pod], cluster: Cluster) -> tuple[GangNeed, ...]
             named.setdefault(str(group), []).append(pod)
     if not named:
         return ()
-    members, placed = Counter[str](), Counter[str]()
+    members = Counter[str]()
+    placed = Counter[str]()
     for pod in cluster.pods.values():
         for group in pod.groups:
             if not pod.ended and not pod.terminating:
@@ -112,7 +113,8 @@ def reduce_plan(plan: Plan, loss: PlanLoss, counted: Mapping[WorkloadRef, Contro
 
 def _quotas(plan: Plan, loss: PlanLoss) -> Iterator[Quota]:
     """Yield the quotas without the lost pods; the victims of dropped steps stay on their nodes."""
-    change, stay = Counter[KindOnNode](), dict[KindOnNode, Quota]()
+    change = Counter[KindOnNode]()
+    stay = dict[KindOnNode, Quota]()
     change.subtract(loss.fallen)
     for entry in loss.dropped:
         if entry.controller is None:
@@ -136,7 +138,8 @@ def _quotas(plan: Plan, loss: PlanLoss) -> Iterator[Quota]:
 
 
 def _headcount(headcount: Headcount, loss: PlanLoss, counted: Mapping[WorkloadRef, ControllerTally]) -> Headcount:
-    controller, of = headcount.controller, kind(headcount.controller, headcount.requests)
+    controller = headcount.controller
+    of = kind(headcount.controller, headcount.requests)
     lost = sum(count for place, count in loss.fallen.items() if place.kind.controller == controller)
     lost = min(lost, counted[controller].excused)
     strayed = min(counted[controller].strayed, sum(count for place, count in loss.fallen.items() if place.kind == of))
@@ -232,7 +235,8 @@ def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, 
     loss = find_loss(plan, cluster, tallies(plan, cluster))
     if not loss.gone and not loss.fallen:
         return plan.entries
-    ways, gains = _MoveGraph.of(plan, cluster), tuple(_gains(plan, loss))
+    ways = _MoveGraph.of(plan, cluster)
+    gains = tuple(_gains(plan, loss))
     heirs = tuple(entry for entry in gains if step.source in ways.reach({entry.target or ""}))
     served = ways.reach(entry.target or "" for entry in heirs)
     losers = (entry for entry in plan.disruptions if entry.target is None)
@@ -295,7 +299,8 @@ class _MoveGraph:
     @staticmethod
     def of(plan: Plan, cluster: Cluster) -> "_MoveGraph":
         standing = tuple(entry for entry in plan.disruptions if victim_is_running(entry, cluster))
-        first, onward = dict[str, int](), dict[str, list[str]]()
+        first = dict[str, int]()
+        onward = dict[str, list[str]]()
         for at, entry in enumerate(standing):
             first.setdefault(entry.source or "", at)
             onward.setdefault(entry.source or "", []).extend([entry.target] if entry.target else [])
@@ -309,7 +314,8 @@ class _MoveGraph:
 
     def reach(self, nodes: Iterable[str]) -> set[str]:
         """Return these nodes and, transitively, the targets of the moves that clear them."""
-        found, more = set[str](), set(nodes)
+        found = set[str]()
+        more = set(nodes)
         while more:
             found |= more
             more = {target for node in more for target in self.onward.get(node, ())} - found
@@ -435,7 +441,8 @@ def _present(tally: ControllerTally) -> int:
 
 def _ending(plan: Plan, cluster: Cluster) -> Counter[WorkloadRef]:
     """Count each controller's victims and terminating pods, whose replacements may not exist yet."""
-    known, gone = kinds_of(plan), plan_victim_uids(plan)
+    known = kinds_of(plan)
+    gone = plan_victim_uids(plan)
     kinds = PlanKinds.of_plan(plan)
     found = (kinds.of(pod) for pod in cluster.pods.values() if not pod.ended and (pod.terminating or pod.uid in gone))
     return Counter(of.controller for of in found if of is not None and of in known)

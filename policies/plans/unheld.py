@@ -68,7 +68,8 @@ def left_out_of_turn(
     pending: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Iterator[tuple[str, Refusal]]:
     """Yield by UID why pods that plans serve are not in this one. Held and unheld pods never share a plan."""
-    policy, scope = context.policy, scope_of_waiting(context)
+    policy = context.policy
+    scope = scope_of_waiting(context)
     soon = _without_terminating(context) if context.unheld else None
     for pod in pending:
         if is_unheld(pod, policy, scope) != context.unheld:
@@ -80,7 +81,8 @@ def left_out_of_turn(
 
 def _without_terminating(context: EvictionContext) -> Occupancy:
     """Leave out the pods that end no later than the victims of another plan might, unless they are stuck."""
-    now, plan = context.now, context.policy.plan
+    now = context.now
+    plan = context.policy.plan
     latest = now + max(plan.max_grace, plan.wait_for_slow_pods)
     ending = (pod for pod in context.cluster.pods.values() if pod.terminating and not pod.ended)
     due = (pod for pod in ending if now - _STUCK_AFTER <= (pod.grace_ends_at or now) <= latest)

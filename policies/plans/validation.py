@@ -113,7 +113,8 @@ def validate_later_steps(
     # A pod whose eviction proceeds in the background (a virtual machine's) is still running.
     taken = {entry.uid, *(victim.candidate.pod.uid for victim in context.victims)}
     left = still_wanted(plan, cluster)
-    targets, begun = PlanTargets(left, context, purpose), bool(context.victims)
+    targets = PlanTargets(left, context, purpose)
+    begun = bool(context.victims)
     later = [step for step in left.disruptions if step.uid not in taken and victim_is_running(step, cluster)]
     context = context.plus(
         Victim(candidate=purpose.candidate(entry, cluster.pods[entry.uid]), destination=entry.target)
@@ -222,7 +223,8 @@ def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:
     """
     standing, waiting = _actual_counts(plan, cluster)
     expected, awaited = _expected_counts(plan)
-    places, arrived = wanted_counts(plan), Counter[PodKind]()
+    places = wanted_counts(plan)
+    arrived = Counter[PodKind]()
     for place in {**expected, **standing}:
         if not expected[place] <= standing[place] <= max(expected[place], places.get(place, 0)):
             found = f"{place.node} has {format_count(standing[place], 'pod')} of {place.kind.controller}"
@@ -240,7 +242,8 @@ def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], C
     """Count the pods of each planned `PodKind`: bound or nominated pods by node, and pending pods in total."""
     known = kinds_of(plan)
     gone = plan_victim_uids(plan)
-    standing, waiting = Counter[KindOnNode](), Counter[PodKind]()
+    standing = Counter[KindOnNode]()
+    waiting = Counter[PodKind]()
     for pod, of in PlanKinds.of_plan(plan).among(cluster.pods.values()):
         if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue

@@ -185,7 +185,8 @@ def without_departed_load(
     corrected = replace(saturation, whole=saturation.whole & ~lost[:, None, None])
     changed = _last_notable_departure((one for one in left if not one.evicted), seen.saturation)
     last = {node: max(at, changed.get(node, at)) for node, at in {**changed, **seen.evictions.last_by_node}.items()}
-    bound_pods, recently = seen.bound_pods, trim_history(history, span=policy.history_span)
+    bound_pods = seen.bound_pods
+    recently = trim_history(history, span=policy.history_span)
     return replace(
         seen,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=saturation.step)),
@@ -363,7 +364,8 @@ def present_saturation(analysis: SignalAnalysis) -> Saturation:
 
     The other nodes keep theirs, since room for a pod must be measured, not inferred.
     """
-    measured, corrected = analysis.saturation, analysis.contention.saturation
+    measured = analysis.saturation
+    corrected = analysis.contention.saturation
     sources = np.asarray(analysis.contention.trouble.any(axis=0))[:, None] & np.isfinite(corrected.scores)
     return replace(
         measured,
@@ -374,7 +376,8 @@ def present_saturation(analysis: SignalAnalysis) -> Saturation:
 
 def with_memory_growth(analysis: SignalAnalysis, loads: Floats) -> Floats:
     """Return the assumed loads by resource and node, raised to the memory that young pods are still to take."""
-    saturation, loads = analysis.saturation, loads.copy()
+    saturation = analysis.saturation
+    loads = loads.copy()
     for node, growth in analysis.memory.growth.items():
         if node in saturation.row:
             at = saturation.resources.index(MEMORY), saturation.row[node]
@@ -459,17 +462,20 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     Such a node has been over the limit for `after` seconds (by default, the shortest of any rule), or it is close to
     the limit and has grown for that long at a rate that would exhaust its memory within `MOVE_TAKES`.
     """
-    rules, saturation = memory_rules(policy), contention.saturation
+    rules = memory_rules(policy)
+    saturation = contention.saturation
     if not rules:
         return {}
     needed = evaluations_over(min(one.after for one in rules.values()) if after is None else after, saturation.step)
-    layer, signal = saturation.resources.index(MEMORY), policy.signals.resources[MEMORY]
+    layer = saturation.resources.index(MEMORY)
+    signal = policy.signals.resources[MEMORY]
     if len(saturation.times) < needed or not saturation.verified[layer]:
         return {}
     span = max(needed, evaluations_over(signal.rate_window, saturation.step), _FEWEST_FOR_GROWTH)
     late = int(_SERVED_WITHIN // saturation.step) if policy.signals.keeps_usage else 0
     past = np.where(saturation.whole[layer, :, -span - late :], saturation.scores[layer, :, -span - late :], np.nan)
-    scores, past = past[:, -needed:], _without_last_repeats(past, most=late)[:, -span:]
+    scores = past[:, -needed:]
+    past = _without_last_repeats(past, most=late)[:, -span:]
     steady = (np.diff(past[:, -needed:], axis=1) >= 0).all(axis=1)
     rate = np.where(steady, past[:, -1] - past[:, -needed], 0.0) / (max(1, needed - 1) * saturation.step)
     expected = scores[:, -1] + np.minimum(rate, _rise_beside_jump(past) / saturation.step) * MOVE_TAKES

@@ -67,7 +67,8 @@ class RuleInput:
         A rule that serves every scheduler also skips the pods outside the policy's scope, such as those of DaemonSets.
         For other rules, the rails report such pods.
         """
-        settings, context = self.settings, self.context
+        settings = self.settings
+        context = self.context
         if settings is None:
             return None
         if not settings.needs_steering:

@@ -41,15 +41,15 @@ def check_load_lasts(
     candidate: Candidate, analysis: SignalAnalysis, newest: Mapping[str, SignalHistory]
 ) -> Refusal | None:
     """Refuse a move whose reason has passed. `newest` holds, by node, the rates between successive samples."""
-    node, signals, limit = candidate.node, analysis.policy.signals, _limit(candidate, analysis.policy)
+    node = candidate.node
+    signals = analysis.policy.signals
+    limit = _limit(candidate, analysis.policy)
     if limit is None or node not in newest or (resource := _resource(candidate, analysis)) is None:
         return None
     leaving = (one for one in analysis.evictions.departures if one.at == math.inf)
     measured = compute_saturation(newest[node], signals, nodes=[node])
-    seen, layer = (
-        without_departed(measured, leaving, arithmetic=arithmetic(signals)),
-        measured.resources.index(resource),
-    )
+    seen = without_departed(measured, leaving, arithmetic=arithmetic(signals))
+    layer = measured.resources.index(resource)
     scores = np.where(seen.whole[layer, 0], seen.scores[layer, 0], np.nan)
     window = evaluations_over(signals.resources[resource].rate_window, signals.step)
     if not _has_ended(scores, limit=limit, window=window):

@@ -65,7 +65,8 @@ def typical_candidate(pod: Pod, context: EvictionContext) -> Candidate:
 
     It is a move for load. If the policy needs no extender, it is a move by the first rule whose scope covers the pod.
     """
-    workload, policy = context.cluster.workload_of.get(pod.uid), context.policy
+    workload = context.cluster.workload_of.get(pod.uid)
+    policy = context.policy
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
     # The memo keeps the policy, so that no other can get its id.
     _, rules = context.view.memo(

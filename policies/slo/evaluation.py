@@ -139,7 +139,9 @@ class Objective:
 
     def describe(self, slack: float, pod: Pod | None = None) -> str:
         """Put a slack into words, such as `p99 410 ms against 250`. Of a pod's histogram, only the bucket is known."""
-        slo, goal, limit = self.slo, self.goal, self.slo.at_most or 0.0
+        slo = self.slo
+        goal = self.goal
+        limit = self.slo.at_most or 0.0
         if goal is not None and not goal.percentile:
             return f"{goal.indicator} {format_share(limit * (1 - slack))} against {format_share(limit)}"
         what, unit = (slo.measure, slo.latency_unit) if goal is None else (f"p{goal.percentile:g}", 1.0)
@@ -338,7 +340,8 @@ def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) ->
 
 def slo_matcher(slo: Slo, policy: Policy) -> PodMatcher:
     """Return a predicate for the pods that an objective applies to, by namespace and selector."""
-    selector, named = slo.selector.compiled(), frozenset(slo.namespaces)
+    selector = slo.selector.compiled()
+    named = frozenset(slo.namespaces)
     covers = named.__contains__ if named else policy.scope.namespaces.cover
     return lambda pod: covers(pod.namespace) and selector.matches(pod.labels)
 
@@ -354,7 +357,8 @@ def _samples(
         ready = (subject.pods[0].ready_since for subject in subjects)
         since = [math.inf if at is None else at for at in ready]
         judged_from = [_last(evictions.last_by_node, subject.pods[0].node) for subject in subjects]
-    rows, values = [subject.row for subject in subjects], np.empty((0, len(history.times)))
+    rows = [subject.row for subject in subjects]
+    values = np.empty((0, len(history.times)))
     if rows:  # many objectives may share a grid, so only their own rows are touched
         values = fresh_values(replace(grid, values=grid.values[rows], states=grid.states[rows]))
     return IndicatorSamples(

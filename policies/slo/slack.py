@@ -144,7 +144,8 @@ def evaluate_soft_limit(samples: IndicatorSamples, limit: SoftLimit) -> SoftLimi
         return SoftLimitResults(average=np.full(rows, np.nan), trouble=nothing, breaching=nothing)
     usable = samples.times >= samples.since[:, None]
     slack = np.where(usable, slacks_of(samples.values, limit), np.nan)
-    wanted, kept = samples_wanted(limit.window, samples.step), samples_kept(limit.window, samples.step)
+    wanted = samples_wanted(limit.window, samples.step)
+    kept = samples_kept(limit.window, samples.step)
     average = average_slack(slack, wanted=wanted, kept=kept)
     judged = np.where(samples.times >= samples.judged_from[:, None], average, np.nan)
     trouble = in_trouble(judged, limit.trigger)

@@ -19,7 +19,8 @@ from policies.values.surges import Cause, SurgePhase
 
 def may_become_needless(record: EvictionRecord, policy: Policy) -> bool:
     """Return whether a record is of a single surge for placement whose replacement is still starting."""
-    surge, settings = record.surge, policy.rules.get(record.rule)
+    surge = record.surge
+    settings = policy.rules.get(record.rule)
     if surge is None or surge.plan or surge.phase is not SurgePhase.DETACHED or settings is None:
         return False
     return record.verification.ready_at is None and (settings.must_last or type(settings) in CHECKS)
@@ -44,7 +45,8 @@ def _is_cheap_to_undo(record: EvictionRecord, context: EvictionContext) -> bool:
 
     A pod is spared once. If its trouble keeps coming back, moving away disturbs less than a surge each time.
     """
-    pod, view = context.cluster.pods.get(record.pod_uid), context.view
+    pod = context.cluster.pods.get(record.pod_uid)
+    view = context.view
     if pod is None or not pod.ready or pod.terminating or pod.detached is None:
         return False
     if record.node not in context.cluster.nodes or record.node in view.unusable or record.node in view.closed:
@@ -62,7 +64,8 @@ def _newcomers(record: EvictionRecord, context: EvictionContext) -> list[Pod]:
 
 def _rewound(records: Sequence[EvictionRecord], context: EvictionContext) -> EvictionContext:
     """Return the context as it would be if these surges had not begun."""
-    pods, names = dict(context.cluster.pods), {one.name for one in records}
+    pods = dict(context.cluster.pods)
+    names = {one.name for one in records}
     for record in records:
         if record.pod_uid in pods:
             pods[record.pod_uid] = replace(pods[record.pod_uid], detached=None)
@@ -73,7 +76,8 @@ def _rewound(records: Sequence[EvictionRecord], context: EvictionContext) -> Evi
 
 
 def _is_misplaced(record: EvictionRecord, context: EvictionContext) -> bool:
-    given, settings = RuleInput(context.cluster, context.policy, None, context), context.policy.rules[record.rule]
+    given = RuleInput(context.cluster, context.policy, None, context)
+    settings = context.policy.rules[record.rule]
     if (pod := context.cluster.pods.get(record.pod_uid)) is None:
         return True
     if type(settings) in CHECKS:

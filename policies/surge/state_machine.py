@@ -66,7 +66,8 @@ def surge_of(record: EvictionRecord) -> Surge:
 
 def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> Surge:
     """Return the initial surge state for a candidate's eviction record."""
-    workload, eviction = context.workload(candidate), context.policy.eviction
+    workload = context.workload(candidate)
+    eviction = context.policy.eviction
     strategy = None if workload is None else workload.strategy
     steady_after = max(ready_wait(candidate.pod, workload, context), strategy.min_ready_seconds if strategy else 0.0)
     start_seconds = time_to_start(candidate.pod, context.siblings(candidate))
@@ -119,7 +120,8 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
 
     The old pod may be evicted only if the resulting phase is Landed or Evicting.
     """
-    surge, context = surge_of(record), state.context
+    surge = surge_of(record)
+    context = state.context
     pod = context.cluster.pods.get(record.pod_uid)
     if context.cluster.unreadable:
         return _while_blind(record, context)
@@ -146,7 +148,8 @@ def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) ->
 
     If the refusal is temporary, the eviction is retried. Otherwise the pod is returned to its ReplicaSet.
     """
-    surge, context = surge_of(record), state.context
+    surge = surge_of(record)
+    context = state.context
     if (drain := _drain(record, context)) is not None:
         return giving_back(record, *drain)
     if refusal.rail in _TEMPORARY and context.now < _gives_up_at(record, context):
@@ -331,7 +334,8 @@ def _objections(
 ) -> Iterator[_Reason]:
     if not context.policy.eviction.surge.covers(traits_of(workload.ref)):
         yield Cause.HALTED, why_not_covered(candidate, context)
-    strategy, owner = workload.strategy, candidate.pod.owner
+    strategy = workload.strategy
+    owner = candidate.pod.owner
     if strategy is None or strategy.generation != surge_of(record).generation:
         # Only a ReplicaSet that has replicas has a template.
         if strategy is None or owner is None or context.cluster.templates.keys() != {owner.uid} or not workload.wanted:
@@ -346,7 +350,8 @@ def _objections(
 
 def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext) -> Pod | None:
     """Return the replacement that the ReplicaSet created for this move."""
-    known, since = record.verification.replacement_uid, surge_of(record).started_at
+    known = record.verification.replacement_uid
+    since = surge_of(record).started_at
     others = [one for one in context.records if one.name != record.name]
     live = (pod for pod in context.view.pods_in(record.workload) if pod.detached is None and not pod.terminating)
     pods = [pod for pod in live if pod.owner == old.owner]
@@ -379,7 +384,8 @@ def _with_traits(
     record: EvictionRecord, old: Pod, new: Pod | None, workload: Workload, context: EvictionContext
 ) -> EvictionRecord:
     """Note what the surge shows about its workload, for `surge_history.py`."""
-    surge, runs = surge_of(record), new is not None and new.phase is Phase.RUNNING
+    surge = surge_of(record)
+    runs = new is not None and new.phase is Phase.RUNNING
     grew = runs and surge.replicas > 0 and workload.wanted == surge.replicas + surge.added + 1
     standby = runs and old.ready and workload.wanted == 1 and new is not None and _stands_by(new)
     if standby and new is not None and _may_still_be_loading(record, new, context):
@@ -436,7 +442,8 @@ def _missed_checked_nodes(record: EvictionRecord, node: str, policy: Policy) -> 
 
 def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: EvictionContext) -> _Reason | None:
     """Return what the move is waiting for, and the cause to record if it times out."""
-    wanted, eviction = workload.wanted or 0, context.policy.eviction
+    wanted = workload.wanted or 0
+    eviction = context.policy.eviction
     # Replicas that were added since the start need not be awaited: they would not be Ready without the move either.
     why = why_unavailable(replace(workload, wanted=min(wanted, surge.replicas or wanted)), context.view)
     if new is None:

@@ -130,7 +130,8 @@ def _stays_surplus(one: Replica, settled: ReplicaSetState, record: EvictionRecor
 
 def _why_rollout_is_short(state: ReplicaSetState, record: EvictionRecord | None) -> str | None:
     """Return a message if a Ready pod would go, although a rollout has lost one for which it shrank the ReplicaSet."""
-    marks, members = state.old.pod.detached, state.members
+    marks = state.old.pod.detached
+    members = state.members
     if marks is None or state.now >= marks.deadline or state.wanted is None or not state.old.pod.ready:
         return None
     if state.wanted >= (state.size or 0) or len(members) < state.wanted:
@@ -142,7 +143,8 @@ def _why_rollout_is_short(state: ReplicaSetState, record: EvictionRecord | None)
 
 
 def _find_settled_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
-    old, new = state.old, _find_replacement(state, record)
+    old = state.old
+    new = _find_replacement(state, record)
     # Without a replacement the ReplicaSet has room, or its owner has scaled it down and so asked for a deletion.
     if new is None or state.wanted == 0 or len(state.members) < (state.wanted or 0):
         return None
@@ -291,7 +293,8 @@ def _find_rival(victims: Sequence[Replica], state: ReplicaSetState) -> Replica |
     def precedes(first: Replica, second: Replica) -> bool:
         return _wins_tie(first, second, state.now) if rank(first) == rank(second) else rank(first) < rank(second)
 
-    uids, first = {one.pod.uid for one in victims}, min(victims, key=rank)
+    uids = {one.pod.uid for one in victims}
+    first = min(victims, key=rank)
     others = (one for one in (*state.members, state.old) if one.pod.uid not in uids)
     return min((one for one in others if not precedes(first, one)), key=rank, default=None)
 

@@ -40,9 +40,11 @@ def add_entries(account: Account, entries: Iterable[Entry], *, now: float) -> Ac
 
     A done entry may be corrected downwards, but not by older news. An observed one only grows.
     """
-    rows, marks = dict(account.totals.rows), dict(account.marks)
+    rows = dict(account.totals.rows)
+    marks = dict(account.marks)
     for entry in sorted(entries, key=lambda one: one.at):
-        key, minute = digest(entry.key, observed=entry.observed), int(entry.at // _MINUTE)
+        key = digest(entry.key, observed=entry.observed)
+        minute = int(entry.at // _MINUTE)
         known = marks.get(key)
         if minute <= account.closed[entry.observed] if known is None else minute < known.minute:
             continue
@@ -93,7 +95,8 @@ def with_fewer_marks(account: Account, most: int) -> Account:
 
 def with_fewer_names(totals: Totals, most: int) -> Totals:
     """Name the namespaces to which most has happened, in at most `most` rows, and sum the others for each day."""
-    events, sizes = Counter[str](), Counter[str]()
+    events = Counter[str]()
+    sizes = Counter[str]()
     for row, figures in totals.rows.items():
         if row.namespace not in {NO_NAMESPACE, OTHER_NAMESPACES}:
             sizes[row.namespace] += 1
@@ -111,7 +114,8 @@ def with_fewer_names(totals: Totals, most: int) -> Totals:
 
 
 def _forget(account: Account, keys: Iterable[str]) -> Account:
-    marks, closed = dict(account.marks), list(account.closed)
+    marks = dict(account.marks)
+    closed = list(account.closed)
     for mark in map(marks.pop, keys):
         closed[mark.observed] = max(closed[mark.observed], mark.minute)
     return replace(account, marks=marks, closed=(closed[0], closed[1]))

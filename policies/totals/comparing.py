@@ -43,7 +43,8 @@ class Comparison:
     """
 
     def __init__(self, moves: Iterable[FollowedMove], readings: Readings, *, observed: bool) -> None:
-        self._readings, self._observed = readings, observed
+        self._readings = readings
+        self._observed = observed
         self._moved: dict[str, FollowedMove] = {}
         self._touching = defaultdict[str, list[FollowedMove]](list)
         self._shift = defaultdict[tuple[str, str], float](float)  # what the moves add, by node and resource
@@ -62,10 +63,12 @@ class Comparison:
     def overloads(self) -> Iterator[_Difference]:
         """Yield the nodes that are overloaded on one side only, under the namespace of their largest moved pod."""
         for node, moves in self._touching.items():
-            left, came = [one for one in moves if one.source == node], [one for one in moves if one.source != node]
+            left = [one for one in moves if one.source == node]
+            came = [one for one in moves if one.source != node]
             # Noise alone would now and then lift a busy node over the limit.
             margin = MARGIN if any(one.was_overloaded for one in left) else SMALL_SHARE
-            without, with_moves = self._excess(self._without, node), self._excess(self._with, node)
+            without = self._excess(self._without, node)
+            with_moves = self._excess(self._with, node)
             if left and without > margin and with_moves <= -MARGIN and node not in self._unsettled:
                 if not (self._observed and any(map(self._may_be_refused, left))):
                     yield _Difference(node, self._namespace_of(left), 1, left)
@@ -74,7 +77,8 @@ class Comparison:
 
     def misses(self) -> Iterator[_Difference]:
         """Yield, under its service's name, each pod that misses its objective on one side only."""
-        found, pods = [*self._changed_misses()], self._readings.cluster.pods
+        found = [*self._changed_misses()]
+        pods = self._readings.cluster.pods
         missing = (pods[uid] for uid, slack in self._readings.slack.items() if slack < 0 and uid in pods)
         left = Counter(workload_of(pod) for pod in missing if _stays(pod))
         if self._observed:
@@ -86,7 +90,8 @@ class Comparison:
             for pod in self._readings.pods_on.get(node, ()):
                 if (slack := self._readings.slack.get(pod.uid)) is None or not _stays(pod):
                     continue
-                service, own = workload_of(pod), self._moved.get(pod.uid)
+                service = workload_of(pod)
+                own = self._moved.get(pod.uid)
                 source, destination = (own.source, own.destination) if own else (node, node)
                 if (slack < 0) != self._observed:
                     if self._is_harmed(service, source, destination):
@@ -139,7 +144,8 @@ class Comparison:
 
     def _add(self, move: FollowedMove) -> None:
         self._moved[move.pod] = move
-        nodes, host = self._readings.cluster.nodes, move.source if self._observed else move.destination
+        nodes = self._readings.cluster.nodes
+        host = move.source if self._observed else move.destination
         for node, sign in ((move.source, -1), (move.destination, 1)):
             self._touching[node].append(move)
             for name, use in move.use.items():
@@ -153,21 +159,24 @@ class Comparison:
         return math.nan if use is None else use.nodes.get(node, math.nan)
 
     def _with(self, node: str, resource: str) -> float:
-        load, shift = self._measured(node, resource), self._shift[node, resource]
+        load = self._measured(node, resource)
+        shift = self._shift[node, resource]
         if not self._observed:
             return math.nan if math.isnan(shift) else load
         # The pods that wait on a saturated node would take part of what is freed.
         return (max(load, 1.0 + SMALL_SHARE) if resource == CPU and load >= _SATURATED and shift < 0 else load) + shift
 
     def _without(self, node: str, resource: str) -> float:
-        load, shift = self._measured(node, resource), self._shift[node, resource]
+        load = self._measured(node, resource)
+        shift = self._shift[node, resource]
         if self._observed:
             return math.nan if math.isnan(shift) else load
         return load - shift - (min(-shift, self._refilled(node, resource)) if shift < 0 else 0.0)
 
     def _refilled(self, node: str, resource: str) -> float:
         """Return the share of a node that new pods have requested in the moved ones' place, and so only with them."""
-        cluster, left = self._readings.cluster, [one for one in self._touching[node] if one.source == node]
+        cluster = self._readings.cluster
+        left = [one for one in self._touching[node] if one.source == node]
         since = min(one.at for one in left)
         new = (pod for pod in self._readings.pods_on.get(node, ()) if (pod.bound_at or pod.created_at) > since)
         taken = _requested((pod for pod in new if pod.uid not in self._moved), resource)
@@ -180,7 +189,8 @@ class Comparison:
     def _is_cured(self, service: str, miss: Miss, source: str, destination: str) -> bool:
         if not miss.resource:  # only a real move can show it
             return not self._observed
-        without, with_moves = self._without(source, miss.resource), self._with(destination, miss.resource)
+        without = self._without(source, miss.resource)
+        with_moves = self._with(destination, miss.resource)
         limit = self._tolerated(service, miss.resource)
         misses_from = min(miss.load - MARGIN, limit + MARGIN)
         if not with_moves < misses_from <= without:
@@ -194,7 +204,8 @@ class Comparison:
         """Return whether the added load explains a miss or, while observing, would bring one about."""
         doubt, if_unknown = (MARGIN, HOT) if self._observed else (_NEAR_LIMIT, SHARED_UP_TO)
         for name in self._readings.use.keys() - {MEMORY}:
-            without, with_moves = self._without(source, name), self._with(destination, name)
+            without = self._without(source, name)
+            with_moves = self._with(destination, name)
             limit = self._tolerated(service, name)
             misses_from = limit - doubt if math.isfinite(limit) else if_unknown
             if without <= min(limit + MARGIN, with_moves - MARGIN) and with_moves > misses_from:

@@ -24,11 +24,13 @@ def count_holds(holds: Iterable[EvictionHold], policy: Policy) -> Iterator[Entry
             amounts = {_GAINS[stake]: 1}
             yield Entry(key=key, at=hold.changed_at, amounts=amounts, namespace=hold.namespace, observed=hold.observed)
         if hold.ended:
-            start, end = hold.requested_at, _waited_until(hold, policy)
+            start = hold.requested_at
+            end = _waited_until(hold, policy)
             for hour in range(int(start // _HOUR), int(end // _HOUR) + 1):
                 waits[hold.observed, hold.node, hour].append((max(start, hour * _HOUR), min(end, (hour + 1) * _HOUR)))
     for (observed, node, hour), spans in waits.items():
-        at, amounts_waited = max(start for start, _ in spans), {Figure.DRAIN_SECONDS: _covered(spans)}
+        at = max(start for start, _ in spans)
+        amounts_waited = {Figure.DRAIN_SECONDS: _covered(spans)}
         yield Entry(key=f"wait/{node}/{hour}", at=at, amounts=amounts_waited, observed=observed, only_grows=True)
 
 

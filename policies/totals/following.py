@@ -141,7 +141,8 @@ def _loads_at(record: EvictionRecord) -> dict[str, float]:
 
 def _settle(move: FollowedMove, record: EvictionRecord, readings: Readings) -> FollowedMove:
     """Begin to count a move once the signals show it. That makes up for their showing a trouble's end late."""
-    now, seen = readings.cluster.now, record.verification
+    now = readings.cluster.now
+    seen = record.verification
     settled = replace(move, settled_at=now, measured_at=now)
     steps = 2 if _has_partner(record) else 1  # one pod makes room, and then the other moves
     if move.observed and record.destination and now - record.at >= steps * readings.settling_time:
@@ -158,12 +159,14 @@ def _settle(move: FollowedMove, record: EvictionRecord, readings: Readings) -> F
 
 
 def _measure(move: FollowedMove, readings: Readings) -> FollowedMove:
-    use, at = dict(move.use), move.measured_at
+    use = dict(move.use)
+    at = move.measured_at
     for name, measured in readings.use.items():
         if (node := measured.nodes.get(move.source if move.observed else move.destination)) is None:
             continue
         if move.pod in measured.pods:
-            use[name], at = PodUse(round(measured.pods[move.pod], _DIGITS), round(node, _DIGITS)), readings.cluster.now
+            use[name] = PodUse(round(measured.pods[move.pod], _DIGITS), round(node, _DIGITS))
+            at = readings.cluster.now
         elif name in use and use[name].node - node > max(_FADED * use[name].pod, SMALL_SHARE):
             use[name] = PodUse(round(present_use(use[name], node), _DIGITS), round(node, _DIGITS))
     return replace(move, use=use, measured_at=at)

@@ -35,7 +35,8 @@ def count_gains(followed: Followed, readings: Readings) -> tuple[Followed, dict[
                 continue  # observed moves pile up on a destination, where enforced ones would have seen each other
             harmful = {move.pod for one in found if one.sign < 0 for move in one.moves}
             for one in found:
-                row, key = rows[Row(day_of(now), observed, one.namespace)], digest(one.subject, observed=observed)
+                row = rows[Row(day_of(now), observed, one.namespace)]
+                key = digest(one.subject, observed=observed)
                 since = max(followed.at, now - _LONGEST_GAP, *(move.settled_at for move in one.moves))
                 row[time] += one.sign * max(0, round(now) - round(since))
                 if one.partial:

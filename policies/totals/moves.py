@@ -47,10 +47,12 @@ def _trouble_of(record: EvictionRecord) -> str:
 
 def _count_observed(key: str, records: Iterable[EvictionRecord]) -> Iterator[Entry]:
     """Count the most moves that were proposed at one time for a trouble."""
-    began, amounts = 0.0, Counter[Figure]()
+    began = 0.0
+    amounts = Counter[Figure]()
     for record in sorted(records, key=lambda one: (one.at, one.name)):
         if record.at - began > _TOGETHER:
-            began, amounts = record.at, Counter()
+            began = record.at
+            amounts = Counter()
         amounts[Figure.MOVES] += record.rule not in {RULE, CONSOLIDATION}  # those are counted with their gain
         amounts[Figure.GAPS] += record.has_gap
         yield Entry(key=f"move/{key}", at=record.at, amounts=dict(amounts), namespace=record.namespace, observed=True)

@@ -145,7 +145,8 @@ class Balance:
 
     def results(self) -> Iterator[_Result]:
         """Yield the three topics of `assess`, the other gains, and what all that took."""
-        who, count = "Bayplan would have" if self.observed else "Bayplan", self._count
+        who = "Bayplan would have" if self.observed else "Bayplan"
+        count = self._count
         objectives, overloads, outages, stuck, pods, nodes = GAINS
         overload = self._effect(Figure.OVERLOAD_SECONDS, in_node_hours, "of overload")
         yield self._result("overload", overloads, f"{who} ended {count(overloads, 'overload')}{overload}.")

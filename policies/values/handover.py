@@ -75,7 +75,8 @@ def opened_at(node: Node) -> float | None:
 
 def rests_until(node: Node) -> float | None:
     """Return the time until which a node is not closed again because its hand-over failed, or None."""
-    at, rest = opened_at(node), _NODE_RESTS.get(node.annotations.get(OPENED_BECAUSE, ""))
+    at = opened_at(node)
+    rest = _NODE_RESTS.get(node.annotations.get(OPENED_BECAUSE, ""))
     return None if at is None or rest is None else at + rest
 
 

@@ -55,7 +55,8 @@ class _PodGroups:
         copies, moved = self._changed_groups(changes, key_of)
         if not copies:
             return self
-        groups, tagged = dict(self.groups), dict[Hashable, dict[Hashable, None]]()
+        groups = dict(self.groups)
+        tagged = dict[Hashable, dict[Hashable, None]]()
         for key, copy in copies.items():
             for tag in {*tags_of(groups.get(key, copy).example)} if key not in groups or not copy.pods else ():
                 if tag not in tagged:
@@ -76,7 +77,8 @@ class _PodGroups:
         self, changes: Changes[Pod], key_of: Callable[[Pod], Hashable]
     ) -> tuple[dict[Hashable, PodGroup], set[PodGroup]]:
         """Return changed copies of groups, and those among them that begin a new epoch."""
-        copies, moved = dict[Hashable, PodGroup](), set[PodGroup]()
+        copies = dict[Hashable, PodGroup]()
+        moved = set[PodGroup]()
         by_identity: dict[tuple[str, int, int], PodGroup | None] = {}  # siblings share parts that hash slowly
 
         def copy_for(pod: Pod) -> PodGroup | None:
@@ -91,7 +93,8 @@ class _PodGroups:
             return by_identity[identity]
 
         for old, new in changes:
-            left, joined = copy_for(old) if old else None, copy_for(new) if new else None
+            left = copy_for(old) if old else None
+            joined = copy_for(new) if new else None
             if old and left and not (new and left is joined and _placement(old) == _placement(new)):
                 moved.add(left)
                 del left.pods[old.uid]

@@ -175,10 +175,13 @@ class RequestParts:
 
     def total(self) -> Resources:
         """Return the total requests that kube-scheduler counts for a new pod, including one `pods` slot."""
-        running, peak = NOTHING, self.pod_level  # the API accepts no pod-level request below that of the containers
+        # the API accepts no pod-level request below that of the containers
+        running = NOTHING
+        peak = self.pod_level
         for container in self.containers:
             together = running + container.requests
-            peak, running = peak.largest_with(together), running if container.ends else together
+            peak = peak.largest_with(together)
+            running = running if container.ends else together
         return total((peak, self.overhead, Resources({PODS: 1})))
 
 

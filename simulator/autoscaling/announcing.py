@@ -20,7 +20,8 @@ class Announcer:
 
     def tell(self, pod: Raw, writer: Writer, *, buying: bool) -> None:
         """Say whether a node was ordered for a pod."""
-        reason, now = "TriggeredScaleUp" if buying else "NotTriggerScaleUp", writer.clock.now()
+        reason = "TriggeredScaleUp" if buying else "NotTriggerScaleUp"
+        now = writer.clock.now()
         about = {name: pod["metadata"][name] for name in ("namespace", "name", "uid")}
         if now - self._told.get((about["uid"], reason), -math.inf) < _REPEATS_AFTER:
             return

@@ -27,7 +27,8 @@ class FitSimulation:
     """Tentative changes to a cache of the cluster. `revert` undoes them."""
 
     def __init__(self, cache: Cache, daemon_sets: Sequence[Raw]) -> None:
-        self._cache, self._daemon_sets = cache, daemon_sets
+        self._cache = cache
+        self._daemon_sets = daemon_sets
         self._undo: list[Callable[[], object]] = []
         self._last_row = -1
 
@@ -66,7 +67,9 @@ class FitSimulation:
 
     def empty(self, node: str, among: Iterable[str]) -> bool:
         """Move a node's pods to other nodes. If one of them fits nowhere, change nothing and return False."""
-        before, pods, others = len(self._undo), self.pods_to_move(node), [name for name in among if name != node]
+        before = len(self._undo)
+        pods = self.pods_to_move(node)
+        others = [name for name in among if name != node]
         for info in pods:
             self._depart(info)
         if not (placed := all(self.place(info, others) for info in pods)):
@@ -104,7 +107,8 @@ def is_daemon(pod: Raw) -> bool:
 
 def blocks_drain(pod: Raw, writer: Writer) -> bool:
     """Return whether a pod keeps Cluster Autoscaler from draining its node."""
-    budgets, annotations = matching_pdbs(writer, pod), pod["metadata"].get("annotations") or {}
+    budgets = matching_pdbs(writer, pod)
+    annotations = pod["metadata"].get("annotations") or {}
     if any((one.get("status") or {}).get("disruptionsAllowed", 0) < 1 for one in budgets):
         return True
     if annotations.get(SAFE_TO_EVICT) in {"true", "false"}:

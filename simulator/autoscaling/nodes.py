@@ -68,12 +68,14 @@ class ScalingLog:
     def count_bought_again(self, *, within: float) -> int:
         """Count the deletions that were followed by an order within so many seconds. Each order counts once."""
         orders = iter(self.ordered)
-        count, order = 0, next(orders, math.inf)
+        count = 0
+        order = next(orders, math.inf)
         for deleted in self.deleted:
             while order < deleted:
                 order = next(orders, math.inf)
             if order <= deleted + within:
-                count, order = count + 1, next(orders, math.inf)
+                count = count + 1
+                order = next(orders, math.inf)
         return count
 
 
@@ -82,7 +84,9 @@ class ClusterAutoscaler:
 
     def __init__(self, server: ApiServer, group: NodeGroup) -> None:
         self.log = ScalingLog()
-        self._server, self.group, self._cache = server, group, Cache.empty()
+        self._server = server
+        self.group = group
+        self._cache = Cache.empty()
         self._pending: dict[str, Raw] = {}  # by UID
         self._booting: list[str] = []
         self._unneeded: dict[str, float] = {}  # since when
@@ -108,7 +112,8 @@ class ClusterAutoscaler:
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
         """Keep the cache of nodes and pods up to date."""
-        raw, uid = change.now, change.now["metadata"]["uid"]
+        raw = change.now
+        uid = change.now["metadata"]["uid"]
         if change.kind is not PODS:
             list(self._cache.take(change))
             return
@@ -188,7 +193,8 @@ class ClusterAutoscaler:
 
     def _find_unneeded(self, fits: FitSimulation, writer: Writer) -> None:
         """Simulate the removal of one little-used node after the other; earlier candidates and empty nodes go first."""
-        before, shares = self._unneeded, fits.utilisation()
+        before = self._unneeded
+        shares = fits.utilisation()
         self._unremovable = {name: until for name, until in self._unremovable.items() if until > self._now}
         destinations = self._nodes_in_service()
         candidates = [name for name in destinations if shares[name] <= self.group.threshold and self._may_go(name)]
@@ -212,7 +218,8 @@ class ClusterAutoscaler:
         for name, since in self._unneeded.items():
             occupied = bool(fits.pods_to_move(name))
             if left > 0 and self._now - since >= self.group.unneeded_time and (may_drain or not occupied):
-                left, may_drain = left - 1, may_drain and not occupied
+                left = left - 1
+                may_drain = may_drain and not occupied
                 yield name
 
     def _workload_pods(self, node: str) -> list[Raw]:

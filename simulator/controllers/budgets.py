@@ -36,7 +36,8 @@ class DisruptionController:
             return
         if change.kind is not PODS and not _changes_spec(change):
             return
-        index, namespace = writer.store.index(_BudgetIndex), change.now["metadata"]["namespace"]
+        index = writer.store.index(_BudgetIndex)
+        namespace = change.now["metadata"]["namespace"]
         due = index.outdated[namespace]
         if change.kind is PODS:
             due = due & {key for pod in (change.now, change.before or change.now) for key in index.selecting(pod)}
@@ -174,8 +175,10 @@ def _changes_spec(change: StoreChange) -> bool:
 
 
 def _status(pdb: Raw, index: _BudgetIndex, writer: Writer) -> Raw:
-    key, now = key_of(pdb), writer.clock.now()
-    budget, disrupted = index.budgets[key], {}
+    key = key_of(pdb)
+    now = writer.clock.now()
+    budget = index.budgets[key]
+    disrupted = {}
     healthy = budget.healthy
     for name, at in ((pdb.get("status") or {}).get("disruptedPods") or {}).items():
         pod = writer.store.get(PODS, (key[0], name))
@@ -194,7 +197,8 @@ def _status(pdb: Raw, index: _BudgetIndex, writer: Writer) -> Raw:
 
 def _expected(spec: Raw, *, pods: int, scale: int) -> tuple[int, int]:
     """Return how many pods there should be and how many of them must be healthy."""
-    least, most = spec.get("minAvailable"), spec.get("maxUnavailable")
+    least = spec.get("minAvailable")
+    most = spec.get("maxUnavailable")
     if isinstance(least, int):
         return pods, least
     if least is not None:

@@ -51,7 +51,8 @@ class ScheduledDaemonSets(DaemonSets):
         """Also delete the outdated pods that are not Ready or, if all are Ready, one of them."""
         super().react(change, writer)
         for daemon_set in writer.store.listed(DAEMON_SETS) if change.kind in {PODS, DAEMON_SETS} else ():
-            pods, spec = [*owned(writer.store, PODS, daemon_set)], daemon_set["spec"]["template"]["spec"]
+            pods = [*owned(writer.store, PODS, daemon_set)]
+            spec = daemon_set["spec"]["template"]["spec"]
             old = [pod for pod in active(pods) if pod["spec"]["containers"] != spec["containers"]]
             available = sum(map(is_ready, active(pods))) == len(pods)
             for pod in old[:1] if available else (pod for pod in old if not is_ready(pod)):

@@ -46,11 +46,13 @@ class Jobs:
             tally.waits -= 1
             self._reconcile(key_of(job), writer)
 
-        meta, status = change.now["metadata"], change.now.get("status") or {}
+        meta = change.now["metadata"]
+        status = change.now.get("status") or {}
         lost = change.type == "DELETED" or ("deletionTimestamp" in meta and not _awaits_exit(job))
         if status.get("phase") == "Succeeded":
             tally.counted.add(meta["uid"])
-            tally.succeeded, tally.back_off = tally.succeeded + 1, 0.0
+            tally.succeeded = tally.succeeded + 1
+            tally.back_off = 0.0
         elif lost or status.get("phase") == "Failed":
             tally.counted.add(meta["uid"])
             action = _action_for(status, job)
@@ -64,7 +66,8 @@ class Jobs:
         job = writer.store.get(JOBS, key)
         if job is None or (tally := self._tallies.get(job["metadata"]["uid"])) is None:
             return
-        spec, pods = job["spec"], owned(writer.store, PODS, job)
+        spec = job["spec"]
+        pods = owned(writer.store, PODS, job)
         running = active(pods)
         left = len(running) if tally.succeeded else spec["parallelism"]
         left = spec["completions"] - tally.succeeded if "completions" in spec else left

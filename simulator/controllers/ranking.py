@@ -28,7 +28,8 @@ def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float
     per_node = Counter(pod["spec"].get("nodeName") for pod in related)
 
     def rank(pod: Raw) -> tuple[bool, int, bool, int, int]:
-        node, phase = pod["spec"].get("nodeName"), (pod.get("status") or {}).get("phase", "")
+        node = pod["spec"].get("nodeName")
+        phase = (pod.get("status") or {}).get("phase", "")
         cost = int((pod["metadata"].get("annotations") or {}).get(_COST, 0))
         return bool(node), _PHASES.get(phase, 0), ready_since(pod) is not None, cost, -per_node[node]
 

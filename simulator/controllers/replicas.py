@@ -42,7 +42,8 @@ class OwnedPods:
 
     def count(self, pod: Raw, sign: int) -> None:
         """Add a pod with a `sign` of 1, or take it away with -1."""
-        labels, since = pod["metadata"].get("labels") or {}, ready_since(pod)
+        labels = pod["metadata"].get("labels") or {}
+        since = ready_since(pod)
         self.total += sign
         self.ready += sign * (since is not None)
         ordinal = pod["metadata"]["name"].rpartition("-")[2]

@@ -51,13 +51,15 @@ def _answer(pod: Raw) -> str | None:
 
 
 def _judge(pod: Raw, writer: Writer) -> None:
-    why, now = _why_not_granted(pod, writer), writer.clock.now()
+    why = _why_not_granted(pod, writer)
+    now = writer.clock.now()
     status = with_condition(pod["status"], _PENDING, "True", at=now, reason=why) if why else _granting(pod)
     writer.store.replace(PODS, pod | {"status": status})
 
 
 def _why_not_granted(pod: Raw, writer: Writer) -> str | None:
-    name, wanted = pod["spec"]["nodeName"], pod_requests(pod["spec"], {})
+    name = pod["spec"]["nodeName"]
+    wanted = pod_requests(pod["spec"], {})
     node = writer.store.get(kind_named("nodes", ""), ("", name))
     room = resources(node["status"]["allocatable"] if node else None)
     if wanted.lacking(room):

@@ -56,7 +56,8 @@ class Kubelets:
         if change.kind is not PODS or change.type == "DELETED" or not _waits_for_start(pod):
             return
         if self._start_after:
-            key, uid = key_of(pod), pod["metadata"]["uid"]
+            key = key_of(pod)
+            uid = pod["metadata"]["uid"]
             writer.later(self._start_after, lambda: self._start(key, uid, writer))
         else:
             self._start(key_of(pod), pod["metadata"]["uid"], writer)
@@ -132,7 +133,8 @@ def stop_kubelet(node: str, writer: Writer) -> None:
 
 def _mark_unreachable(name: str, writer: Writer) -> None:
     """Mark a node unreachable, like the node lifecycle controller (`monitorNodeHealth`, `MarkPodsNotReady`)."""
-    node, at = writer.store.get(NODES, ("", name)), writer.clock.now()
+    node = writer.store.get(NODES, ("", name))
+    at = writer.clock.now()
     if node is None:
         return
     spec = node.get("spec") or {}
@@ -160,7 +162,8 @@ def _tolerated_for(pod: Raw) -> float | None:
 
 def _delete_for_taint(key: Key, uid: str, writer: Writer) -> None:
     """Delete a pod, like the taint eviction controller (`addConditionAndDeletePod`)."""
-    pod, at = writer.store.get(PODS, key), writer.clock.now()
+    pod = writer.store.get(PODS, key)
+    at = writer.clock.now()
     if pod is not None and pod["metadata"]["uid"] == uid:
         status = with_condition(pod["status"], "DisruptionTarget", "True", at=at, reason="DeletionByTaintManager")
         writer.store.replace(PODS, pod | {"status": status})

@@ -126,7 +126,8 @@ class ReplicaSets:
         if replica_set is None or "deletionTimestamp" in replica_set["metadata"]:
             return
         _release_strays(replica_set, writer)
-        missing, refusal = size_of(replica_set) - counts_of(writer.store, replica_set).active, None
+        missing = size_of(replica_set) - counts_of(writer.store, replica_set).active
+        refusal = None
         namespace, name = key_of(replica_set)
         try:
             for _ in range(missing):
@@ -135,13 +136,15 @@ class ReplicaSets:
         except Failure as failure:
             refusal = failure.message
         if missing < 0:
-            pods, related = active(owned(writer.store, PODS, replica_set)), _related_pods(replica_set, writer.store)
+            pods = active(owned(writer.store, PODS, replica_set))
+            related = _related_pods(replica_set, writer.store)
             for pod in in_deletion_order(pods, related=related, now=writer.clock.now())[:-missing]:
                 writer.delete(PODS, key_of(pod), DeleteOptions())
         self._update_status(replica_set, refusal, writer)
 
     def _update_status(self, replica_set: Raw, refusal: str | None, writer: Writer) -> None:
-        pods, now = counts_of(writer.store, replica_set), writer.clock.now()
+        pods = counts_of(writer.store, replica_set)
+        now = writer.clock.now()
         waits = {}  # the number of Ready pods by the seconds until they are available
         if least := replica_set["spec"].get("minReadySeconds"):
             waits = {wait: count for at, count in pods.ready_since.items() if count and (wait := at + least - now) > 0}
@@ -193,7 +196,8 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
 
 
 def _release_strays(replica_set: Raw, writer: Writer) -> None:
-    digest, counts = _hash_selected(replica_set), counts_of(writer.store, replica_set)
+    digest = _hash_selected(replica_set)
+    counts = counts_of(writer.store, replica_set)
     if digest is not None and counts.hashes[digest] < counts.active:
         for pod in active(owned(writer.store, PODS, replica_set)):
             if template_hash(pod["metadata"].get("labels") or {}) != digest:
@@ -341,7 +345,8 @@ class StatefulSets:
 
         If the status already names an `updateRevision`, the first template seen under that revision keeps the name.
         """
-        uid, template = owner["metadata"]["uid"], owner["spec"]["template"]
+        uid = owner["metadata"]["uid"]
+        template = owner["spec"]["template"]
         named = (owner.get("status") or {}).get("updateRevision")
         if named and self._templates.setdefault((uid, named), template) == template:
             return str(named)

@@ -37,8 +37,10 @@ class ExtenderStrategy(Strategy):
         if self.policy.samples_nodes:
             examined, self._next_sample = draw_sample(feasible, self._next_sample)
             feasible &= examined
-        buoyancy, headroom = self.policy.buoyancy, 1.0 - self.cpu_scores(cluster.load)
-        low, count = np.flatnonzero(feasible & below(headroom, buoyancy.filter_below)), int(feasible.sum())
+        buoyancy = self.policy.buoyancy
+        headroom = 1.0 - self.cpu_scores(cluster.load)
+        low = np.flatnonzero(feasible & below(headroom, buoyancy.filter_below))
+        count = int(feasible.sum())
         most = min(most_refusals(count, share=buoyancy.max_refused_nodes), count - 1)
         feasible[low[np.argsort(headroom[low], kind="stable")[:most]]] = False
         return feasible
@@ -49,7 +51,8 @@ class ExtenderStrategy(Strategy):
 
     def effects(self, cluster: ModelCluster, pod: int) -> BatchMoveEffects:
         """Return the effect of moving a pod to each node, by the verdict's own arithmetic."""
-        source, scores = cluster.node[pod], self.cpu_scores(cluster.load)
+        source = cluster.node[pod]
+        scores = self.cpu_scores(cluster.load)
         moves = BatchMoveScores(
             source={CPU: scores[source]},
             pod={CPU: cluster.use[pod] / cluster.cores[source]},
@@ -61,7 +64,8 @@ class ExtenderStrategy(Strategy):
 
     def open_nodes(self, cluster: ModelCluster, pod: int) -> Flags:
         """Return the nodes that neither a pod nor its workload was moved off too recently to go there."""
-        found, workload = np.ones(len(cluster.cores), np.bool_), cluster.history.workload
+        found = np.ones(len(cluster.cores), np.bool_)
+        workload = cluster.history.workload
         for move in cluster.moves[self._indexed :]:
             self._moves_of[workload[move.pod]].append(move)
         self._indexed = len(cluster.moves)

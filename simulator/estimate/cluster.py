@@ -58,9 +58,13 @@ class ModelCluster:
     """
 
     def __init__(self, history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> None:
-        self.history, self.strategy, self.random = history, strategy, np.random.default_rng(seed)
-        self.now, self.cores = history.start, history.cores
-        slots, nodes = len(history.demand), len(self.cores)
+        self.history = history
+        self.strategy = strategy
+        self.random = np.random.default_rng(seed)
+        self.now = history.start
+        self.cores = history.cores
+        slots = len(history.demand)
+        nodes = len(self.cores)
         # A pod that was never measured is assumed to use its request, and stays where it is.
         self.demand = fill_gaps(history.demand, history.requests[:, 0])
         self.movable = history.movable & np.isfinite(history.demand).any(axis=0)
@@ -107,7 +111,9 @@ class ModelCluster:
 
     def can_swap(self, pods: Indices, partners: Indices) -> Flags:
         """Return for each pod (rows) and partner (columns) whether each would fit in the other's place."""
-        history, here, there = self.history, self.node[pods], self.node[partners]
+        history = self.history
+        here = self.node[pods]
+        there = self.node[partners]
         more = history.requests[pods, None] - history.requests[partners]
         both = (more <= self.free[there] + TOLERANCE) & (-more <= self.free[here, None] + TOLERANCE)
         room: Flags = np.asarray(both.all(axis=2))
@@ -151,7 +157,8 @@ class ModelCluster:
 
     def swap(self, first: int, second: int) -> None:
         """Replace two pods, each on the other's node."""
-        here, there = int(self.node[first]), int(self.node[second])
+        here = int(self.node[first])
+        there = int(self.node[second])
         for pod, partner, source, destination in ((first, second, here, there), (second, first, there, here)):
             self._replace(pod, destination)
             self.moves.append(
@@ -207,6 +214,7 @@ class ModelCluster:
 def spread_points(siblings: Indices, feasible: Flags) -> Floats:
     """Return the points of kube-scheduler's default spread over hosts, given the workload's pods on each node."""
     near = np.round(siblings * np.log(feasible.sum() + 2) + _HOST_SKEW - 1)
-    least, most = near[feasible].min(), near[feasible].max()
+    least = near[feasible].min()
+    most = near[feasible].max()
     points: Floats = _SPREAD_WEIGHT * (_BEST * (most + least - near) // most)
     return points

@@ -47,7 +47,9 @@ class ClusterHistory:
 
     def __post_init__(self) -> None:
         """Reject arrays that do not describe the same cluster."""
-        nodes, pods, slots = len(self.allocatable), len(self.node), len(self.demand)
+        nodes = len(self.allocatable)
+        pods = len(self.node)
+        slots = len(self.demand)
         if not (nodes and pods):
             raise ValueError(f"expected at least one node and one pod, got {nodes} and {pods}")
         shapes = {

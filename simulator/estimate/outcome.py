@@ -48,7 +48,9 @@ def estimate(history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> E
     """Play a history with a new strategy object. The seed breaks kube-scheduler's ties."""
     cluster = ModelCluster(history, strategy, seed=seed)
     cluster.run()
-    demand, places, moves = cluster.node_demand[history.start :], cluster.places[history.start :], cluster.moves
+    demand = cluster.node_demand[history.start :]
+    places = cluster.places[history.start :]
+    moves = cluster.moves
     cores = demand @ cluster.cores
     total = max(float(cores.sum()), TOLERANCE)
     landed = [move.destination == move.checked for move in moves if move.checked != NOWHERE]
@@ -75,6 +77,7 @@ def _was_in_vain(move: Move, cluster: ModelCluster) -> bool:
     moved = cluster.demand[span, move.pod] - (0.0 if move.partner is None else cluster.demand[span, move.partner])
     moved = moved * np.cumprod(cluster.places[span, move.pod] == move.destination)
     nodes = [move.source, move.destination]
-    cores, actual = cluster.cores[nodes], cluster.node_demand[span, nodes]
+    cores = cluster.cores[nodes]
+    actual = cluster.node_demand[span, nodes]
     undone = actual + moved[:, None] * [1, -1] / cores
     return move.source == move.destination or bool(((_above(undone) - _above(actual)) @ cores).sum() <= TOLERANCE)

@@ -35,7 +35,8 @@ class OverloadStrategy(ExtenderStrategy):
 
     def __init__(self, policy: Policy, model: RiskModel | None = None, *, swaps: bool = True) -> None:
         super().__init__(policy)
-        self.model, self._swaps = model or RiskModel(), swaps
+        self.model = model or RiskModel()
+        self._swaps = swaps
         self._rails: ModelRails | None = None
         self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
 
@@ -59,7 +60,8 @@ class OverloadStrategy(ExtenderStrategy):
 
     def forecast(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
         """Return the expected use of every pod and of every node, in cores."""
-        history, step = cluster.history, cluster.history.step
+        history = cluster.history
+        step = cluster.history.step
         # A slot's mean is known at its end.
         slots = np.round(history_times(cluster.now * step) / step).astype(np.intp) - 1
         past = np.where(slots[:, None] >= 0, cluster.workload_use[np.clip(slots, 0, cluster.now - 1)], np.nan)
@@ -122,7 +124,8 @@ class OverloadStrategy(ExtenderStrategy):
     def _worth_moving(self, cluster: ModelCluster, source: int, *, price: float) -> Indices:
         """Return the pods whose leaving alone would relieve their node by more than the price, the best first."""
         pods = cluster.pods_on(source)
-        nodes, use = self._nodes(cluster), self._use(cluster)[0][pods]
+        nodes = self._nodes(cluster)
+        use = self._use(cluster)[0][pods]
         relief = np.where(
             expected_overload.matters(nodes, source, use), expected_overload.relief(nodes, source, use), 0.0
         )
@@ -147,7 +150,8 @@ class OverloadStrategy(ExtenderStrategy):
     def _swap(self, cluster: ModelCluster, source: int, pods: Indices, *, rails: ModelRails, price: float) -> None:
         if not len(pods):
             return
-        nodes, use = self._nodes(cluster), self._use(cluster)[0]
+        nodes = self._nodes(cluster)
+        use = self._use(cluster)[0]
         cool = np.flatnonzero((nodes.load[:, 0] < self.model.limit) & ~self._congested(cluster))
         coolest = cool[np.argsort(nodes.overload[cool], kind="stable")[:_PARTNER_NODES]]
         partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)

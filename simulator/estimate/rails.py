@@ -18,7 +18,8 @@ class ModelRails:
     """Decides which pods a policy's `eviction` section lets go, given the moves so far."""
 
     def __init__(self, cluster: ModelCluster, eviction: Eviction) -> None:
-        self._cluster, self._eviction = cluster, eviction
+        self._cluster = cluster
+        self._eviction = eviction
         history = cluster.history
         namespaces = history.workload if history.namespace is None else history.namespace[history.workload]
         self._groups = {"workload": history.workload, "namespace": namespaces, "cluster": np.zeros_like(namespaces)}
@@ -35,7 +36,8 @@ class ModelRails:
     def moves_within(self, seconds: float) -> list[Move]:
         """Return the moves of the last `seconds`, rounded up to whole slots."""
         cluster = self._cluster
-        first, count = cluster.now - math.ceil(seconds / cluster.history.step), len(cluster.moves)
+        first = cluster.now - math.ceil(seconds / cluster.history.step)
+        count = len(cluster.moves)
         while count and cluster.moves[count - 1].slot > first:
             count -= 1
         return cluster.moves[count:]
@@ -43,9 +45,11 @@ class ModelRails:
     def _within(self, limit: Limit, pods: Indices, more: int) -> Flags:
         moves = self.moves_within(limit.window)
         if limit.scope == "node":
-            groups, used = self._cluster.node[pods], np.array([move.source for move in moves], np.intp)
+            groups = self._cluster.node[pods]
+            used = np.array([move.source for move in moves], np.intp)
         else:
-            groups, used = self._groups[limit.scope][pods], self._groups[limit.scope][[move.pod for move in moves]]
+            groups = self._groups[limit.scope][pods]
+            used = self._groups[limit.scope][[move.pod for move in moves]]
         allowed = limit.for_size(len(self._cluster.node)).max if limit.scope == "cluster" else limit.max
         within: Flags = (groups[:, None] == used).sum(axis=1) + more <= allowed
         return within

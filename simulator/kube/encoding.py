@@ -133,7 +133,8 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
     for group in groups:
         if group.kind not in _GROUP_KEYS:
             continue
-        (name_key, size_key), name = _GROUP_KEYS[group.kind], group.name
+        (name_key, size_key) = _GROUP_KEYS[group.kind]
+        name = group.name
         if group.kind == pods.LEADER_WORKER_SET:
             name, _, index = name.rpartition("-")
             yield f"{_LWS}/group-index", index
@@ -212,7 +213,8 @@ def _containers(pod: Pod, first: Raw) -> Raw:
 
     If the parts do not add up to the pod's requests, as during a resize, one container requests everything.
     """
-    parts, limits = pod.request_parts, {"limits": _quantities(pod.limits)} if pod.limits.amounts else {}
+    parts = pod.request_parts
+    limits = {"limits": _quantities(pod.limits)} if pod.limits.amounts else {}
     if not parts.containers or parts.total() != pod.requests or pod.deferred is not None:
         return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))} | limits}]}
     encoded = [

@@ -21,7 +21,8 @@ def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
     An enrolled pod is assigned to bayplan-scheduler and labelled as enrolled. The descheduler tests admission by
     creating an Event, which gets only the label.
     """
-    metadata, is_pod = raw["metadata"], kind.plural == "pods"
+    metadata = raw["metadata"]
+    is_pod = kind.plural == "pods"
     if not is_pod and (kind.plural, metadata.get("name")) != ("events", PROBE):
         return raw
     labels = metadata.get("labels") or {}
@@ -50,7 +51,8 @@ def is_selected(namespace: str, store: Store) -> bool:
 
 
 def _is_eligible(pod: Raw) -> bool:
-    spec, owner = pod["spec"], controller_of(pod["metadata"])
+    spec = pod["spec"]
+    owner = controller_of(pod["metadata"])
     return (
         owner is not None
         and owner.kind in ENROLLED_KINDS

@@ -284,7 +284,8 @@ def _parsed(path: str) -> Target:
     namespace = None
     # `namespaces/x` is the Namespace object itself; `namespaces/x/pods` is a collection inside it
     if len(rest) > 2 and rest[0] == "namespaces" and (group, version, rest[2]) in _BY_PATH:  # noqa: PLR2004
-        namespace, rest = rest[1], rest[2:]
+        namespace = rest[1]
+        rest = rest[2:]
     kind = _BY_PATH.get((group, version, rest[0]))
     if kind is None or len(rest) > 3 or (namespace is not None and not kind.namespaced):  # noqa: PLR2004
         raise Failure(404, "NotFound", f"the server could not find the requested resource (path {path})")

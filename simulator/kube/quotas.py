@@ -20,7 +20,8 @@ def check_quotas(pod: Raw, store: Store) -> None:
     """Fail with 403, as the admission plugin does, if a new pod would exceed a quota."""
     for quota in store.all(QUOTAS, pod["metadata"]["namespace"]):
         for name, used in quota_use(quota, store).items():
-            more, hard = _charge(pod, name), _hard(quota)[name]
+            more = _charge(pod, name)
+            hard = _hard(quota)[name]
             if more and milli(used) + more > milli(hard):
                 amounts = f"requested: {name}={_quantity(more)}, used: {name}={used}, limited: {name}={hard}"
                 why = f"exceeded quota: {quota['metadata']['name']}, {amounts}"

@@ -67,7 +67,8 @@ class Rights:
         """
         if any(grant.allows(call) for grant in self.grants):
             return
-        namespace, group = call.target.namespace, call.target.kind.group
+        namespace = call.target.namespace
+        group = call.target.kind.group
         where = f'in the namespace "{namespace}"' if namespace is not None else "at the cluster scope"
         what = f'{call.resource} is forbidden: User "{call.user}" cannot {call.verb} resource "{call.resource}"'
         raise Failure(403, "Forbidden", f'{what} in API group "{group}" {where}')

@@ -71,7 +71,9 @@ class RequestRouter:
                 raise _not_allowed(call)
 
     def _object(self, call: RecordedCall, target: Target, content_type: str) -> tuple[int, Raw]:
-        kind, key, sub = target.kind, _key(target), target.subresource
+        kind = target.kind
+        key = _key(target)
+        sub = target.subresource
         dry_run = call.query.get("dryRun") == "All"
         match call.method:
             case "GET":

@@ -192,7 +192,8 @@ class Store:
             self._dependents[uid].discard((kind, key))
         for uid in _owners(now):
             self._dependents.setdefault(uid, set()).add((kind, key))
-        was, owner = _owner(before), _owner(now)
+        was = _owner(before)
+        owner = _owner(now)
         if was != owner and was is not None:
             self._owned[kind, was].discard(key)
         if owner is not None:
@@ -275,7 +276,8 @@ def request_predicate(query: dict[str, str], kind: ServedKind, namespace: str | 
 
 @lru_cache(maxsize=1024)
 def _predicate(by_labels: str, by_fields: str, kind: ServedKind, namespace: str | None) -> ObjectPredicate:
-    labels, fields = parse_labels(by_labels), parse_fields(by_fields, kind)
+    labels = parse_labels(by_labels)
+    fields = parse_fields(by_fields, kind)
     if namespace is None and not labels.requirements:
         return fields
 
@@ -321,7 +323,8 @@ class Lister:
         self._open = dict.fromkeys(self._open, ListContinuation(0, []))
 
     def _fresh(self, target: Target, query: dict[str, str]) -> ListContinuation:
-        kind, fields = target.kind, query.get("fieldSelector", "")
+        kind = target.kind
+        fields = query.get("fieldSelector", "")
         if (named := _NAMED.fullmatch(fields)) and (target.namespace or not kind.namespaced):
             found = [*filter(None, [self.store.get(kind, (target.namespace or "", named[1]))])]
         else:

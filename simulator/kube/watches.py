@@ -94,7 +94,8 @@ class Watches:
         asleep_since = self.clock.monotonic()
         with self.changed:
             while True:
-                now, stream.idle_at = self.clock.monotonic(), None
+                now = self.clock.monotonic()
+                stream.idle_at = None
                 if stream.broken is not None:
                     raise stream.broken
                 if stream.ended:
@@ -106,7 +107,8 @@ class Watches:
                 self.changed.wait(1.0)  # in real time, only so that a lost notification cannot hang a test
 
     def _due(self, stream: Stream, asleep_since: float) -> list[Raw]:
-        batch, stream.pending = stream.pending, []
+        batch = stream.pending
+        stream.pending = []
         try:
             changes = self.store.since(stream.position, stream.target.kind)
         except Failure as failure:

@@ -206,7 +206,8 @@ class Writer:
         """
         current = self.require(kind, key)
         wanted = merged(current, patch)
-        given, meta = wanted.get("metadata") or {}, current["metadata"]
+        given = wanted.get("metadata") or {}
+        meta = current["metadata"]
         if given.get("uid") not in {None, "", meta["uid"]} and given.get("resourceVersion") == meta["resourceVersion"]:
             raise invalid(kind.qualified, key[1], f'metadata.uid: Invalid value: "{given["uid"]}": field is immutable')
         return self.update(kind, key, wanted, subresource=subresource, dry_run=dry_run)
@@ -314,7 +315,8 @@ def _ungated(current: Raw, wanted: Raw) -> Raw | None:
 
 def _spec_was_edited(kind: ServedKind, before: Raw, after: Raw) -> bool:
     """Return whether a pod's spec changed (other than by binding) or a ReplicaSet's template changed."""
-    old, new = before.get("spec") or {}, after.get("spec") or {}
+    old = before.get("spec") or {}
+    new = after.get("spec") or {}
     if kind is PODS:
         return _without(old, "nodeName") != _without(new, "nodeName")
     return kind.name == "ReplicaSet" and old.get("template") != new.get("template")
@@ -327,7 +329,8 @@ def _check_kind(kind: ServedKind, raw: Raw) -> None:
 
 
 def _check_version(kind: ServedKind, current: Raw, given: Raw) -> None:
-    meta, name = current["metadata"], current["metadata"]["name"]
+    meta = current["metadata"]
+    name = current["metadata"]["name"]
     if given.get("uid") not in {None, "", meta["uid"]}:
         why = f"Precondition failed: UID in precondition: {given['uid']}, UID in object meta: {meta['uid']}"
         raise conflict(kind.qualified, name, why)
@@ -409,14 +412,16 @@ def _unhealthy_and_free(pod: Raw, pdb: Raw) -> bool:
 
 def _charge_pdb(writer: Writer, pdb: Raw, pod: str, *, dry_run: bool) -> None:
     """Count one disruption against the PDB, or fail if it allows no more disruptions."""
-    status, name = pdb.get("status") or {}, pdb["metadata"]["name"]
+    status = pdb.get("status") or {}
+    name = pdb["metadata"]["name"]
     allowed = status.get("disruptionsAllowed", 0)
     if status.get("observedGeneration", 0) < pdb["metadata"].get("generation", 0):
         raise _pdb_failure(429, f"The disruption budget {name} is still being processed by the server.", retry_after=10)
     if allowed < 0 or len(status.get("disruptedPods") or {}) > _LARGEST_DISRUPTED:
         raise _pdb_failure(403, f"The disruption budget {name} does not allow evicting pods currently")
     if allowed == 0:
-        wanted, seen = status.get("desiredHealthy", 0), status.get("currentHealthy", 0)
+        wanted = status.get("desiredHealthy", 0)
+        seen = status.get("currentHealthy", 0)
         raise _pdb_failure(429, f"The disruption budget {name} needs {wanted} healthy pods and has {seen} currently")
     if not dry_run:
         disrupted = (status.get("disruptedPods") or {}) | {pod: timestamp(writer.clock.now())}

@@ -66,7 +66,8 @@ class ReplayController:
 
     def follow(self, state: Cluster) -> None:
         """Apply the differences between the last recorded state and this one."""
-        before, self.state = self.state, state
+        before = self.state
+        self.state = state
         if state is before:
             return
         labels = {name: {**state.namespace_labels.get(name, {}), ENROLL: "true"} for name in self._opt_in}
@@ -111,7 +112,8 @@ class ReplayController:
 
     def _replacement(self, pod: Pod, writer: Writer) -> Pod:
         self._replacements[pod.uid] += 1
-        suffix, now = f"-r{self._replacements[pod.uid]}", writer.clock.now()
+        suffix = f"-r{self._replacements[pod.uid]}"
+        now = writer.clock.now()
         name = pod.name if traits_of(pod.owner).ordered else pod.name + suffix
         made = Replacements(self._enrolled(writer)).of(pod)
         return replace(_pending(made, now), name=name, uid=pod.uid + suffix, created_at=now)

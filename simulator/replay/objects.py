@@ -33,7 +33,9 @@ SCALABLE_KIND: Final = kind_named("clonesets")
 
 def recorded_states(recording: Recording) -> Iterator[Cluster]:
     """Yield the cluster at each step of a replay. If nothing has changed, the same object is yielded again."""
-    snapshot, changes, step = recording.snapshot, deque(recording.changes), recording.header.step
+    snapshot = recording.snapshot
+    changes = deque(recording.changes)
+    step = recording.header.step
     state = present = _with_replica_set_names(snapshot.cluster)
     for at in recording.times[recording.times >= recording.start].tolist():
         if at + step <= present.now:
@@ -54,7 +56,8 @@ def _with_replica_set_names(cluster: Cluster) -> Cluster:
     """
     pods = dict(cluster.pods)
     for uid, pod in cluster.pods.items():
-        ref, suffix = cluster.workload_of.get(uid), pod.labels.get(TEMPLATE_HASH)
+        ref = cluster.workload_of.get(uid)
+        suffix = pod.labels.get(TEMPLATE_HASH)
         if (
             ref
             and traits_of(ref).hash_label == TEMPLATE_HASH
@@ -174,7 +177,9 @@ def _add_job_state(raw: Raw, job: JobState) -> None:
 
 def _workload(workload: Workload) -> Raw:
     """Encode a workload. If a rollout is in progress, its status lags behind its spec."""
-    ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
+    ref = workload.ref
+    wanted = workload.wanted or 0
+    rolling = workload.rollout is not None
     plural = traits_of(ref).resource if traits_of(ref).watched or workload.strategy else SCALABLE_KIND.plural
     generation = max(1, workload.strategy.generation) if workload.strategy else 1
     meta = {"uid": workload.uid, "generation": generation + rolling, "annotations": dict(workload.annotations)}

@@ -48,7 +48,8 @@ class _CorrectedSeries:
 
     def correct(self, name: str, column: int, value: float) -> None:
         if name not in self._corrected:
-            row, values = self._recorded.row.get(name), self._recorded.values
+            row = self._recorded.row.get(name)
+            values = self._recorded.values
             self._corrected[name] = np.full(values.shape[1], np.nan) if row is None else values[row].copy()
         self._corrected[name][column] = value
 
@@ -71,7 +72,9 @@ class ReplayedSignals:
         self, policy: Policy, series: dict[str, RecordedSeries], *, times: Floats, step: float, pods: ReplayController
     ) -> None:
         self._policy = policy
-        self._times, self._pods, self._column = times, pods, -1
+        self._times = times
+        self._pods = pods
+        self._column = -1
         self._series = {name: _CorrectedSeries(one) for name, one in series.items()}
         self._moments = {name: one.times for name, one in series.items() if one.times is not None}
         resolvers = NameResolvers(policy, Inventory())
@@ -104,7 +107,8 @@ class ReplayedSignals:
         """
         loads: dict[str, tuple[float, float]] = {}
         for resource in self._shifts:
-            signal, series = self._policy.signals.resources[resource], self._series[f"{resource}.node"]
+            signal = self._policy.signals.resources[resource]
+            series = self._series[f"{resource}.node"]
             for name, node in self._pods.state.nodes.items():
                 size = capacity(node.allocatable, resource) if signal.node_per == "allocatable" else 1.0
                 values = series.recorded(name, self._column), series.replayed(name, self._column)
@@ -122,7 +126,8 @@ class ReplayedSignals:
 
         On a new node, a pod's SLO indicator is the median of the replicas that did not move.
         """
-        series, column = self._series[name], self._column
+        series = self._series[name]
+        column = self._column
         for one in displaced:
             series.correct(str(one.recorded), column, math.nan)
             if one.node is not None:
@@ -137,7 +142,8 @@ class ReplayedSignals:
             for node, sign in ((one.recorded.node, -1), (one.node, 1)):
                 if node is not None and one.node != one.recorded.node:
                     shift[node] += sign * self._load(resource, one.recorded, node)
-        window, series = self._shifts[resource], self._series[f"{resource}.node"]
+        window = self._shifts[resource]
+        series = self._series[f"{resource}.node"]
         window.append(shift)
         for node in sorted({node for one in window for node in one}):
             change = sum(one.get(node, 0.0) for one in window) / (window.maxlen or 1)

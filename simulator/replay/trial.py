@@ -111,7 +111,9 @@ class ReplayTrial:
         yield from selection_warnings(self.policy, _pods_after_enrolment(self.policy, recording))
 
     def _install(self) -> None:
-        cluster, server, snapshot = self.cluster, self.cluster.server, self._recording.snapshot
+        cluster = self.cluster
+        server = self.cluster.server
+        snapshot = self._recording.snapshot
         kubelets = Kubelets(start_after=2.0, gets_ready=self._controller.gets_ready)
         server.replace_controllers(self._controller, kubelets, DisruptionController())
         for kind in DESCHEDULER_KINDS:
@@ -154,7 +156,8 @@ def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
 
 def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
     """Drop the queries for page cache that a recording lacks, as earlier ones do. They can only hold a move back."""
-    digests, signals = query_digests(policy), policy.signals
+    digests = query_digests(policy)
+    signals = policy.signals
     resources = {
         name: one.model_copy(update={"cache": None})
         for name, one in signals.resources.items()
@@ -166,7 +169,8 @@ def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
 
 def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str]) -> Policy:
     """Return the policy for the simulated cluster, with the recorded rate windows and further schedulers in scope."""
-    digests, recorded = query_digests(policy, recorded=recording.series), recording.header.rate_windows
+    digests = query_digests(policy, recorded=recording.series)
+    recorded = recording.header.rate_windows
     adaptive = digests if policy.signals.keeps_usage else adaptive_queries(policy)
     windows = {name: recorded[digests[name]] for name in adaptive if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)

@@ -22,7 +22,8 @@ class GapMeter:
         self.were_short: set[str] = set()
         self._down: set[str] = set()
         self._down_seconds = 0.0
-        self._seconds, self._counted_until = 0.0, clock.monotonic()
+        self._seconds = 0.0
+        self._counted_until = clock.monotonic()
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
         """Record a change in a workload's number of desired or Ready pods."""
@@ -43,13 +44,15 @@ class GapMeter:
     def take(self) -> float:
         """Return the total seconds that workloads had too few Ready pods since the last call."""
         self._count()
-        seconds, self._seconds = self._seconds, 0.0
+        seconds = self._seconds
+        self._seconds = 0.0
         return seconds
 
     def take_downtime(self) -> float:
         """Return the total seconds that workloads had no Ready pod at all since the last call."""
         self._count()
-        seconds, self._down_seconds = self._down_seconds, 0.0
+        seconds = self._down_seconds
+        self._down_seconds = 0.0
         return seconds
 
     def _count(self) -> None:

@@ -340,7 +340,8 @@ class ScenarioSpec(Section):
         return max(self.nodes.count, min(self.autoscaler.max_nodes, self.nodes.count + replicas))
 
     def _event_conflicts(self, event: ScenarioEvent, index: int) -> Iterator[Remark]:
-        here, names = ("events", index), [one.name for one in self.workloads]
+        here = ("events", index)
+        names = [one.name for one in self.workloads]
         if event.at >= self.duration:
             end = duration_text(self.duration)
             message = f"expected a time before the scenario ends ({end}), got {duration_text(event.at)}"

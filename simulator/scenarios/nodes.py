@@ -15,7 +15,8 @@ class NodeChanges:
     """The changes in force. They may overlap: a node always shows its original state with all of them applied."""
 
     def __init__(self, server: ApiServer, clock: ManualClock) -> None:
-        self._server, self._clock = server, clock
+        self._server = server
+        self._clock = clock
         self._active: list[NodeChange] = []
         self._original_labels: dict[str, Raw] = {}
 
@@ -42,7 +43,8 @@ class NodeChanges:
 
     def _apply(self, change: NodeChange) -> None:
         """Write the parts of a node that a change touches."""
-        key, changes = ("", change.node), [one for one in self._active if one.node == change.node]
+        key = ("", change.node)
+        changes = [one for one in self._active if one.node == change.node]
         with self._server.writing() as writer:
             node = writer.store.get(NODES, key)
             if node is None:  # the autoscaler has removed it

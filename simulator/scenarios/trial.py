@@ -97,14 +97,16 @@ class ScenarioTrial:
     def __init__(
         self, scenario: ScenarioSpec, policy: Policy, *, seed: int = 1, installed: bool = True, downtime: bool = False
     ) -> None:
-        self._scenario, self._given = scenario, policy
+        self._scenario = scenario
+        self._given = policy
         self._workloads = {one.name: one for one in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
         self._events: dict[int, list[str]] = {}  # by step; an event on a step boundary belongs to the later step
         self._slowdowns: list[tuple[str, float]] = []  # workloads and factors
         self._lost: set[str] = set()
         self._extender_outages = 0
-        self.policy, self.duration = _adapted(policy, scenario), scenario.duration
+        self.policy = _adapted(policy, scenario)
+        self.duration = scenario.duration
         self.missing_queries: list[str] = []
         self.measures = {"oversubscribedNodeSeconds": 0.0}
         if scenario.has_services:
@@ -206,7 +208,8 @@ class ScenarioTrial:
             self.cluster.clock.call_after(lasts, partial(self._slow_down, slowdown, begins=False))
             return f"{event.slow_down.workload} takes {event.slow_down.by:g} times as long"
         if event.surge is not None:
-            surge, clock = event.surge, self.cluster.clock
+            surge = event.surge
+            clock = self.cluster.clock
             growth = MemoryGrowth(
                 since=clock.now(), size=whole(surge.memory), over=surge.over, leak=whole(surge.leak) / 60
             )
@@ -244,7 +247,8 @@ class ScenarioTrial:
 
     def _slow_down(self, slowdown: tuple[str, float], *, begins: bool) -> None:
         (self._slowdowns.append if begins else self._slowdowns.remove)(slowdown)
-        name, model = slowdown[0], self.cluster.loads
+        name = slowdown[0]
+        model = self.cluster.loads
         factor = math.prod(by for workload, by in self._slowdowns if workload == name)
         model.profiles = {**model.profiles, name: _profile(self._workloads[name], slower=factor)}
 
@@ -295,7 +299,8 @@ class ScenarioTrial:
         if "misplacedPodSeconds" in self.measures:
             self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:
-            latency, idle = self._workloads[pod.app].latency, self.cluster.loads.profiles[pod.app].latency
+            latency = self._workloads[pod.app].latency
+            idle = self.cluster.loads.profiles[pod.app].latency
             if latency and idle and nodes[pod.node].latency(idle, latency.curve) > latency.at_most:
                 self.measures["missedObjectivePodSeconds"] += seconds
 

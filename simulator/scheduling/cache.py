@@ -107,7 +107,8 @@ class SchedulerOccupancy(Occupancy):
         self._count(info, -1)
 
     def _count(self, info: PodInfo, sign: int) -> None:
-        pod, row = info.pod, self.rows.row.get(info.pod.node or "")
+        pod = info.pod
+        row = self.rows.row.get(info.pod.node or "")
         if row is None:
             return
         for resource, left in self._free.items():
@@ -132,7 +133,8 @@ class SchedulerOccupancy(Occupancy):
 
     def renew(self) -> None:
         """Rebuild the node index and drop the cached per-node totals, after nodes have changed."""
-        before, self.rows = self.rows.row, NodeRows(self.cluster.nodes)
+        before = self.rows.row
+        self.rows = NodeRows(self.cluster.nodes)
         self._masks.clear()
         for amounts in (self._free, self._room, self._counted):
             amounts.clear()
@@ -261,7 +263,8 @@ class Cache:
     def bind(self, info: PodInfo) -> None:
         """Add or update a bound pod."""
         self.unbind(info.uid)
-        self.bound[info.uid], self._pods[info.uid] = info, info.pod
+        self.bound[info.uid] = info
+        self._pods[info.uid] = info.pod
         self._standing.enter(info)
 
     def unbind(self, uid: str) -> PodInfo | None:
@@ -276,7 +279,9 @@ class Cache:
 
     def take(self, change: StoreChange) -> Iterator[Event]:
         """Apply a change to any object other than a pod, and yield the resulting cluster events."""
-        kind, raw, gone = change.kind, change.now, change.type == "DELETED"
+        kind = change.kind
+        raw = change.now
+        gone = change.type == "DELETED"
         if kind is NODES:
             yield from self._take_node(raw, gone=gone)
         elif kind is SERVICES:
@@ -300,7 +305,8 @@ class Cache:
         self.raw_nodes.pop(name, None)
         node = None if gone else _read_node(raw)
         if node is not None:
-            self._nodes[name], self.raw_nodes[name] = node, raw
+            self._nodes[name] = node
+            self.raw_nodes[name] = raw
         if node != before:
             self._renewed = True
             what = (
@@ -365,7 +371,8 @@ def _read_node(raw: Raw) -> Node:
 
 def read_bound(change: StoreChange, known: PodInfo | None) -> PodInfo | None:
     """Decode a bound pod, or return None if nothing relevant to scheduling changed."""
-    now, before = change.now, change.before
+    now = change.now
+    before = change.before
     if known is not None and known.raw is now:
         return None  # the scheduler's own binding
     if known is None or before is None or known.pod.node != now["spec"]["nodeName"]:
@@ -377,7 +384,8 @@ def read_bound(change: StoreChange, known: PodInfo | None) -> PodInfo | None:
 
 
 def _counts(raw: Raw) -> tuple[object, ...]:
-    meta, status = raw["metadata"], raw.get("status") or {}
+    meta = raw["metadata"]
+    status = raw.get("status") or {}
     granted = [each.get("allocatedResources") for each in status.get("containerStatuses") or ()]
     return meta.get("labels"), "deletionTimestamp" in meta, granted
 

@@ -232,7 +232,8 @@ def node_trial(info: PodInfo, node: str, standing: SchedulerOccupancy, nominated
 
 
 def _needs_only_room(info: PodInfo, standing: SchedulerOccupancy) -> bool:
-    pod, wants = info.pod, info.pod.constraints
+    pod = info.pod
+    wants = info.pod.constraints
     if wants.affinity or wants.anti_affinity or wants.spread or wants.host_ports or pod.claims or pod.disks:
         return False
     return next(standing.crowd.opposing(pod), None) is None
@@ -278,7 +279,9 @@ class AllFiltersTrial:
     """
 
     def __init__(self, info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> None:
-        self._info, self._standing, self._nominated = info, standing, nominated
+        self._info = info
+        self._standing = standing
+        self._nominated = nominated
         self._among = standing.rows.named([node])
 
     def take(self, info: PodInfo) -> None:

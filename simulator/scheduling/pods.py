@@ -52,7 +52,8 @@ class PodInfo:
 
 def read_pod(raw: Raw) -> PodInfo:
     """Decode a pod, including its soft constraints."""
-    pod, spec = decode_pod(raw), raw["spec"]
+    pod = decode_pod(raw)
+    spec = raw["spec"]
     wishes = _NO_SOFT_CONSTRAINTS
     if spec.get("affinity") or spec.get("topologySpreadConstraints"):
         wishes = _SOFT_CONSTRAINTS.of(
@@ -126,7 +127,8 @@ class PreemptionPdb:
 
     def covers(self, info: PodInfo) -> bool:
         """Return whether deleting a pod counts against this budget. In preemption, an empty selector matches no pod."""
-        pod, selector = info.pod, self.selector
+        pod = info.pod
+        selector = self.selector
         selects = selector.requirements and pod.labels and selector.matches(pod.labels)
         return pod.namespace == self.namespace and bool(selects) and pod.name not in self.disrupted
 

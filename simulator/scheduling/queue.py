@@ -40,7 +40,8 @@ def _opened(allows: Callable[[Pod, Node], bool]) -> Hint:
     """Return a queueing hint that fires when `allows` accepts a new node, or a changed node that it used to reject."""
 
     def hint(pod: Pod, event: Event) -> bool:
-        now, before = event.node, event.old_node
+        now = event.node
+        before = event.old_node
         return now is not None and allows(pod, now) and (before is None or not allows(pod, before))
 
     return hint
@@ -64,14 +65,16 @@ def _wanted(pod: Pod, node: Node) -> bool:
 
 def _roomier(pod: Pod, event: Event) -> bool:
     """Return whether a new or enlarged node, if empty, could hold the pod (`isSchedulableAfterNodeChange`)."""
-    now, before = event.node, event.old_node
+    now = event.node
+    before = event.old_node
     if now is None or pod.requests.lacking(now.allocatable):
         return False
     return before is None or any(now.allocatable[name] > before.allocatable[name] for name in pod.requests.amounts)
 
 
 def _shrunk(_pod: Pod, event: Event) -> bool:
-    now, before = event.pod, event.old_pod
+    now = event.pod
+    before = event.old_pod
     return now is not None and before is not None and bool(before.requests.lacking(now.requests))
 
 
@@ -101,7 +104,8 @@ def _has_topologies(pod: Pod, event: Event) -> bool:
 
 
 def _more_tolerant(_pod: Pod, event: Event) -> bool:
-    now, before = event.pod, event.old_pod
+    now = event.pod
+    before = event.old_pod
     return now is not None and before is not None and now.constraints.tolerations != before.constraints.tolerations
 
 
@@ -252,7 +256,8 @@ class Queue:
             return
         waiting.errors = 0 if refused_by else waiting.errors + 1
         waiting.refusals += bool(refused_by)
-        waiting.since, waiting.refused_by = now, refused_by
+        waiting.since = now
+        waiting.refused_by = refused_by
         if refused_by:
             self._sleep(waiting)
         else:

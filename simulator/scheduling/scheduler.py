@@ -51,8 +51,10 @@ class KubeScheduler:
         self.name = name
         self.scheduler_names = {name, *other_names}  # a replay adds those of the recorded pods
         self._server = server
-        self._preemption, self._packs = preemption, packs
-        self._samples, self._next_sample = samples, 0
+        self._preemption = preemption
+        self._packs = packs
+        self._samples = samples
+        self._next_sample = 0
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties
         self._cache = Cache.empty()
         self._extenders = ExtenderChain(extenders, self._cache)
@@ -89,7 +91,8 @@ class KubeScheduler:
 
     def _on_pod_gone(self, raw: Raw) -> None:
         uid = raw["metadata"]["uid"]
-        info, waiting = self._cache.unbind(uid), self._queue.get(uid)
+        info = self._cache.unbind(uid)
+        waiting = self._queue.get(uid)
         nominated = self._nominations.node_of(uid)
         self._forget(uid)
         if info is not None:
@@ -115,7 +118,8 @@ class KubeScheduler:
         uid = raw["metadata"]["uid"]
         if uid in self._cache.bound:
             return  # a stale update: the pod is already bound
-        info, waiting = read_pod(raw), self._queue.get(uid)
+        info = read_pod(raw)
+        waiting = self._queue.get(uid)
         if waiting is None:
             self._nominations.put(info, info.pod.nominated_node)
             self._queue.add(info, self._now)
@@ -156,12 +160,14 @@ class KubeScheduler:
 
     def step(self) -> int:
         """Try to schedule every pod that is due; return how many were bound."""
-        bound, now = 0, self._now
+        bound = 0
+        now = self._now
         self._queue.pass_time(now)
         while self._free_at <= now and (waiting := self._queue.pop(now)) is not None:
             bound += self._schedule(waiting)
             if self._extenders.waited:
-                self._free_at, self._extenders.waited = now + self._extenders.waited, 0.0
+                self._free_at = now + self._extenders.waited
+                self._extenders.waited = 0.0
         return bound
 
     def _schedule(self, waiting: QueuedPodInfo) -> bool:
@@ -200,7 +206,8 @@ class KubeScheduler:
 
     def _find(self, info: PodInfo) -> tuple[FeasibleRows, Diagnosis]:
         """Return the top-scoring feasible nodes, if any, and the filters' diagnosis (`schedulePod`)."""
-        rows, nominated = self._cache.standing.rows, info.pod.nominated_node
+        rows = self._cache.standing.rows
+        nominated = info.pod.nominated_node
         if nominated in rows.row:  # evaluateNominatedNode
             found = self._filter(info, rows.named([nominated or ""]))
             if found.open.any():

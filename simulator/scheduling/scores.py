@@ -45,7 +45,8 @@ def spread_scores(
     counts = np.logical_and.reduce([each >= 0 for each in codes]) if explicit else np.ones(len(chosen), np.bool_)
     raw = np.zeros(len(chosen), np.float64)
     for constraint, domains in zip(constraints, codes, strict=True):
-        near, size = _near(pod, constraint, standing, chosen), len(np.unique(domains[counts]))
+        near = _near(pod, constraint, standing, chosen)
+        size = len(np.unique(domains[counts]))
         if constraint.topology_key == _HOST:
             size = int(np.count_nonzero(counts))
         raw += np.where(domains >= 0, near * np.log(size + 2.0) + (constraint.max_skew - 1), 0.0)
@@ -64,7 +65,8 @@ def _near(pod: Pod, constraint: SpreadConstraint, standing: SchedulerOccupancy, 
     pods = standing.matching(term)
     if constraint.topology_key == _HOST:
         return pods[chosen]
-    codes, counted = standing.rows.codes(constraint.topology_key), pods * eligible_nodes(pod, constraint, standing)
+    codes = standing.rows.codes(constraint.topology_key)
+    counted = pods * eligible_nodes(pod, constraint, standing)
     return np.bincount(codes + 1, weights=counted, minlength=len(codes) + 1).astype(np.int64)[codes[chosen] + 1]
 
 
@@ -72,7 +74,8 @@ def _least_first(raw: Scores, counts: NDArray[np.bool_]) -> Scores:
     """Normalize so that fewer matching pods score higher; nodes that lack a topology key score 0."""
     if not counts.any():
         return np.zeros(len(raw), np.int64)
-    least, most = int(raw[counts].min()), int(raw[counts].max())
+    least = int(raw[counts].min())
+    most = int(raw[counts].max())
     if most == 0:
         return np.where(counts, BEST, 0)
     return np.where(counts, BEST * (most + least - raw) // most, 0)
@@ -90,7 +93,8 @@ def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: Feasibl
     for term, weight, carriers in standing.carried():
         if term_matches_pod(term, info.pod, standing.cluster, unknown=False):
             sums += weight * _shared(carriers, term, standing, chosen)
-    least, most = int(sums.min()), int(sums.max())
+    least = int(sums.min())
+    most = int(sums.max())
     if least == most:
         return np.zeros(len(chosen), np.int64)
     return (BEST * ((sums - least) / (most - least))).astype(np.int64)
@@ -128,7 +132,8 @@ def score(
 
 def least_allocated(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
     """Score by the mean share of CPU and memory left free after placing the pod (`leastResourceScorer`)."""
-    total, weights = np.zeros(len(chosen), np.int64), np.zeros(len(chosen), np.int64)
+    total = np.zeros(len(chosen), np.int64)
+    weights = np.zeros(len(chosen), np.int64)
     for name in _RESOURCES:
         room = standing.room(name)[chosen]
         left = room - standing.counted(name)[chosen] - info.counted[name]

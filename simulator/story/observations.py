@@ -61,7 +61,8 @@ def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
 
 def move(record: Mapping[str, Any]) -> RecordedMove:
     """Convert an eviction record to a `RecordedMove`."""
-    spec, status = record["spec"], record.get("status", {})
+    spec = record["spec"]
+    status = record.get("status", {})
     return RecordedMove(
         pod=spec["pod"]["name"],
         workload=spec.get("workload", {}).get("name", ""),

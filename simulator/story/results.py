@@ -90,10 +90,18 @@ def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     )
 
 
-_WIDTH, _LEFT, _RIGHT = 860, 60, 34
-_TOP, _HEIGHT, _GAP = 64, 110, 44
+_WIDTH = 860
+_LEFT = 60
+_RIGHT = 34
+_TOP = 64
+_HEIGHT = 110
+_GAP = 44
 _FONT: Final = 'font-family="sans-serif" font-size="13"'
-_ALONE, _OURS, _INK, _FAINT, _GREY = "#d1495b", "#2e6f95", "#333", "#bbb", "#777"
+_ALONE = "#d1495b"
+_OURS = "#2e6f95"
+_INK = "#333"
+_FAINT = "#bbb"
+_GREY = "#777"
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,7 +22,9 @@ from simulator.story.surges import PodSurge
 SCENARIO_WARM_UP: Final = 360.0  # pods must have been Ready for five minutes before the shipped policy moves them
 SCENARIO_DURATION: Final = 1200.0
 STEP: Final = 15.0
-_SLOW_AT, _WAIT_AT, _HOT_AT = 60.0, 270.0, 480.0
+_SLOW_AT = 60.0
+_WAIT_AT = 270.0
+_HOT_AT = 480.0
 # Rails that refuse in every cycle while an eviction is under way; they are not shown.
 _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
@@ -98,7 +100,8 @@ class ScenarioRun:
             yield ScenarioFrame(moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP), news=())
         self.beginning = self._pods()
         self._gaps.were_short.clear()
-        slow, hot = scenario.latency_surge(self.beginning), scenario.overload_surge(self.beginning)
+        slow = scenario.latency_surge(self.beginning)
+        hot = scenario.overload_surge(self.beginning)
         if self.policy is not None:
             self.cluster.install(self.policy, drained=False)
         name = "kube-scheduler alone" if self.policy is None else "with Bayplan"
@@ -170,7 +173,8 @@ class ScenarioRun:
     # ------------------------------------------------------------------ event log
 
     def _news(self) -> Iterator[str]:
-        server, at = self.cluster.server, self.cluster.clock.monotonic() - SCENARIO_WARM_UP
+        server = self.cluster.server
+        at = self.cluster.clock.monotonic() - SCENARIO_WARM_UP
         for raw in server.peek("placementplans"):
             yield from self._plan(raw)
         before = {one.pod: one for one in self.moves}
@@ -193,7 +197,8 @@ class ScenarioRun:
             yield f"  refused by {rail}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
 
     def _plan(self, raw: Raw) -> Iterator[str]:
-        name, entries = raw["metadata"]["name"], raw["spec"].get("entries", ())
+        name = raw["metadata"]["name"]
+        entries = raw["spec"].get("entries", ())
         if name not in self.plans:
             moved = [one for one in entries if one["action"] == "move"]
             placed = [one for one in entries if one["action"] == "place"]

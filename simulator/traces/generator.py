@@ -47,7 +47,8 @@ class Pareto:
 
     def at(self, share: NDArray[np.float64] | float) -> NDArray[np.float64]:
         """Return the quantile for a probability `share`."""
-        a, width = self.exponent, math.log(self.high / self.low)
+        a = self.exponent
+        width = math.log(self.high / self.low)
         shares = np.asarray(share, np.float64)
         if math.isclose(a, 0.0, abs_tol=1e-12):
             return np.asarray(self.low * np.exp(width * shares))
@@ -79,7 +80,8 @@ class Pareto:
 
     def _moment(self, power: float) -> float:
         """Return the integral of `x^power · x^(-exponent-1)`, computed in units of `low` to avoid overflow."""
-        at, ratio = power - self.exponent, self.high / self.low
+        at = power - self.exponent
+        ratio = self.high / self.low
         integral = math.log(ratio) if math.isclose(at, 0.0, abs_tol=1e-12) else (ratio**at - 1) / at
         return float(self.low**power * integral)
 
@@ -189,7 +191,8 @@ class _Draws:
 def trace(shape: Shape, seed: int) -> tuple[WorkloadLifetime, ...]:
     """Return the workloads of a trace in order of arrival. Their average demand is within 1% of the target."""
     draws = _drawn(shape, seed)
-    least, most = shape.mean_life / _LONGEST_LIVES, shape.mean_life * _LONGEST_LIVES
+    least = shape.mean_life / _LONGEST_LIVES
+    most = shape.mean_life * _LONGEST_LIVES
     for _ in range(_BISECTIONS):
         mean = (least * most) ** 0.5
         stays = _stays(shape, draws, pareto_with_mean(*_LIVES, mean))
@@ -219,7 +222,8 @@ def _drawn(shape: Shape, seed: int) -> _Draws:
     drawer = WorkloadGenerator(chance, tiers=shape.tiers)
     count = int(3 * shape.lasts / shape.gap) + 100
     first: list[FleetWorkload] = []
-    asked, capacity = np.zeros(2), np.array(NODE) * shape.nodes
+    asked = np.zeros(2)
+    capacity = np.array(NODE) * shape.nodes
     while (asked / capacity).max() < _USAGE:
         first.append(drawer.draw())
         asked += np.array(first[-1].requests) * first[-1].replicas
@@ -245,7 +249,8 @@ def _stays(shape: Shape, draws: _Draws, lives: Pareto) -> tuple[WorkloadLifetime
         for one, goes in zip(draws.first, left.tolist(), strict=True)
     ]
     gaps = pareto_with_mean(_SHORTEST_GAP, 16 * shape.gap, shape.gap).at(np.array(draws.gaps))
-    arrivals, ends = gaps.cumsum(), gaps.cumsum() + lives.at(np.array(draws.lives))
+    arrivals = gaps.cumsum()
+    ends = gaps.cumsum() + lives.at(np.array(draws.lives))
     coming = zip(draws.workloads, arrivals.tolist(), ends.tolist(), strict=True)
     return (
         *present,

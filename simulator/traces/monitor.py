@@ -63,7 +63,8 @@ class TraceMonitor:
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Record a change."""
-        raw, now = change.now, writer.clock.monotonic()
+        raw = change.now
+        now = writer.clock.monotonic()
         meta = raw["metadata"]
         if change.kind.plural == "placementplans":
             self._plans[meta["uid"]] = raw
@@ -73,7 +74,8 @@ class TraceMonitor:
             self.pods[meta["uid"]] = PodHistory(workload=self._workloads[meta["labels"]["app"]], created=now)
         pod = self.pods[meta["uid"]]
         if pod.node is None and raw["status"]["phase"] == "Running":
-            pod.started, pod.node = now, raw["spec"]["nodeName"]
+            pod.started = now
+            pod.node = raw["spec"]["nodeName"]
         if change.type == "DELETED":
             conditions = raw["status"].get("conditions", ())
             pod.deleted = now
@@ -81,7 +83,8 @@ class TraceMonitor:
 
     def metrics(self, *, solves: int = 0) -> TraceMetrics:
         """Return the metrics of the whole trace."""
-        pods, end = [*self.pods.values()], self.trace.seconds
+        pods = [*self.pods.values()]
+        end = self.trace.seconds
         waited = math.fsum(min(pod.started, pod.deleted, end) - pod.created for pod in pods)
         replicas = sum(one.replicas for one in self.trace.workloads if one.arrival <= end)
         seen = [int(pod.started) - int(pod.created) for pod in pods if pod.sampled and pod.workload.arrival > 0]
@@ -123,8 +126,13 @@ class TraceMonitor:
             if since < until
             for at, sign in ((since, 1), (until, -1))
         )
-        area, last, cpu, memory = 0.0, 0.0, 0, 0
+        area = 0.0
+        last = 0.0
+        cpu = 0
+        memory = 0
         for at, more_cpu, more_memory in changes:
             area += (at - last) * min(1.0, self.trace.share(cpu, memory))
-            last, cpu, memory = at, cpu + more_cpu, memory + more_memory
+            last = at
+            cpu = cpu + more_cpu
+            memory = memory + more_memory
         return area / end

@@ -34,7 +34,8 @@ class TracePlayback:
         self.cluster = SimulatedCluster(
             machine=machine, loads=loads, start_after=0.0, preemption=preemption, solve_pace=pace
         )
-        server, clock = self.cluster.server, self.cluster.clock
+        server = self.cluster.server
+        clock = self.cluster.clock
         server.join(self.monitor)
         room = _amounts(trace.node_milli_cpu, trace.node_memory_bytes)
         status = {"status": {"allocatable": room, "capacity": room}}

@@ -80,7 +80,8 @@ def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
         return "no descheduler is running"
     if any(record.rule == purpose.name for purpose in PURPOSES):
         return _why_no_plan(outcome, outcome.policy)
-    at, step = outcome.elapsed(record.at), outcome.policy.signals.step
+    at = outcome.elapsed(record.at)
+    step = outcome.policy.signals.step
     for subject in (f"{record.namespace}/{record.pod}", str(record.workload), record.node):
         spans = [one for one in outcome.refusals.values() if one.subject == subject]
         if near := [one for one in spans if one.first - step <= at <= one.last + step]:

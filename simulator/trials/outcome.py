@@ -107,7 +107,8 @@ class OutcomeCollector:
     """Fills a `TrialOutcome` from the writes to a trial's API server and the results of the descheduler's cycles."""
 
     def __init__(self, trial: Trial, *, name: str, policy: Policy | None) -> None:
-        self._trial, cluster = trial, trial.cluster
+        self._trial = trial
+        cluster = trial.cluster
         self._outcome = TrialOutcome(name=name, policy=policy, start=cluster.clock.now())
         for raw in cluster.server.peek("pods"):
             self._on_pod(raw, deleted=False)
@@ -117,7 +118,8 @@ class OutcomeCollector:
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
         """Record a change to a pod, an eviction record, a plan or a held eviction."""
-        outcome, uid = self._outcome, change.now["metadata"]["uid"]
+        outcome = self._outcome
+        uid = change.now["metadata"]["uid"]
         if change.kind is PODS:
             self._on_pod(change.now, deleted=change.type == "DELETED")
         elif change.kind.name == "EvictionRecord" and (change.type == "ADDED" or uid in outcome.records):
@@ -130,7 +132,8 @@ class OutcomeCollector:
 
     def finish(self) -> TrialOutcome:
         """Stop collecting and return the outcome. Call this before closing the cluster, which aborts any plan."""
-        outcome, trial = self._outcome, self._trial
+        outcome = self._outcome
+        trial = self._trial
         trial.cluster.server.leave(self)
         for wait in outcome.waits.values():
             if wait.pending:
@@ -146,18 +149,22 @@ class OutcomeCollector:
         return self._outcome.elapsed(self._trial.cluster.clock.now())
 
     def _on_pod(self, raw: Raw, *, deleted: bool) -> None:
-        outcome, uid, name = self._outcome, raw["metadata"]["uid"], "/".join(key_of(raw))
+        outcome = self._outcome
+        uid = raw["metadata"]["uid"]
+        name = "/".join(key_of(raw))
         for condition in (raw.get("status") or {}).get("conditions") or ():
             if condition.get("reason") == PREEMPTED:
                 outcome.preempted[uid] = name
             elif condition.get("reason") == "Unschedulable":
                 outcome.waits.setdefault(uid, PodWait(pod=name, since=self._now, message=condition.get("message", "")))
-        wait, node = outcome.waits.get(uid), raw["spec"].get("nodeName")
+        wait = outcome.waits.get(uid)
+        node = raw["spec"].get("nodeName")
         if wait is not None and wait.pending and (node or deleted):
             wait.pending, wait.node, wait.seconds = False, node, self._now - wait.since
 
     def _on_cycle(self, result: CycleResult) -> None:
-        outcome, at = self._outcome, self._outcome.elapsed(result.at)
+        outcome = self._outcome
+        at = self._outcome.elapsed(result.at)
         outcome.cycles += 1
         outcome.troubles.update(result.troubles.keys())
         refused = {

@@ -235,7 +235,9 @@ class ServerTime:
     def __init__(self, clock: Clock | None = None) -> None:
         self.clock = clock or SystemClock()
         self._lock = threading.Lock()
-        self._least, self._most, self._as_of = -math.inf, math.inf, 0.0
+        self._least = -math.inf
+        self._most = math.inf
+        self._as_of = 0.0
 
     @property
     def known(self) -> bool:
@@ -256,10 +258,12 @@ class ServerTime:
 
     def observe(self, date: float, *, sent: float, received: float) -> None:
         """Record a Date header, given the local monotonic times just before and after the request."""
-        least, most = date - received, date + _DATE_RESOLUTION - sent
+        least = date - received
+        most = date + _DATE_RESOLUTION - sent
         with self._lock:
             widened = _DRIFT * max(0.0, received - self._as_of)
-            lower, upper = max(self._least - widened, least), min(self._most + widened, most)
+            lower = max(self._least - widened, least)
+            upper = min(self._most + widened, most)
             # Bounds that contradict each other mean that a clock was set: only the newest answer counts then.
             self._least, self._most = (lower, upper) if lower <= upper else (least, most)
             self._as_of = received

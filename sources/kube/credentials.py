@@ -130,7 +130,8 @@ def _with_token(user: ConfigNode) -> ConfigNode:
 
 def _impersonation(user: ConfigNode) -> tuple[tuple[str, str], ...]:
     """Return the headers that make the API server act as the user whom a kubeconfig entry names in `as`."""
-    groups, extra = user.safe_get("as-groups") or [], user.safe_get("as-user-extra") or {}
+    groups = user.safe_get("as-groups") or []
+    extra = user.safe_get("as-user-extra") or {}
     if not all(isinstance(one, list) for one in (groups, *extra.values())):
         raise ConfigException("expected lists in as-groups and as-user-extra")
     headers = [

@@ -210,7 +210,8 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
     spec = parsed(raw["spec"])
     status = parsed(raw.get("status")) or {}
     pod = spec["pod"]
-    began, ended = unix_seconds(metadata["creationTimestamp"]), status.get("endedAt")
+    began = unix_seconds(metadata["creationTimestamp"])
+    ended = status.get("endedAt")
     return EvictionRecord(
         name=metadata["name"],
         pod_uid=pod["uid"],
@@ -238,7 +239,8 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
 
 def _decode_verification(status: Mapping[str, Any]) -> Verification:
     replacement = status.get("replacement") or {}
-    ready_at, left_at = status.get("readyAt"), status.get("leftAt")
+    ready_at = status.get("readyAt")
+    left_at = status.get("leftAt")
     return Verification(
         landing=decode_enum(Landing, status.get("landing"), Landing.PENDING),
         replacement=replacement.get("name"),
@@ -401,7 +403,9 @@ def decode_plan(raw: Mapping[str, Any]) -> Plan:
     Raises:
         KeyError, TypeError, ValueError: the object is not a plan.
     """
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+    metadata = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or {}
     return Plan(
         name=metadata["name"],
         uid=metadata.get("uid") or "",

@@ -41,7 +41,8 @@ def enrolments_path(namespace: str, name: str | None = None) -> str:
 
 def decode_enrolment(raw: Mapping[str, Any]) -> Enrolment:
     """Decode an Enrolment. Missing fields default to false or empty."""
-    spec, status = raw.get("spec") or {}, raw.get("status") or {}
+    spec = raw.get("spec") or {}
+    status = raw.get("status") or {}
     return Enrolment(
         enabled=spec.get("enabled") is True,
         stopped=spec.get("stopped") is True,

@@ -81,7 +81,9 @@ def find_replicas(api: KubeApi, namespace: str, *, service: str = _CONTAINER) ->
 
 def replica_in(raw: Mapping[str, Any], service: str) -> Iterator[ExtenderPod]:
     """Yield the pod as a replica of a service, if it is a live one."""
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+    metadata = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or {}
     if metadata.get("deletionTimestamp") or status.get("phase") in {"Succeeded", "Failed"}:
         return
     for container in (*spec["containers"], *spec.get("initContainers", ())):
@@ -120,7 +122,8 @@ def get_page(
     """
     target = path + (f"?{urlencode(query)}" if query else "")
     routes = ({} if replica.loopback else {"pods/proxy": _proxied}) | {"pods/portforward": _forwarded}
-    errors, kind = [], Unreachable
+    errors = []
+    kind = Unreachable
     for name, route in routes.items():
         try:
             return route(client, replica, target, timeout)

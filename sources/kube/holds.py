@@ -80,8 +80,11 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
     Raises:
         KeyError, TypeError, ValueError: the object is not a hold.
     """
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
-    replacement, gap = status.get("replacement") or {}, status.get("gapSeconds")
+    metadata = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or {}
+    replacement = status.get("replacement") or {}
+    gap = status.get("gapSeconds")
     return EvictionHold(
         pod_uid=metadata["name"],
         pod=spec["pod"]["name"],

@@ -121,7 +121,9 @@ class Reflector(Generic[T]):
     def snapshot(self) -> Indexer[T]:
         """Return all cached objects by key, with the indexes that were asked of the previous snapshot."""
         with self._lock:
-            last, changes, self._changes = self._snapshot, self._changes, {}
+            last = self._snapshot
+            changes = self._changes
+            self._changes = {}
             self._snapshot = Indexer(self._values) if last is None else last.updated(changes)
             return self._snapshot
 
@@ -199,7 +201,8 @@ class Reflector(Generic[T]):
     def _report(self, problem: ApiError) -> None:
         text = str(problem)
         if not self.problem:
-            self._failures, self._warned = 0, ""
+            self._failures = 0
+            self._warned = ""
         self._failures += 1
         if isinstance(problem, TooManyRequests) and self._failures <= _USUAL_THROTTLES:
             _LOG.info("%s: %s", self.kind.name, text)
@@ -276,7 +279,8 @@ class Reflector(Generic[T]):
             self._version = None
 
     def _handle(self, event: _Raw) -> None:
-        kind, raw = event.get("type"), event.get("object")
+        kind = event.get("type")
+        raw = event.get("object")
         if not isinstance(raw, dict):
             raise Undecodable(f"watch of {self.kind.path}: {kind} event without an object")
         if kind == "ERROR":
@@ -320,7 +324,8 @@ class Reflector(Generic[T]):
         return key
 
     def _skip(self, raw: _Raw, problem: MalformedObject) -> None:
-        name, text = name_of(raw), str(problem)
+        name = name_of(raw)
+        text = str(problem)
         if self.skipped.get(name) != text:
             _LOG.warning("malformed object of %s skipped: %s", self.kind.name, text)
         self.skipped = {**self.skipped, name: text}  # a new mapping: snapshots in other threads read the old one
@@ -366,7 +371,8 @@ class Reflector(Generic[T]):
         if self._snapshot is not None:
             self._changes[key] = value
             if len(self._changes) > len(self._values):  # starting afresh is then quicker, and bounds the memory
-                self._snapshot, self._changes = None, {}
+                self._snapshot = None
+                self._changes = {}
 
 
 @dataclass(frozen=True, slots=True)
@@ -506,8 +512,11 @@ class ClusterWatch:
         # Counted before the objects are read, so that a write in between leads to a new snapshot next time.
         writes = [one.writes for one in self._readable()]
         self._shared_pods = None  # a check must not see older pods than the decision did
-        now, unreadable, skipped = self.server_time.now(), self.troubles(), self.skipped()
-        state, last = (writes, unreadable, skipped), self._assembled
+        now = self.server_time.now()
+        unreadable = self.troubles()
+        skipped = self.skipped()
+        state = (writes, unreadable, skipped)
+        last = self._assembled
         if last is not None and last[0] == state:
             return replace(last[1], now=now)
         found = assemble_cluster(
@@ -526,7 +535,8 @@ class ClusterWatch:
         skipped = {**self.skipped()}
         for name, objects in fresh.skipped.items():
             skipped[name] = {**skipped.get(name, {}), **objects}
-        now, unreadable = self.server_time.now(), self.troubles()
+        now = self.server_time.now()
+        unreadable = self.troubles()
         return assemble_cluster(fresh.stores, now=now, unreadable=unreadable, skipped=skipped, resolver=self._resolver)
 
     def current_pods(self) -> DecodedList[Any] | None:

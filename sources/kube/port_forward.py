@@ -91,7 +91,8 @@ class _DataChannel(io.RawIOBase):
 
     def __init__(self, frames: Iterator[bytes]) -> None:
         self._frames = filter(None, frames)
-        self._data, self._errors = bytearray(), bytearray()
+        self._data = bytearray()
+        self._errors = bytearray()
 
     def makefile(self, _mode: str) -> io.BufferedIOBase:
         return io.BufferedReader(self)

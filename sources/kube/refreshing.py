@@ -96,7 +96,8 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
     skipped: dict[str, dict[str, str]] = {}
     read: dict[str, dict[str, Any]] = {}
     for part in _parts(fresh, focus):
-        kind, listed = part.kind.name, list_kind(api, part.kind, path=part.path, select=part.select)
+        kind = part.kind.name
+        listed = list_kind(api, part.kind, path=part.path, select=part.select)
         known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
         read[kind] |= {**dict.fromkeys(key for key, one in known if one and part.covers(one)), **listed.values}
         if part.kind is not PODS:  # those are many to copy, and no later request depends on them
@@ -116,7 +117,8 @@ def is_same(before: object, after: object) -> bool:
     if before is after or before != after:
         return before is after
     if isinstance(before, PodController) and isinstance(after, PodController):
-        before, after = before.workload, after.workload
+        before = before.workload
+        after = after.workload
     return all(getattr(before, name) == getattr(after, name) for name in _UNCOMPARED.get(type(before), ()))
 
 
@@ -147,7 +149,8 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
         yield from _devices(focus)
     if focus.destination is not None:
         select = {"fieldSelector": f"spec.nodeName={focus.destination}"}
-        covers, among = _on(focus.destination), _group(_node, focus.destination)
+        covers = _on(focus.destination)
+        among = _group(_node, focus.destination)
         yield _PartialList(kind=PODS, select=select, covers=covers, among=among)
 
 
@@ -176,7 +179,9 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
 
     If the workload is of a custom kind, all ReplicaSets in the namespace are requested.
     """
-    owner, workload, namespace = focus.pod.owner, focus.workload, focus.pod.namespace
+    owner = focus.pod.owner
+    workload = focus.workload
+    namespace = focus.pod.namespace
     known = [] if owner is None else [WorkloadRef(owner.kind, namespace, owner.name)]
     known += [] if workload is None or workload in known else [workload]
     for ref in known:
@@ -201,7 +206,8 @@ def _siblings(stores: Stores, pod: Pod) -> _PartialList:
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}
-    covers, among = _selected(pod.namespace, selector), partial(_labelled, pod.namespace, selector)
+    covers = _selected(pod.namespace, selector)
+    among = partial(_labelled, pod.namespace, selector)
     return _PartialList(kind=PODS, select=select, covers=covers, namespace=pod.namespace, among=among)
 
 
@@ -223,7 +229,8 @@ def selector_query(selector: LabelSelector) -> str:
 
 def _requirement_query(requirement: Requirement) -> str:
     """Write a requirement as the API server reads it in a query."""
-    key, values = requirement.key, ",".join(requirement.values)
+    key = requirement.key
+    values = ",".join(requirement.values)
     match requirement.operator:
         case Operator.IN:
             return f"{key}={values}" if len(requirement.values) == 1 else f"{key} in ({values})"

@@ -42,7 +42,8 @@ class RelatedObjects:
 
     def __init__(self, api: KubeApi, pool: Executor) -> None:
         self._clock = ServerTime()
-        self._api, self._pool = TimedApi(api, self._clock), pool
+        self._api = TimedApi(api, self._clock)
+        self._pool = pool
         self._asked: set[tuple[str, ...]] = set()
         self._skipped: dict[str, dict[str, str]] = {}
         self._stores: dict[str, dict[str, Any]] = {}
@@ -91,7 +92,8 @@ class RelatedObjects:
         a `scalable` kind, because the pods of other owners are never evicted.
         """
         self._read_owners(pods)
-        queries, unknown = [one for pod in pods for one in _referenced(pod)], set()
+        queries = [one for pod in pods for one in _referenced(pod)]
+        unknown = set()
         for pod in pods:
             labels = selector_query(sibling_selector(self._stores, pod))
             if labels or (pod.owner is not None and pod.owner.kind in scalable):

@@ -30,7 +30,9 @@ class RolloutReader:
 
         If `only` is given, just the namespaces of those controllers are read. `fresh` bypasses the cache.
         """
-        now, workloads, unreadable = self._clock.monotonic(), dict(cluster.workloads), dict(cluster.unreadable)
+        now = self._clock.monotonic()
+        workloads = dict(cluster.workloads)
+        unreadable = dict(cluster.unreadable)
         cache = {namespace: one for namespace, one in self._cache.items() if now - one[0] < _CACHED_FOR}
         namespaces = {ref.namespace for ref in workloads if ref.kind == ROLLOUT.name}
         if only is not None:

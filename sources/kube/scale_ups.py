@@ -41,7 +41,8 @@ class ScaleUpReader:
     """Reads as much as its rights allow. An autoscaler that was found is not forgotten when a request fails."""
 
     def __init__(self, api: KubeApi, clock: Clock) -> None:
-        self._api, self._clock = api, clock
+        self._api = api
+        self._clock = clock
         self._rights: dict[tuple[str, ...], bool] = {}
         self._asked_at = -math.inf
         self._found: Collection[Buyer] = ()
@@ -53,7 +54,9 @@ class ScaleUpReader:
         """
         if self._clock.monotonic() - self._asked_at >= _ASK_RIGHTS_EVERY:
             self._rights, self._asked_at = {}, self._clock.monotonic()
-        events, refused_at, unread = dict[str, list[ScaleUpEvent]](), dict[str, float](), set[str]()
+        events = dict[str, list[ScaleUpEvent]]()
+        refused_at = dict[str, float]()
+        unread = set[str]()
         together = len(namespaces) > _MOST_LISTS and self._may("list", "events")
         for namespace in [""] if together else sorted(namespaces):
             if (listed := self._events(namespace)) is None:

@@ -26,12 +26,15 @@ class ClusterSignalStore:
     """A `SignalStore` that only the leader writes. zlib's checksum exposes parts of different writes."""
 
     def __init__(self, api: KubeApi, *, namespace: str, leads: Callable[[], bool]) -> None:
-        self._api, self._namespace, self._leads = api, namespace, leads
+        self._api = api
+        self._namespace = namespace
+        self._leads = leads
         self._versions: dict[str, str | None] = {}  # None for an object that does not exist
 
     def load(self, name: str) -> bytes | None:
         """Return the stored data, or None if it is missing, unreadable or damaged."""
-        unpacker, data = zlib.decompressobj(), b""
+        unpacker = zlib.decompressobj()
+        data = b""
         try:
             for part in range(_MOST_PARTS):
                 if len(data) >= _LARGEST or not (text := self._read(_object_name(name, part))):

@@ -108,7 +108,8 @@ class WorkloadIndex:
 
     def is_growing(self) -> bool:
         """Return whether the cluster may get more nodes. That may take a look at all, so it is kept for a moment."""
-        watch, now = self._watch, self._watch.server_time.now()
+        watch = self._watch
+        now = self._watch.server_time.now()
         if abs(now - self._growing[0]) >= _GROWTH_KEPT_FOR:
             workloads = (one.workload for one in watch.values(DEPLOYMENTS).values())
             self._growing = now, may_grow(watch.values(NODES).values(), workloads, now=now)
@@ -122,7 +123,8 @@ class WorkloadIndex:
     def cut(self, namespace: str, workload: str, pod: Pod | None) -> Cluster:
         """Return a cluster with only one workload, its pods and their nodes, its namespace's PDBs, a pod's claims."""
         with self._lock:
-            uids, pdbs = list(self._replicas.get((namespace, workload), ())), dict(self._pdbs.get(namespace, {}))
+            uids = list(self._replicas.get((namespace, workload), ()))
+            pdbs = dict(self._pdbs.get(namespace, {}))
         return self._assemble(namespace, workload, pod, uids, pdbs)
 
     def cut_pod(self, pod: Pod, siblings: Iterable[str] | None) -> Cluster:

@@ -178,7 +178,8 @@ class WorkloadResolver:
 
     def resolve(self, stores: Stores) -> tuple[dict[WorkloadRef, Workload], Indexer[WorkloadRef]]:
         """Return all workloads, and the workload of each pod that its controller would recreate."""
-        last, namespaces = self._last, self._by_namespace(stores)
+        last = self._last
+        namespaces = self._by_namespace(stores)
         changed = {*changed_keys(namespaces, last.namespaces), *(last.namespaces.keys() - namespaces.keys())}
         owned = index_by(stores.get(cluster.PODS, {}), _owner_key)
         if owned is last.owned and not changed:
@@ -192,7 +193,8 @@ class WorkloadResolver:
         changes: dict[str, WorkloadRef | None] = {}
         pods: list[Pod] = []
         for owner in dict.fromkeys(due):
-            now, before = owned.get(owner, {}), last.owned.get(owner, {})
+            now = owned.get(owner, {})
+            before = last.owned.get(owner, {})
             uids = [*(now if owner[0] in changed else changed_keys(now, before))]
             changes |= dict.fromkeys((*(before.keys() - now.keys()), *uids))
             pods += map(now.__getitem__, uids)
@@ -205,7 +207,8 @@ class WorkloadResolver:
         kinds = [index_by(stores.get(kind, {}), _namespace_of) for kind in _CONTROLLERS]
         found: dict[str, _Namespace] = {}
         for name in dict.fromkeys(name for kind in kinds for name in kind):
-            known, controllers = self._last.namespaces.get(name), [kind.get(name) for kind in kinds]
+            known = self._last.namespaces.get(name)
+            controllers = [kind.get(name) for kind in kinds]
             if known is None or not all(map(is_, controllers, known.controllers)):
                 own = {kind: some for kind, some in zip(_CONTROLLERS, controllers, strict=True) if some}
                 known = _Namespace(controllers, workloads_of(own))
@@ -337,11 +340,13 @@ class ScaleReader:
             return cluster
         now = self._clock.monotonic()
         cache = {key: one for key, one in self._cache.items() if now - one.at < _FORGET_AFTER}
-        workloads, unreadable = dict(cluster.workloads), dict(cluster.unreadable)
+        workloads = dict(cluster.workloads)
+        unreadable = dict(cluster.unreadable)
         requests = _ScaleRequests(self._api)
         for ref, pods in _owned(cluster, policy, only).items():
             kinds = tuple(one for one in named if one.kind == ref.kind)
-            reading, uids = cache.get((ref, kinds)), frozenset(pod.uid for pod in pods if not pod.terminating)
+            reading = cache.get((ref, kinds))
+            uids = frozenset(pod.uid for pod in pods if not pod.terminating)
             if reading is None or fresh or not reading.current(now, uids):
                 before = None if reading is None or isinstance(reading.found, str) else reading.found
                 found = requests.read(ref, kinds, pods=pods, before=before)
@@ -417,7 +422,9 @@ def _scale_path(kind: ScalableOwner, ref: WorkloadRef) -> str:
 
 
 def _decode_scale(raw: Mapping[str, Any], ref: WorkloadRef) -> Workload:
-    wanted, existing = int(raw["spec"].get("replicas", 0)), int(raw["status"]["replicas"])  # the spec omits a 0
+    # the spec omits a 0
+    wanted = int(raw["spec"].get("replicas", 0))
+    existing = int(raw["status"]["replicas"])
     rollout = None if wanted == existing else f"being scaled: {existing} of {wanted} pods exist"
     return Workload(ref=ref, uid=raw["metadata"]["uid"], wanted=wanted, rollout=rollout)
 
@@ -477,7 +484,8 @@ def _is_live(controller: PodController, reference: Owner | None) -> bool:
 
 
 def _selected_by(controller: PodController) -> Callable[[Pod], bool]:
-    selector, ref = controller.selector, controller.workload.ref
+    selector = controller.selector
+    ref = controller.workload.ref
     numbered = traits_of(ref).ordered
     matched: object = None  # pods of one template share their labels as one object
 

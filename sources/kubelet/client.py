@@ -137,7 +137,8 @@ class KubeletClient:
 
     def _exchange(self, call: PreparedApiRequest, name: str) -> ApiResponse:
         """Send a request to a kubelet whose certificate names either the address or the node's host name."""
-        timeout, named = urllib3.Timeout(total=self._timeout), self._by_name.get(name)
+        timeout = urllib3.Timeout(total=self._timeout)
+        named = self._by_name.get(name)
         try:
             return exchange(named or self._pools, call, timeout)
         except Unreachable as problem:

@@ -65,7 +65,8 @@ class KubeletPoller:
         began = time.monotonic()
         ready = {name: (node.uid, node.addresses) for name, node in nodes.items() if node.ready}
         self._refresh_endpoints(ready, at)
-        answers, awaited = self._collect(), []
+        answers = self._collect()
+        awaited = []
         for name in ready.keys() - self._pending.keys():
             if name not in self._endpoints:
                 self.errors[name] = self._no_endpoint
@@ -100,7 +101,8 @@ class KubeletPoller:
             self._no_endpoint = f"the nodes cannot be listed: {problem}"
         else:
             self._no_endpoint = "the node's status lacks an address, the kubelet's port or its capacity"
-            self._listed_for, self._listed_at = ready, at
+            self._listed_for = ready
+            self._listed_at = at
 
     def _ask(self, endpoint: Endpoint, clock_offset: float) -> Answer:
         summary, age = self._source.summary(endpoint)

@@ -59,7 +59,8 @@ class RateWindow:
         """Return the rates of the machine and of all its pods since the previous summary; NaN where unknown."""
         new = self._summaries[-1]
         old = next((one for one in reversed(self._summaries) if new.at - one.at >= _SHORTEST_FOR_NEWEST), new)
-        seconds, increase = (new.times[:2] - old.times[:2])[:, None], new.counters[:2] - old.counters[:2]
+        seconds = (new.times[:2] - old.times[:2])[:, None]
+        increase = new.counters[:2] - old.counters[:2]
         return np.where((seconds > 0) & (increase >= 0), increase / np.maximum(seconds, 1.0), np.nan)
 
     def _rates(self, new: Summary) -> Floats:
@@ -80,7 +81,8 @@ class RateWindow:
 
     def _departed(self) -> Iterator[tuple[str, Floats]]:
         """Yield each pod that has left, with the part that it still has in the node's rates."""
-        old, new = self._summaries[0], self._summaries[-1]
+        old = self._summaries[0]
+        new = self._summaries[-1]
         seconds = new.at - old.at
         if seconds < _SHORTEST or all(one.names == new.names for one in self._summaries):
             return

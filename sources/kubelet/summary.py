@@ -115,7 +115,8 @@ def decode_summary(raw: Mapping[str, Any]) -> Summary:
     pods = {f"{pod.pod_ref.namespace}/{pod.pod_ref.name}": pod for pod in by_age}
     names = sorted(pods)
     table = np.array([_row(one) for one in (node, together, *map(pods.__getitem__, names))])
-    counters, averages = table[:, 3:6], table[:, 6:]
+    counters = table[:, 3:6]
+    averages = table[:, 6:]
     if not node.cpu.psi.some.total > 0:  # a kernel without PSI is reported as one in which no task has ever waited
         counters[:, CPU_PRESSURE:] = averages[:, CPU_PRESSURE:] = np.nan
     return Summary(
@@ -133,7 +134,9 @@ def decode_summary(raw: Mapping[str, Any]) -> Summary:
 
 
 def _row(group: _Cgroup) -> tuple[float, ...]:
-    cpu, waiting, io = group.cpu, group.cpu.psi.some, group.io.psi.some
+    cpu = group.cpu
+    waiting = group.cpu.psi.some
+    io = group.io.psi.some
     used = _reported(cpu.usage_core_nano_seconds) / _NANO
     return (
         _seconds(cpu.time),

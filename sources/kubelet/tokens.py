@@ -62,7 +62,8 @@ class StatsTokens:
             self._failure = f"{problem}{_INSTALL if isinstance(problem, Forbidden | NotFound) else ''}"
             self._renew_at = self._clock.monotonic() + _RETRY_AFTER
         else:
-            self._renew_at, self._expires_at = now + _RENEW_AFTER, now + _LIFETIME
+            self._renew_at = now + _RENEW_AFTER
+            self._expires_at = now + _LIFETIME
 
     def _request(self) -> str:
         self._path = self._path or self._find_path()

@@ -83,7 +83,8 @@ def _list(api: KubeApi, path: str, query: dict[str, str], *, timeout: float) -> 
         chunks = api.get_chunks(path, query=query, timeout=timeout)
     else:
         chunks = iter([msgspec.json.encode(api.request("GET", path, query=query, timeout=timeout).body)])
-    usable, malformed = False, ""
+    usable = False
+    malformed = ""
     for piece in _pieces(chunks):
         try:
             items = _LIST.decode(piece).items
@@ -114,7 +115,8 @@ def _pieces(chunks: Iterable[bytes]) -> Iterator[bytes]:
 
 
 def _usage(item: _Item) -> Usage:
-    at, named = _time(item.timestamp), item.metadata
+    at = _time(item.timestamp)
+    named = item.metadata
     if item.usage is not None:
         return named.name, at, _amount(item.usage.cpu), _amount(item.usage.memory), _seconds(item.window)
     cores = memory = 0.0 if item.containers else math.nan

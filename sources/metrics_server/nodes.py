@@ -66,7 +66,8 @@ class NodeSamples:
         new = (stamps != self._cells[_STAMP, rows, -1]) & ~(taken <= self._cells[_AT, rows, -1])
         if (self._cells[_AT, :, 1] > keep_from).any():
             self._cells = np.pad(self._cells, ((0, 0), (0, 0), (_MORE_COLUMNS, 0)), constant_values=np.nan)
-        cells, rows = self._cells, rows[new]
+        cells = self._cells
+        rows = rows[new]
         cells[:, rows, :-1] = cells[:, rows, 1:]
         cells[:_MEAN, rows, -1] = np.stack([taken, cores, memory, stamps])[:, new]
         within = cells[_AT, rows] >= taken[new, None] - max(0.0, window - _JITTER)

@@ -76,7 +76,8 @@ class UsagePast:
             self.workloads.add(np.array([moment]), [*self.totals], means[:, None])
 
     def _add_up(self, pods: list[Pod], cores: Floats) -> None:
-        totals, replicas = defaultdict[str, float](float), defaultdict[str, int](int)
+        totals = defaultdict[str, float](float)
+        replicas = defaultdict[str, int](int)
         for workload, used in zip(workloads_by_node({"": pods})[""], cores.tolist(), strict=True):
             if not math.isnan(used):
                 totals[workload] += used
@@ -96,6 +97,7 @@ class UsagePast:
 
     def follow(self, bound: Iterable[Pod], *, at: float, keep_from: float) -> None:
         """Note which pods have left. metrics-server forgets a pod at once, while its node's sample still has it."""
-        before, self.bound = self.bound, {pod.uid: pod for pod in bound}
+        before = self.bound
+        self.bound = {pod.uid: pod for pod in bound}
         self.left = {key: one for key, one in self.left.items() if one[1] >= keep_from}
         self.left |= {(str(pod), pod.node or ""): (pod, at) for uid, pod in before.items() if uid not in self.bound}

@@ -36,7 +36,8 @@ class _Batch:
 
     @staticmethod
     def of(usages: Iterable[Usage], at: float) -> "_Batch":
-        keys, cells = array("q"), array("d")
+        keys = array("q")
+        cells = array("d")
         for name, taken, cores, memory, _ in usages:
             keys.append(hash(name))
             cells.extend((taken, cores, memory))

@@ -169,7 +169,8 @@ class PrometheusSource:
             PROGRESS.note()
 
     def _counted(self, ask: Callable[..., object]) -> object:
-        result, last = None, self._transport.last
+        result = None
+        last = self._transport.last
         last.samples = None
         try:
             result = ask(timeout=urllib3.Timeout(total=self._seconds))
@@ -329,9 +330,11 @@ class _Session(requests.Session):
 
     def prepare_request(self, request: requests.Request) -> requests.PreparedRequest:
         # The query is added last, or requests would parse and quote several kilobytes of PromQL three times.
-        query, auth = urlencode(request.params), request.auth
+        query = urlencode(request.params)
+        auth = request.auth
         posts = len(request.params.get("query", "")) >= self.posts_from
-        request.params, request.auth = {}, None
+        request.params = {}
+        request.auth = None
         prepared = super().prepare_request(request)
         if posts:
             prepared.method = "POST"

@@ -68,7 +68,8 @@ class CloudAuth(AuthBase):
         return request
 
     def _sign_in_time(self, request: requests.PreparedRequest) -> None:
-        timeout, signed = self._settings.timeout, Future[None]()
+        timeout = self._settings.timeout
+        signed = Future[None]()
         deadline = time.monotonic() + timeout
         if self._lock.acquire(timeout=timeout):
             threading.Thread(target=self._sign_and_unlock, args=(request, signed), name=_THREAD, daemon=True).start()
@@ -95,7 +96,8 @@ def _aws_signer(settings: Prometheus) -> _Signer:
     from botocore.config import Config
     from botocore.session import Session
 
-    session, timeout = Session(), settings.timeout
+    session = Session()
+    timeout = settings.timeout
     once = Config(connect_timeout=timeout, read_timeout=timeout, retries={"total_max_attempts": 1})
     session.set_default_client_config(once)  # for STS; the next query is the next attempt
     named = _AWS_REGION.search(settings.url)

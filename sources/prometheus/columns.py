@@ -51,7 +51,8 @@ class ColumnarSeries(UserList[Series]):
         if columns is None:
             return []
         spans = pairwise([0, *columns.counts.cumsum().tolist()])
-        times, values = columns.times.tolist(), columns.values.tolist()
+        times = columns.times.tolist()
+        values = columns.values.tolist()
         made = [Series(one, times[a:b], values[a:b]) for one, (a, b) in zip(columns.labels, spans, strict=True)]
         self.columns = None
         return made
@@ -101,7 +102,8 @@ class _LabelLists:
             labels = msgspec.json.decode(text, type=list[dict[str, str]])
             if len(labels) <= self._most:
                 if len(labels) > self._room:
-                    self._known, self._room = {}, self._most
+                    self._known = {}
+                    self._room = self._most
                 self._known[text] = labels
                 self._room -= len(labels)
         return labels
@@ -124,9 +126,11 @@ def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> Column
     if without_annotations(response.warnings or ()) or response.is_partial or data.__struct_config__.tag != expected:
         return None
     if isinstance(data, _Vector):
-        counts, samples = np.ones(len(data.result), np.int64), [one.value for one in data.result]
+        counts = np.ones(len(data.result), np.int64)
+        samples = [one.value for one in data.result]
     else:
         rows = [one.values for one in data.result]
-        counts, samples = np.fromiter(map(len, rows), np.int64, len(rows)), [*chain.from_iterable(rows)]
+        counts = np.fromiter(map(len, rows), np.int64, len(rows))
+        samples = [*chain.from_iterable(rows)]
     flat = np.fromiter(chain.from_iterable(samples), np.float64, 2 * len(samples))
     return ColumnarSeries.of(Columns(labels, counts, flat[::2], flat[1::2]))

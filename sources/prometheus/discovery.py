@@ -44,7 +44,8 @@ def find_prometheus_urls(api: KubeApi) -> list[str]:
 
 
 def _match(service: Mapping[str, Any]) -> Iterator[tuple[int, bool, str]]:
-    metadata, spec = service["metadata"], service.get("spec") or {}
+    metadata = service["metadata"]
+    spec = service.get("spec") or {}
     labels = metadata.get("labels") or {}
     ports = [one for one in spec.get("ports") or () if "grpc" not in one.get("name", "")]  # such as Thanos' sidecar
     app = labels.get("app", "")

@@ -56,8 +56,13 @@ class ProxiedPrometheus:
     def __init__(
         self, api: KubeApi, path: str, *, name: str, timeout: float, service: PrometheusService | None = None
     ) -> None:
-        self._api, self._path, self._name, self._timeout, self._service = api, path, name, timeout, service
-        self._clock, self._lock = SystemClock(), threading.Lock()
+        self._api = api
+        self._path = path
+        self._name = name
+        self._timeout = timeout
+        self._service = service
+        self._clock = SystemClock()
+        self._lock = threading.Lock()
         self._route: _Route | None = None
         self._failure, self._retry_at = "", self._clock.monotonic()
         self.dated: DateHeader | None = None

@@ -101,5 +101,6 @@ def find_service(api: KubeApi, settings: Prometheus, *, own_namespace: str) -> P
             spec = api.request("GET", f"/api/v1/namespaces/{namespace}/services/{name}").body.get("spec") or {}
     except NotFound:
         return None
-    port, prefix = url.port or (443 if url.scheme == "https" else 80), url.path.rstrip("/")
+    port = url.port or (443 if url.scheme == "https" else 80)
+    prefix = url.path.rstrip("/")
     return PrometheusService(namespace=namespace, name=name, scheme=url.scheme, port=port, prefix=prefix, spec=spec)

@@ -53,7 +53,8 @@ class _Meter:
             return {"seconds": math.ceil(now - began), **self.total.since(before)._asdict()}
 
     def _mark(self) -> float:
-        now, marks = self._clock.monotonic(), self._marks
+        now = self._clock.monotonic()
+        marks = self._marks
         if now - marks[-1][0] >= _MARK_EVERY:
             marks.append((now, self.total))
         while len(marks) > 1 and now - marks[1][0] >= _WINDOW:

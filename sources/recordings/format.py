@@ -130,7 +130,8 @@ def query_digests(policy: Policy, *, recorded: Container[str] = ()) -> dict[str,
     The digest covers the query's text, with white space normalised, and the kind of object that it measures. If the
     digests in `recorded` have a query as an earlier release spelled it, that digest is returned.
     """
-    resolvers, digests = NameResolvers(policy, Inventory()), {}
+    resolvers = NameResolvers(policy, Inventory())
+    digests = {}
     for name, text in all_queries(with_queries(policy)).items():
         kind = resolvers.of(name).what
         released = digest_of(kind, revert_corrections(text))
@@ -145,7 +146,8 @@ def digest_of(kind: str, query: str) -> str:
 
 def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:
     """Return the difference between two snapshots, or None if their objects are equal."""
-    old, new = _collections(before), _collections(after)
+    old = _collections(before)
+    new = _collections(after)
     changed = {name: {key: one for key, one in new[name].items() if differs(old[name].get(key), one)} for name in new}
     removed = {name: {key: one for key, one in old[name].items() if key not in new[name]} for name in new}
     if not any(changed.values()) and not any(removed.values()):
@@ -168,7 +170,8 @@ def _skipped(kind: type) -> tuple[str, ...]:
 
 def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
     """Return the snapshot after a change."""
-    changed, removed = _collections(change.changed), _collections(change.removed)
+    changed = _collections(change.changed)
+    removed = _collections(change.removed)
     after = {
         name: {**{key: one for key, one in objects.items() if key not in removed[name]}, **changed[name]}
         for name, objects in _collections(before).items()

@@ -48,12 +48,14 @@ class RecordedGoalReader:
     """A `GoalReader` for a replay. `evaluate` returns the recorded series of a name."""
 
     def __init__(self, policy: Policy, evaluate: Callable[[str, Floats], Sequence[Series]]) -> None:
-        self._resolvers, self._evaluate = NameResolvers(policy, Inventory()), evaluate
+        self._resolvers = NameResolvers(policy, Inventory())
+        self._evaluate = evaluate
 
     def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
         """Return the readings by workload."""
         wanted = {name for one in goals.values() for name in _names(goal_of(one).indicator).values()}
-        tables, found = {name: self._table(name, times) for name in wanted}, {}
+        tables = {name: self._table(name, times) for name in wanted}
+        found = {}
         for workload, one in goals.items():
             cells = np.zeros((len(one.pods), len(times), 3))
             for layer, name in _names(goal_of(one).indicator).items():

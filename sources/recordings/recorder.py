@@ -84,7 +84,9 @@ class PrometheusSampler:
     """A `SignalSampler` for Prometheus."""
 
     def __init__(self, policy: Policy, source: QuerySource, clock: Clock) -> None:
-        self.policy, self._source, self._clock = policy, source, clock
+        self.policy = policy
+        self._source = source
+        self._clock = clock
         self._queries = all_queries(policy)
 
     def latency_reader(self, step: float) -> LatencyReader:
@@ -100,7 +102,9 @@ class PrometheusSampler:
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
         """Run one query and return its samples by node, pod or workload. The series' labels are not recorded."""
-        query, start, end = age_as_timestamp(name, self._queries[name]), float(times[0]), float(times[-1])
+        query = age_as_timestamp(name, self._queries[name])
+        start = float(times[0])
+        end = float(times[-1])
         if len(times) == 1:
             series = self._source.instant(query, end)
         else:
@@ -115,7 +119,9 @@ class MetricsServerSampler:
     """A `SignalSampler` for metrics-server, which provides only current values. `beside` has the objectives."""
 
     def __init__(self, policy: Policy, api: KubeApi, *, beside: PrometheusSampler | None = None) -> None:
-        self.policy, self.beside, self._inventory = policy, beside, Inventory()
+        self.policy = policy
+        self.beside = beside
+        self._inventory = Inventory()
         self._reader = open_load(policy, lambda: self._inventory, api=api)
         self._at = -math.inf
         self._windows: Mapping[str, float] = {}
@@ -153,7 +159,8 @@ class MetricsServerSampler:
         readings = self._reader.latest(at).resources[resource]
         grid = readings.node
         if measured in {"workload", "history"}:
-            grid, replicas = readings.workload or Grid.empty(), readings.replicas or {}
+            grid = readings.workload or Grid.empty()
+            replicas = readings.replicas or {}
             counts = np.array([replicas[name] if measured == "history" else 1 for name in grid.objects])
             return replace(grid, values=grid.values / counts[:, None])
         if measured == "pressure":
@@ -247,7 +254,8 @@ class ClusterRecorder:
         """
         until = self.end + seconds
         while self.end < until and not self.stop.wait(self._until_next_step()):
-            before, self.state = self.state, self._snapshot(clusters())
+            before = self.state
+            self.state = self._snapshot(clusters())
             if (change := change_between(before, self.state)) is not None:
                 parts = {"changed": self._document(change.changed), "removed": self._document(change.removed)}
                 self._write({"kind": "Change", **parts})

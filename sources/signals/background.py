@@ -26,7 +26,8 @@ class BackgroundTask:
 
     def join(self) -> None:
         """Wait for the last work to end, and raise what it has raised."""
-        last, self._last = self._last, None
+        last = self._last
+        self._last = None
         if last is not None:
             last.result()
 

@@ -38,7 +38,10 @@ class CombinedReader:
         clock: Clock,
         open_objectives: Callable[[InventoryProvider], PrometheusReader] | None = None,
     ) -> None:
-        self._policy, self._load, self._inventory, self._clock = policy, load, inventory, clock
+        self._policy = policy
+        self._load = load
+        self._inventory = inventory
+        self._clock = clock
         self._asked = Inventory()
         self._objectives = (
             open_objectives(lambda: self._asked)
@@ -54,8 +57,10 @@ class CombinedReader:
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return load and objectives. Prometheus evaluates at multiples of the step, so up to a step earlier."""
-        began, inventory = self._clock.monotonic(), self._inventory()
-        load, goals = self._load.history(at, span=span), in_force(inventory.goals)
+        began = self._clock.monotonic()
+        inventory = self._inventory()
+        load = self._load.history(at, span=span)
+        goals = in_force(inventory.goals)
         if self._policy.signals.source == "kubelet":  # they have the pods' pressure themselves
             goals = {name: one for name, one in goals.items() if goal_of(one).percentile}
         if not (goals or self._policy.slos):

@@ -101,7 +101,8 @@ class PodNameResolver:
 
     def claimed(self, labels: Labels) -> str | None:
         """Return `namespace/name`, taking each part from the first candidate label that is set."""
-        namespace, pod = _first(labels, self._namespaces), _first(labels, self._pods)
+        namespace = _first(labels, self._namespaces)
+        pod = _first(labels, self._pods)
         return f"{namespace}/{pod}" if namespace and pod else None
 
     def known(self, labels: Labels) -> str | None:
@@ -122,7 +123,8 @@ class WorkloadNameResolver:
 
     def claimed(self, labels: Labels) -> str | None:
         """Return `namespace/name`, taking each part from the first candidate label that is set."""
-        namespace, workload = _first(labels, self._namespaces), _first(labels, self._workloads)
+        namespace = _first(labels, self._namespaces)
+        workload = _first(labels, self._workloads)
         return f"{namespace}/{workload}" if namespace and workload else None
 
     def known(self, labels: Labels) -> str | None:
@@ -197,13 +199,16 @@ class SampleTable:
         """Return a table of one column as the last of `times`. The others come from tables with their own times."""
         names = tuple(dict.fromkeys(chain(self.objects, *(part.objects for part, _ in parts))))
         row = {name: at for at, name in enumerate(names)} if parts else {}
-        values, present = np.full((len(names), len(times)), np.nan), np.zeros((len(names), len(times)), np.bool_)
+        values = np.full((len(names), len(times)), np.nan)
+        present = np.zeros((len(names), len(times)), np.bool_)
         for part, moments in parts:
             columns = _time_columns(moments, times)
             inside = (columns >= 0) & (columns < len(times) - 1)
             cells = np.ix_(np.array([row[name] for name in part.objects], np.int64), columns[inside])
-            values[cells], present[cells] = part.values[:, inside], part.present[:, inside]
-        values[: len(self.objects), -1:], present[: len(self.objects), -1:] = self.values, self.present
+            values[cells] = part.values[:, inside]
+            present[cells] = part.present[:, inside]
+        values[: len(self.objects), -1:] = self.values
+        present[: len(self.objects), -1:] = self.present
         return replace(self, objects=names, values=values, present=present)
 
 
@@ -263,7 +268,8 @@ class ResolvedNames:
         for used, seen, found in self._known:
             if used is resolver and seen == labels:
                 return found
-        names, found = [*map(resolver.known, labels)], None
+        names = [*map(resolver.known, labels)]
+        found = None
         known = tuple(filter(None, names))
         if known and None not in names and len(set(known)) == len(known):
             kept = np.fromiter(map(bool, names), np.bool_, len(names))
@@ -289,7 +295,8 @@ def tabulate(
         sound = True
     else:
         listed = list(series)
-        columns, sound = _columns_of(listed), not any(one.fault for one in listed)
+        columns = _columns_of(listed)
+        sound = not any(one.fault for one in listed)
     objects = (resolved or ResolvedNames()).distinct(columns.labels, resolver) if sound else None
     if objects is not None:  # the usual case: one series for each object, and some of objects that are gone
         values, counts = _cells(objects.rows, columns, times=times)
@@ -402,7 +409,8 @@ def align_to_step(at: float, step: float) -> float:
 def _trouble(rows: _Rows) -> str | None:
     """Describe unusable series. Series of unknown nodes are reported only if no series matches a known node."""
     problems = [_counted(rows.faults)] if rows.faults else []
-    what, labels = rows.resolver.what, ", ".join(rows.resolver.labels)
+    what = rows.resolver.what
+    labels = ", ".join(rows.resolver.labels)
     if rows.nameless:
         problems.append(
             f"{len(rows.nameless)} of {rows.total} series do not identify their {what} "

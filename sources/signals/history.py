@@ -27,7 +27,9 @@ class HistoryCache:
     """
 
     def __init__(self, *, name: str = "", key: str = "", store: SignalStore | None = None) -> None:
-        self.key, self._name, self._store = key, name, store
+        self.key = key
+        self._name = name
+        self._store = store
         data = None if store is None else store.load(name)
         self.history = (_decode_history(data, key) if data else None) or UseHistory()
         self._read: set[float] = set(self.history.times.tolist())
@@ -38,14 +40,16 @@ class HistoryCache:
     def save(self) -> None:
         """Store the moments that have been read, if there are new ones."""
         if self._store is not None and self._unsaved:
-            whole, read = self.history, np.isin(self.history.times, [*self._read])
+            whole = self.history
+            read = np.isin(self.history.times, [*self._read])
             known = UseHistory(times=whole.times[read], row=whole.row, values=whole.values[:, read])
             self._store.save(self._name, _encode_history(known, self.key))
             self._unsaved = False
 
     def advance(self, at: float) -> None:
         """Drop the moments that are no longer part of the history at `at`, and workloads that have no others."""
-        times, old = history_times(at), self.history
+        times = history_times(at)
+        old = self.history
         if np.array_equal(times, old.times):
             return
         values = np.full((len(old.row), len(times)), np.nan)
@@ -66,7 +70,8 @@ class HistoryCache:
 
     def add(self, times: Floats, workloads: Sequence[str], values: Floats) -> None:
         """Store the answer to a query: a row per workload and a column for each of `times`."""
-        old, row = self.history, dict(self.history.row)
+        old = self.history
+        row = dict(self.history.row)
         rows = np.array([row.setdefault(name, len(row)) for name in workloads], np.intp)
         merged = np.full((len(row), len(old.times)), np.nan)
         merged[: len(old.row)] = old.values
@@ -77,7 +82,8 @@ class HistoryCache:
 
     def fail(self, times: Floats, *, at: float) -> None:
         """Note that the query for `times` failed. The next one comes later and is smaller, in case it was too large."""
-        self._most, self._retry_at = len(times) / 2, at + _RETRY_AFTER
+        self._most = len(times) / 2
+        self._retry_at = at + _RETRY_AFTER
 
 
 def _encode_history(history: UseHistory, key: str) -> bytes:

@@ -101,7 +101,8 @@ class KubeletReader:
         with self._lock:
             self._poll(at)
             times = self._times(at, span)
-            names, by_use = tuple(self._logs), self._by_use
+            names = tuple(self._logs)
+            by_use = self._by_use
             cells = np.full((len(names), len(times), WORKING_SET + 3), np.nan)
             for row, log in enumerate(self._logs.values()):
                 for column, moment in enumerate(times.tolist()):
@@ -160,7 +161,8 @@ class KubeletReader:
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return live pods' usage of one resource, in cores, bytes or as a share of time."""
-        live, cells = self._inventory().pods, dict[str, tuple[float, float]]()
+        live = self._inventory().pods
+        cells = dict[str, tuple[float, float]]()
         for sample in sorted(self._samples(at), key=lambda one: one.at):  # a name may be reused on another node
             for row, pod in enumerate(sample.pods[: sample.present]):
                 if live is None or pod in live:
@@ -176,7 +178,8 @@ class KubeletReader:
         return self._traces(CPU_PRESSURE, self._times(at, span), self._inventory())
 
     def _traces(self, figure: int, times: Floats, inventory: Inventory) -> Traces:
-        wanted, scope = inventory.pods, inventory.traces
+        wanted = inventory.pods
+        scope = inventory.traces
         cells: defaultdict[str, Floats] = defaultdict(lambda: np.full((len(times), 2), np.nan))
         places: defaultdict[str, set[str]] = defaultdict(set)
         with self._lock:
@@ -235,7 +238,8 @@ class KubeletReader:
             self._measured_since = math.inf
         self._polled_at = at
         if len(nodes) > MAX_NODES:
-            self._logs, self._windows = {}, {}
+            self._logs = {}
+            self._windows = {}
             words = f"signals.source: kubelet serves up to {MAX_NODES} nodes, got {len(nodes):,}; use prometheus"
             self._troubles.tell(KUBELETS, words)
             return
@@ -253,7 +257,8 @@ class KubeletReader:
 
     def _forget_replaced(self, nodes: Mapping[str, Node]) -> None:
         """Drop what is known of machines that are gone, even if another has taken the name."""
-        before, self._uids = self._uids, {name: node.uid for name, node in nodes.items()}
+        before = self._uids
+        self._uids = {name: node.uid for name, node in nodes.items()}
         for name, _ in before.items() - self._uids.items():
             self._logs.pop(name, None)
             self._windows.pop(name, None)
@@ -264,7 +269,8 @@ class KubeletReader:
         if rates is None:
             return
         log = self._logs.setdefault(node.name, SampleLog())
-        previous, pods = log.before(math.inf), rates.names[2:]
+        previous = log.before(math.inf)
+        pods = rates.names[2:]
         sample = _Sample(
             at=min(answer.at, now),  # a sample that was taken during the poll belongs to this evaluation
             node=_node_values(rates, answer, node),
@@ -339,7 +345,8 @@ class KubeletReader:
 
     def _by_workload(self, resource: str, at: float) -> tuple[tuple[str, ...], Floats, Floats, Floats]:
         """Return the workloads with their total usage, their number of pods, and the age of their oldest sample."""
-        samples, row = self._samples(at), dict[str, int]()
+        samples = self._samples(at)
+        row = dict[str, int]()
         rows = np.array([row.setdefault(_workload(pod), len(row)) for one in samples for pod in one.pods], np.intp)
         used = np.concatenate([np.empty(0), *(one.values[:, _COLUMNS[resource]] for one in samples)])
         ages = np.zeros(len(row))
@@ -363,7 +370,8 @@ def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:
     """
     machine, pods = rates.values[:2]
     values = _machine_values(rates.values, answer, node)
-    memory, left = capacity(node.allocatable, MEMORY), answer.summary.available_memory - _HARD_THRESHOLD
+    memory = capacity(node.allocatable, MEMORY)
+    left = answer.summary.available_memory - _HARD_THRESHOLD
     values[WORKING_SET] = np.maximum(0.0, np.fmax(pods[WORKING_SET], memory - left)) / memory
     values[IO_PRESSURE] = _felt_io_pressure(machine[IO_PRESSURE], rates.values[2:, IO_PRESSURE])
     return values

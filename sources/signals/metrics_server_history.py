@@ -45,7 +45,10 @@ class KeptUsageReader:
     def __init__(
         self, policy: Policy, api: KubeApi, inventory: InventoryProvider, past: UsagePast | None = None
     ) -> None:
-        self._policy, self._api, self._inventory, self._past = policy, api, inventory, past or UsagePast()
+        self._policy = policy
+        self._api = api
+        self._inventory = inventory
+        self._past = past or UsagePast()
         self._signals = policy.signals  # adapted to metrics-server's resolution
         self._windows: dict[str, float] = {}
         self._polled_at = self._pods_failed_at = -math.inf
@@ -63,13 +66,16 @@ class KeptUsageReader:
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return node signals over a span, which begins no earlier than the first sample."""
-        inventory, past = self._inventory(), self._past
+        inventory = self._inventory()
+        past = self._past
         with past.lock:
             self._poll_nodes(inventory.nodes, at, span)
             self._list_pods(inventory, at, span)
             times = self._times(at, span)
-            nodes, values = [inventory.nodes[name] for name in past.nodes.names], past.nodes.at(times)
-            used, ages = {CPU: values.mean_cores, MEMORY: values.memory}, times - values.taken
+            nodes = [inventory.nodes[name] for name in past.nodes.names]
+            values = past.nodes.at(times)
+            used = {CPU: values.mean_cores, MEMORY: values.memory}
+            ages = times - values.taken
             resources = {name: self._readings(name, nodes, used[name], ages) for name in self._signals.resources}
             if span and inventory.bound is not None:
                 past.follow(inventory.bound(), at=at, keep_from=at - span)
@@ -102,7 +108,8 @@ class KeptUsageReader:
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return the working sets of the inventory's pods, or their mean cores over the rate window."""
-        wanted, window = self._inventory().pods, self._window(resource)
+        wanted = self._inventory().pods
+        window = self._window(resource)
         with self._past.lock:
             bound = (name for name in map(str, self._past.bound.values()) if wanted is None or name in wanted)
             names = sorted(wanted if isinstance(wanted, Collection) else bound)
@@ -110,14 +117,16 @@ class KeptUsageReader:
                 return Grid.empty(verified=True)
             cells = self._past.pods.of(names, read_from=at - window - self._signals.stale_after)
         found = np.flatnonzero(np.isfinite(cells[:, -1, TAKEN]))
-        taken, used = cells[found, :, TAKEN], cells[found, :, _COLUMNS[resource]]
+        taken = cells[found, :, TAKEN]
+        used = cells[found, :, _COLUMNS[resource]]
         within = taken >= taken[:, -1:] - window
         means = np.where(within, used, 0.0).sum(axis=1) / within.sum(axis=1)
         return self._grid((names[row] for row in found.tolist()), means[:, None], at - taken[:, -1:])
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' past use, with straight lines between their samples. It includes the pods that have left."""
-        inventory, past = self._inventory(), self._past
+        inventory = self._inventory()
+        past = self._past
         scope = inventory.traces or TraceScope(nodes=inventory.nodes, pods=())
         with past.lock:
             if not self._read_pods(scope.pods, at):
@@ -175,7 +184,8 @@ class KeptUsageReader:
     def _poll_nodes(self, nodes: Mapping[str, Node], at: float, span: float) -> None:
         if is_clock_set_back(at, last_poll=self._past.polled_at, stale_after=self._signals.stale_after):
             self._past.forget_samples()
-        samples, window = self._past.nodes, self._window(CPU)
+        samples = self._past.nodes
+        window = self._window(CPU)
         samples.follow(nodes)
         if not nodes or abs(at - self._polled_at) < max(self._signals.step, samples.resolution) / _POLLS_PER_STEP:
             return
@@ -235,11 +245,13 @@ class KeptUsageReader:
         """Read the pods that are due, and return whether that worked. A failure stands for a step."""
         if abs(at - self._pods_failed_at) < self._signals.step:
             return False
-        failure, within = None, every or min(_PODS_EVERY, self._signals.stale_after / 2)
+        failure = None
+        within = every or min(_PODS_EVERY, self._signals.stale_after / 2)
         try:
             _with_second_try(partial(self._past.pods.read, self._api, names, at, unless_within=within))
         except ApiError as problem:
-            failure, self._pods_failed_at = str(problem), at
+            failure = str(problem)
+            self._pods_failed_at = at
         if names:
             self._troubles.tell_all({f"{name}.pod": failure for name in self._signals.resources})
         return failure is None

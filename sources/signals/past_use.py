@@ -135,7 +135,8 @@ class PrometheusUse:
     """
 
     def __init__(self, source: SampleSource, cluster: Cluster, *, selector: str | None = None) -> None:
-        self._source, self._cluster = source, cluster
+        self._source = source
+        self._cluster = cluster
         self._resolver = NodeNameResolver(cluster.nodes, _NODE_LABELS)
         self.selector, self._doubt = (
             OwnSeries(selector) if selector else find_own_series(source, cluster, self._resolver)
@@ -162,7 +163,8 @@ class PrometheusUse:
 
     def _best_query(self, queries: Sequence[_NodeQuery]) -> _NodeQuery | None:
         """Return the first query that measures most nodes, or else the one that measures the most."""
-        best, most = None, 0
+        best = None
+        most = 0
         for query in queries:
             count = len(self._measured_by(query.text))
             best, most = (query, count) if count > most else (best, most)
@@ -267,7 +269,9 @@ class PresentUse:
     def __init__(
         self, cluster: Cluster, pods: Mapping[str, Mapping[str, float]], nodes: Mapping[str, Mapping[str, float]]
     ) -> None:
-        self._cluster, self._pods, self._nodes = cluster, pods, nodes
+        self._cluster = cluster
+        self._pods = pods
+        self._nodes = nodes
         self._node_of = {str(pod): pod.node for pod in live_pods(cluster.pods.values()) if pod.node is not None}
 
     @staticmethod
@@ -307,7 +311,8 @@ class PresentUse:
 
     def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:  # noqa: ARG002  # part of the interface
         """Return the nodes' present use."""
-        nodes, now = tuple(sorted(self._cluster.nodes)), np.array([self._cluster.now])
+        nodes = tuple(sorted(self._cluster.nodes))
+        now = np.array([self._cluster.now])
         shares = {}
         for resource in RESOURCES:
             used = {**self._sum_pods(resource), **self._nodes.get(resource, {})}
@@ -317,7 +322,8 @@ class PresentUse:
 
     def _sum_pods(self, resource: str) -> dict[str, float]:
         """Sum up each node's pods. With many of them unmeasured, the sum counts only if it fills the node anyway."""
-        measured, nodes = self._pods.get(resource, {}), self._cluster.nodes
+        measured = self._pods.get(resource, {})
+        nodes = self._cluster.nodes
         by_node: dict[str, list[float]] = defaultdict(list)
         for pod in live_pods(self._cluster.pods.values()):
             if pod.node in nodes and (pod.ready or str(pod) in measured):

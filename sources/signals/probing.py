@@ -96,8 +96,10 @@ class Targets:
 
     def sampled(self) -> "Targets":
         """Return the targets with a sample of the pods if a query for all of them might time out."""
-        nodes, pods = sample_nodes(self.inventory.nodes), self.by_node.get("pod", {})
-        whole, most = nodes is self.inventory.nodes, _ROUTINE_PODS if self.routine else MOST_OBJECTS
+        nodes = sample_nodes(self.inventory.nodes)
+        pods = self.by_node.get("pod", {})
+        whole = nodes is self.inventory.nodes
+        most = _ROUTINE_PODS if self.routine else MOST_OBJECTS
         if whole and (not self.routine or sum(map(len, pods.values())) <= most):
             return self
         hosts = sorted(node for node in nodes if node in pods)
@@ -221,7 +223,8 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
 
     They run one at a time, so that only one large per-pod response is in memory.
     """
-    clock, written = SystemClock(), queries.all_queries(policy)
+    clock = SystemClock()
+    written = queries.all_queries(policy)
     if not written:
         return Report(policy=policy)
     began = clock.monotonic() - targets.age
@@ -261,7 +264,8 @@ def probe_kubelets(policy: Policy, api: KubeApi, targets: Targets) -> Report:
 
 def _probe_reader(policy: Policy, reader: SignalReader, targets: Targets, *, paths: tuple[str, str]) -> Report:
     """Probe a source that takes no queries. `paths` are where it serves the values of nodes and of pods."""
-    history, probes = reader.latest(targets.at), []
+    history = reader.latest(targets.at)
+    probes = []
     if history.lost:
         return Report(policy=policy, lost=prefixed(policy.signals.source, history.lost))
     policy = with_rate_windows(policy, history.rate_windows)
@@ -275,7 +279,8 @@ def _probe_reader(policy: Policy, reader: SignalReader, targets: Targets, *, pat
             expected = targets.expected[kind]
             if exempt := readings.unsupported:
                 pods = {pod for node in exempt for pod in targets.by_node["pod"].get(node, ())}
-                found, expected = replace(found, note=NO_NODE_PRESSURE), set(expected) - exempt - pods
+                found = replace(found, note=NO_NODE_PRESSURE)
+                expected = set(expected) - exempt - pods
             probes.append(_covered(found, grid, expected=expected, policy=policy))
     return _report(policy, targets, probes, troubles=_grouped(reader.failures().items()))
 
@@ -314,7 +319,9 @@ class _Probing:
         return self._targets.expected.get(key)
 
     def _ask(self, name: str, query: str) -> Probe:
-        resolver, times, expected = self._namings.of(name), np.array([self._targets.at]), self._expected(name)
+        resolver = self._namings.of(name)
+        times = np.array([self._targets.at])
+        expected = self._expected(name)
         found = Probe(
             name=name,
             query=query,
@@ -369,7 +376,8 @@ class _Probing:
         return "gave 0 series" + (f": nothing matches {first_and_count(absent)}" if absent else "")
 
     def _judge(self, found: Probe) -> Probe:
-        name, stale_after = found.name, self._policy.signals.stale_after
+        name = found.name
+        stale_after = self._policy.signals.stale_after
         age = name if queries.is_age(name) else queries.age_name(name, self._queries)
         ages = None if age is None else Ages(table=self._tables.get(age), stale_after=stale_after)
         grid = grid_of(self._tables[name], ages)
@@ -396,7 +404,8 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
     gaps = tuple(_gap(found, state, names) for state, names in by_state.items())
     if not gaps or found.trouble or _of_slo(found.name) or queries.is_optional(found.name):
         return replace(found, warnings=gaps)
-    least, cause = policy.signals.min_coverage, next((_CAUSES[one] for one in _CAUSES if one in by_state), None)
+    least = policy.signals.min_coverage
+    cause = next((_CAUSES[one] for one in _CAUSES if one in by_state), None)
     if found.kind == "node" and fresh / len(expected) < least:
         gaps = (*gaps, f"signals.minCoverage requires {least:.0%} fresh")
     elif fresh:
@@ -413,7 +422,8 @@ def _misfits(found: Probe, stale_after: float) -> Iterator[str]:
     """Warn about a rate window or `staleAfter` that is too short for the scrape interval."""
     if found.interval is None or round(found.interval) <= RESOLUTION:
         return
-    every, enough = f"samples arrive every {found.interval:.0f} s", duration_text(rate_window(found.interval))
+    every = f"samples arrive every {found.interval:.0f} s"
+    enough = duration_text(rate_window(found.interval))
     if found.window is not None and found.window < INTERVALS_PER_WINDOW * found.interval:
         yield (
             f"{every}, too rarely for a window of {duration_text(found.window)}; use {enough}, "

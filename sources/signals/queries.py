@@ -192,7 +192,8 @@ def without_any_value(query: str, label: str) -> str:
 
 def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> str:
     """Build a query for the combinations of `labels` seen on a query's raw series in the last `window` seconds."""
-    by, seconds = _label_list(labels), max(1, round(window))
+    by = _label_list(labels)
+    seconds = max(1, round(window))
     return " or ".join(f"count by ({by}) (count_over_time({one}[{seconds}s]))" for one in selectors(query))
 
 
@@ -201,7 +202,8 @@ def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterab
 
     `objects` lists the labels that identify an object.
     """
-    same, every = _label_list(objects), _label_list((*objects, *by))
+    same = _label_list(objects)
+    every = _label_list((*objects, *by))
     each = f"count by ({every}) ({selector})"
     return f"{each} and on ({same}) (count by ({same}) ({each}) > 1)"
 

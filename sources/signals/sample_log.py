@@ -44,7 +44,8 @@ def evaluation_times(at: float, *, span: float, step: float) -> Floats:
 
 def timed_grid(names: tuple[str, ...], cells: Floats, *, stale_after: float) -> Grid:
     """Build a grid from (value, age) cells. It is marked `verified`, because every sample has its time."""
-    values, ages = cells[..., 0], cells[..., 1]
+    values = cells[..., 0]
+    ages = cells[..., 1]
     states = np.full(values.shape, Freshness.MISSING, np.uint8)
     states[~np.isnan(ages)] = Freshness.NAN
     finite = np.isfinite(values)

@@ -137,7 +137,8 @@ class SlackColumns:
         averages = self.averages() if averages is None else averages
         found: dict[str, float] = {}
         for row in np.flatnonzero(np.isfinite(averages)):
-            node, average = self._node[row], float(averages[row])
+            node = self._node[row]
+            average = float(averages[row])
             if node is not None and average < found.get(node, math.inf):
                 found[node] = average
         return found

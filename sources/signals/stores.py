@@ -47,7 +47,8 @@ class ParentStore:
 
 def origin_key(policy: Policy, query: str = "") -> str:
     """Return a digest of a query and of where its answers come from. Stored answers of another origin are useless."""
-    signals, server = policy.signals, policy.signals.prometheus
+    signals = policy.signals
+    server = policy.signals.prometheus
     tenant = server.basic_auth and server.basic_auth.username, sorted(server.headers.items())
     origin = server.url, tenant, signals.namespace_label, signals.workload_label, query
     return hashlib.sha256(repr(origin).encode()).hexdigest()[:8]

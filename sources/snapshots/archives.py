@@ -22,7 +22,8 @@ class Archive:
     """An open archive that can be read once. `head` has already been read from `stream`, which `stack` closes."""
 
     def __init__(self, stream: io.BufferedIOBase, *, head: bytes = b"", stack: ExitStack | None = None) -> None:
-        self._file, self._stack = _ForwardFile(stream, head), stack or ExitStack()
+        self._file = _ForwardFile(stream, head)
+        self._stack = stack or ExitStack()
 
     def members(self) -> Iterator[tuple[PurePath, io.BufferedReader | None]]:
         """Yield each file with its content, which can be read until the next. A link or a sparse file has none.
@@ -61,8 +62,10 @@ class _ForwardFile:
     """A stream as a file for `tarfile`, which by itself takes a cut or damaged header for the archive's end."""
 
     def __init__(self, stream: io.BufferedIOBase, head: bytes) -> None:
-        self._stream, self._head = stream, io.BytesIO(head)
-        self._at, self._last = 0, b""
+        self._stream = stream
+        self._head = io.BytesIO(head)
+        self._at = 0
+        self._last = b""
 
     def tell(self) -> int:
         return self._at
@@ -83,7 +86,8 @@ class _ForwardFile:
 
     def check_end(self) -> None:
         """Require zeros from the last header on. Reading to the end also checks gzip's checksum."""
-        rest, at = self._last, self._at - len(self._last)
+        rest = self._last
+        at = self._at - len(self._last)
         while rest:
             if rest.strip(b"\0"):
                 raise _damaged(f"expected a member or the end at byte {at:,}")

@@ -154,7 +154,8 @@ def _counts(saved: _Saved) -> Iterator[tuple[str, int, bool, int]]:
                 above = ref.name if ref and is_known else pod.owner.name.rpartition("-")[0]
                 found[DEPLOYMENT.name, pod.namespace, above] += 1
     for kind, raw, counted, ready in _counting_controllers(saved):
-        namespace, name = raw["metadata"]["namespace"], raw["metadata"]["name"]
+        namespace = raw["metadata"]["namespace"]
+        name = raw["metadata"]["name"]
         if counted > (present := found[kind, namespace, name]):
             yield f"{kind} {namespace}/{name}", counted, ready, present
 
@@ -219,7 +220,8 @@ def _selected(saved: _Saved) -> str | None:
     """Look for the traces of a selector. Where controllers were saved, their counts are the better evidence."""
     pods = saved.cluster.pods.values()
     if not saved.objects.get(f"{DAEMON_SET.name}.apps") and any(traits_of(pod.owner).per_node for pod in pods):
-        bare, ready = len(saved.bare_nodes), sum(node.ready for node in saved.cluster.nodes.values())
+        bare = len(saved.bare_nodes)
+        ready = sum(node.ready for node in saved.cluster.nodes.values())
         if bare and 2 * bare >= ready:
             return f"not even a DaemonSet's pod on {bare:,} of {ready:,} Ready nodes"
     if len(saved.with_pods) > 1 and not saved.is_written_by_hand():

@@ -60,7 +60,8 @@ class MalformedObjectsError(ValueError):
 
     def __init__(self, problems: list[str], objects: Sequence[Raw] = ()) -> None:
         super().__init__("; ".join(problems))
-        self.problems, self.objects = problems, objects
+        self.problems = problems
+        self.objects = objects
 
 
 def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapshot:
@@ -139,7 +140,8 @@ def _refuse_merged_nodes(nodes: list[Raw]) -> None:
 
 
 def _malformed(faults: list[tuple[str, Raw, BaseException | None]]) -> MalformedObjectsError:
-    first, rest = faults[:_MOST_PROBLEMS], len(faults[_MOST_PROBLEMS:])
+    first = faults[:_MOST_PROBLEMS]
+    rest = len(faults[_MOST_PROBLEMS:])
     problems = [
         f"{kind} {name_of(raw)}: {why_nameless(raw) if fault is None else locate_fault(raw, kind, fault)}"
         for kind, raw, fault in first

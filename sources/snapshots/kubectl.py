@@ -111,7 +111,8 @@ def _add_document(raw: object, found: ObjectsByKind, *, default_kind: str) -> No
     if not isinstance(raw, dict) or "items" not in raw:
         _add_object(raw, found, default_kind=default_kind)
         return
-    name, items = text_at(raw, "kind"), raw["items"] or []
+    name = text_at(raw, "kind")
+    items = raw["items"] or []
     if not isinstance(items, list):
         raise InputError(f"expected a list in the items of a {name or 'List'}")
     link = PurePath(text_at(raw, "metadata", "selfLink"))
@@ -120,7 +121,8 @@ def _add_document(raw: object, found: ObjectsByKind, *, default_kind: str) -> No
 
 
 def _add_items(items: list[object], found: ObjectsByKind, *, kind: str, is_page: bool = False) -> None:
-    before, nodes_before = len(found.get("Pod", ())), len(found.get("Node", ()))
+    before = len(found.get("Pod", ()))
+    nodes_before = len(found.get("Node", ()))
     for item in items:
         _add_object(item, found, default_kind=kind)
     if kind and not items:

@@ -53,7 +53,9 @@ def drop_use_of_other_times(objects: ObjectsByKind) -> int:
     beats = [at for raw in objects.get("Node", ()) if (at := _heartbeat([raw])) > 0]
     if not beats:
         return 0
-    start, end, dropped = min(beats) - _LONGEST_SAVE, max(beats) + _LONGEST_SAVE, 0
+    start = min(beats) - _LONGEST_SAVE
+    end = max(beats) + _LONGEST_SAVE
+    dropped = 0
     for kind in _METRICS & objects.keys():
         dated = [(seconds_of(text_at(raw, "timestamp")), raw) for raw in objects[kind]]
         objects[kind] = [raw for at, raw in dated if at <= 0 or start <= at <= end]
@@ -64,7 +66,8 @@ def drop_use_of_other_times(objects: ObjectsByKind) -> int:
 def _two_uids(objects: ObjectsByKind) -> _Mixture | None:
     """Compare what was saved twice. A few objects may have been created again in between, but kube-system never is."""
     first: dict[str, Raw] = {}
-    differing, repeated = {}, set()
+    differing = {}
+    repeated = set()
     for kind in _LASTING:
         for raw in objects.get(kind, ()):
             if uid := text_at(raw, "metadata", "uid"):

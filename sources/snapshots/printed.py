@@ -96,7 +96,9 @@ def _as_utf8(content: bytes) -> Iterator[bytes]:
 
 def _without_logs(content: bytes) -> tuple[bytes, int | None]:
     """Return a line break and all that is no log, and the line of a log that is cut off."""
-    pieces, at, cut_line = [b"\n"], 0, None
+    pieces = [b"\n"]
+    at = 0
+    cut_line = None
     for start, end in _find_logs(content):
         pieces += content[at:start], b"\n" * content.count(b"\n", start, end)
         at, cut_line = (len(content), line_at(content, start)) if end is None else (end, None)
@@ -109,14 +111,16 @@ def _find_logs(content: bytes) -> Iterator[tuple[int, int | None]]:
     last_ends = {mark[2]: mark.start() for mark in marks}
     at = 0
     for mark, following in zip_longest(marks, marks[1:]):
-        start, title = mark.start(), mark[1]
+        start = mark.start()
+        title = mark[1]
         if start < at:  # a log may quote marks
             continue
         if title is None:
             pods = _PODS_END.search(content, at, start)
             if not pods and (not at or _LIST_START.search(content, at, start)):
                 continue
-            start, at = pods.end() if pods else at, mark.end()
+            start = pods.end() if pods else at
+            at = mark.end()
         elif last_ends.get(title, 0) > start:
             closing = b"==== END logs for " + title
             at = content.index(closing, start) + len(closing)
@@ -144,7 +148,8 @@ def _yaml_documents(content: bytes) -> list[object]:
 
 def _json_values(text: str) -> Iterator[object]:
     """Yield JSON values that follow one another, as they do in a dump."""
-    decoder, at = json.JSONDecoder(), 0
+    decoder = json.JSONDecoder()
+    at = 0
     try:
         while (at := _SPACE.match(text, at).end()) < len(text):  # type: ignore[union-attr]  # it always matches
             value, at = decoder.raw_decode(text, at)

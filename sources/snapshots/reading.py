@@ -282,7 +282,8 @@ def read_kubectl_files(
 
 
 def _snapshot_of_files(files: Gathered, names: str, *, whole: bool) -> tuple[Snapshot, ObjectsByKind]:
-    objects, notes = files.objects, dict(files.notes())
+    objects = files.objects
+    notes = dict(files.notes())
     if files.problems:
         raise SnapshotErrors([SnapshotProblem(file, "", message) for file, message in files.problems])
     if not objects.get("Pod") and not objects.get("Node"):

@@ -56,9 +56,11 @@ def _are_unrelated(controllers: list[tuple[str, Raw]], references: list[tuple[st
 
 def restore_times(objects: ObjectsByKind, *, now: float) -> int:
     """Give times to the nodes and pods that have no time of creation. Return for how many an age was assumed."""
-    assumed, earlier = 0, rfc3339(now - _ASSUMED_AGE)
+    assumed = 0
+    earlier = rfc3339(now - _ASSUMED_AGE)
     for raw in (*objects.get("Node", ()), *objects.get("Pod", ())):
-        metadata, status = raw.get("metadata"), raw.get("status")
+        metadata = raw.get("metadata")
+        status = raw.get("status")
         if not (isinstance(metadata, dict) and status) or _is_time(metadata.get("creationTimestamp")):
             continue
         conditions = mappings_at(status, "conditions")

@@ -33,7 +33,8 @@ class OwnBudget:
         pod = self._caches.index.find_pod(self._caches.namespace, self._pod_name)
         context = None if pod is None else self._caches.context_with(pod, None)
         if pod is None or context is None or not _is_last_on_draining_node(pod, context):
-            self._kept_since, self._stepped_down = None, False
+            self._kept_since = None
+            self._stepped_down = False
             return None
         kept = pod.ready and not is_evictable(pod, context)
         if not self._stepped_down:

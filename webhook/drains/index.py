@@ -71,7 +71,8 @@ class DrainIndex:
 
     def pods_that_left(self, node: str) -> list[Pod]:
         """Return the Ready replicas that have left a node in its current drain, in order and as they were then."""
-        closure, since = self.closures.get(node), self._now() - _SAME_DRAIN
+        closure = self.closures.get(node)
+        since = self._now() - _SAME_DRAIN
         with self._lock:
             return [] if closure is None else [pod for at, pod in closure.left if at > since]
 

@@ -34,7 +34,8 @@ class RivalFinder:
 
     def find(self, node: str, now: float) -> set[str]:
         """Pack the pods of a node and of those closed at about the same time, and return the rivals' UIDs."""
-        caches, drained = self._caches, self._drained_with(node, now)
+        caches = self._caches
+        drained = self._drained_with(node, now)
         with self._lock:
             self._renew(now)
             if drained not in self._found:
@@ -60,7 +61,8 @@ class RivalFinder:
         if now >= self._expires_at or self._openings != drains.openings:
             self._openings = drains.openings
             self._room = OpenRoom(self._caches.watch.values(NODES).values(), drains.used_on)
-            self._found, self._expires_at = {}, now + _KEPT_FOR
+            self._found = {}
+            self._expires_at = now + _KEPT_FOR
 
     def _drained_with(self, node: str, now: float) -> frozenset[str]:
         closures = dict(self._caches.drains.closures).items()

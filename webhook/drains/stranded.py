@@ -21,7 +21,8 @@ class StrandedFinder:
     """Finds the workloads that a drain has stranded and, given its drainer, those that it will. Thread-safe."""
 
     def __init__(self, caches: Caches, room: RivalFinder) -> None:
-        self._caches, self._room = caches, room
+        self._caches = caches
+        self._room = room
         self._lock = threading.Lock()
         self._found: dict[tuple[str, Drainer | None], tuple[float, list[WorkloadRef]]] = {}
 
@@ -72,12 +73,14 @@ class StrandedFinder:
 
     def _goes_down(self, pod: Pod, drainer: Drainer) -> bool:
         """Return whether neither a PDB nor a hold keeps a workload serving, if it fits nowhere else."""
-        replicas, context = [*self._replicas_of(pod)], self._caches.context_with(pod, ())
+        replicas = [*self._replicas_of(pod)]
+        context = self._caches.context_with(pod, ())
         if not stranded.is_sure_to_be_replaced(pod, context):
             return False
         if not (serving := sum(one.ready and not one.terminating for one in replicas)):
             return any(not one.ended and one.node in {None, pod.node} for one in replicas)
-        pod, settings = context.cluster.pods[pod.uid], context.policy.drains
+        pod = context.cluster.pods[pod.uid]
+        settings = context.policy.drains
         if any((pdb.disruptions_allowed or 0) < serving for pdb in context.view.pdbs_of(pod)):
             return False
         in_vain = why_no_node_comes(pod, drainer, settings, is_growing=self._caches.index.is_growing)

@@ -80,8 +80,10 @@ class WatchedSurroundings(Surroundings):
         self, replica: Replica, request: EvictionRequest, pod: Pod, context: EvictionContext, *, may_read: bool
     ) -> None:
         super().__init__(pod, context)
-        self._replica, self._request = replica, request
-        self._watch, self._drains = replica.caches.watch, replica.caches.drains
+        self._replica = replica
+        self._request = request
+        self._watch = replica.caches.watch
+        self._drains = replica.caches.drains
         self._reads_until = replica.clock.monotonic() + _READ_WITHIN if may_read else None
         watched = super().node()
         self._seen_closed = watched is not None and is_draining(watched)
@@ -92,7 +94,8 @@ class WatchedSurroundings(Surroundings):
 
     def cordoned_by(self) -> str:
         """Read the field manager, once for each drain. The watch does not keep it."""
-        node, closure = self.node(), self._drains.closures.get(self._pod.node or "")
+        node = self.node()
+        closure = self._drains.closures.get(self._pod.node or "")
         if node is None or not node.cordoned:
             return ""
         if closure is not None and closure.cordoned_by is not None:
@@ -127,7 +130,9 @@ class WatchedSurroundings(Surroundings):
 
     def is_short_of_room(self) -> bool:
         """Return whether the pod is among its drain's rivals for room."""
-        name, now, finder = self._pod.node or "", self._context.now, self._replica.rivals
+        name = self._pod.node or ""
+        now = self._context.now
+        finder = self._replica.rivals
         if not self._is_closed():
             return False
         rivals = finder.known(name, now) if self._reads_until is None else finder.find(name, now)
@@ -137,7 +142,8 @@ class WatchedSurroundings(Surroundings):
 
     def find_stranded(self, drainer: Drainer | None = None, /) -> str:
         """Look at the workloads of the node's pods. A watch that misses the cordon may also miss room for them."""
-        node, finder = super().node(), self._replica.stranded
+        node = super().node()
+        finder = self._replica.stranded
         if node is None or not self._seen_closed or is_doomed(node, self._request.caller):
             return ""
         found = (finder.known if self._reads_until is None else finder.find)(node, drainer, self._context.now)
@@ -154,7 +160,8 @@ class WatchedSurroundings(Surroundings):
 
         Of two drains at once, the later one therefore never counts on the pod that the earlier one takes.
         """
-        now, spared = self._context.now, self._replica.spared
+        now = self._context.now
+        spared = self._replica.spared
         for one in itertools.islice(self._serving_siblings(ready_for), _MOST_SIBLINGS_READ):
             sure = self._seen_closed or self._still_serves(one)
             if sure and (self._request.dry_run or spared.add(self._pod, sibling=one, now=now)):
@@ -165,7 +172,8 @@ class WatchedSurroundings(Surroundings):
         """Return the caller's watched holds of a node's current drain."""
         if node not in self._drains.closures:
             return ()
-        since, holds = self._closed_at(node) - _WATCH_LAG, map(self._replica.notes.find, self._drains.holds_on(node))
+        since = self._closed_at(node) - _WATCH_LAG
+        holds = map(self._replica.notes.find, self._drains.holds_on(node))
         own = (one for one in holds if one is not None and one.caller == self._request.caller)
         return [one for one in own if not one.ended or one.last_request_at >= since]
 
@@ -185,7 +193,8 @@ class WatchedSurroundings(Surroundings):
 
     def has_unasked_pod(self, hold: EvictionHold, /) -> bool:
         """Look for a pod without a hold that no PDB may have kept."""
-        caches, at = self._replica.caches, hold.requested_at
+        caches = self._replica.caches
+        at = hold.requested_at
         for one in caches.pods_on(hold.node):
             if workload_name(one) and self._replica.notes.find(one.uid) is None:
                 context = caches.context_with(one, ())
@@ -196,7 +205,8 @@ class WatchedSurroundings(Surroundings):
 
     def _is_left_alone(self, pod: Pod, hold: EvictionHold) -> bool:
         """Rule out that the caller is still on its way to a pod, or that the watch is behind."""
-        closure, lately = self._drains.closures.get(hold.node), max(hold.requested_at, self._context.now - _AT_WORK_FOR)
+        closure = self._drains.closures.get(hold.node)
+        lately = max(hold.requested_at, self._context.now - _AT_WORK_FOR)
         return not (closure and closure.pod_left_at > lately) and self._still_runs(pod)
 
     def _closed_at(self, node: str) -> float:
@@ -204,10 +214,13 @@ class WatchedSurroundings(Surroundings):
         return self._context.now if closure is None else closure.at
 
     def _serving_siblings(self, ready_for: float) -> Iterator[Pod]:
-        pod, now, replica = self._pod, self._context.now, self._replica
+        pod = self._pod
+        now = self._context.now
+        replica = self._replica
         workload = self._context.cluster.workload_of.get(pod.uid)
         for one in replica.caches.index.siblings_of(pod):
-            node, hold = self._watch.get(NODES, one.node or ""), replica.notes.find(one.uid)
+            node = self._watch.get(NODES, one.node or "")
+            hold = replica.notes.find(one.uid)
             leaves = (hold is not None and not hold.ended) or replica.spared.has(one, now)
             serves = not leaves and eligibility.keeps_serving(one, node, ready_for=ready_for, now=now)
             if serves and (one.node != pod.node or not self._is_closed()) and self._watch.workload_of(one) == workload:
@@ -237,7 +250,8 @@ class WatchedSurroundings(Surroundings):
             raise ReadNeeded
         if (left := self._reads_until - self._replica.clock.monotonic()) <= 0:
             raise TimedOut(f"no time was left to read {query.kind.name}")
-        path, select = query.path or query.kind.path, {"fieldSelector": query.fields}
+        path = query.path or query.kind.path
+        select = {"fieldSelector": query.fields}
         items = self._replica.api.request("GET", path, query=select, timeout=left).body.get("items")
         return items[0] if items else {}
 

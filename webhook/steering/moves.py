@@ -42,7 +42,8 @@ class OpenMoves:
         """Do nothing: unlike an extender, this replica is bound by nothing that its Lease has said."""
 
     def _heard(self, change: ObjectChange) -> None:
-        name, now = (change.after or change.before).name, self.watch.server_time.now()
+        name = (change.after or change.before).name
+        now = self.watch.server_time.now()
         new = None if change.after is None else Reservation.of(change.after)
         others = (one for one in self._reservations if one.record.name != name)
         self._reservations = tuple(one for one in (*others, new) if one is not None and now < one.until)

@@ -114,7 +114,8 @@ class PodReviewer:
         return ready and left > 0 and may_lift_gates(self._api, pod.namespace, timeout=left)
 
     def _steer(self, raw: _Raw, pod: Pod, own: Reservation, *, can_lift: bool) -> Response:
-        policy, reservations = self._policy.current.policy, self._moves.reservations()
+        policy = self._policy.current.policy
+        reservations = self._moves.reservations()
         preference = preference_for(pod, own, reservations, policy, can_lift=can_lift)
         self._answers.labels("gated" if preference.gated else "steered").inc()
         _LOG.info("the replacement of %s/%s prefers %s", pod.namespace, own.record.pod, preference.node)
@@ -127,7 +128,8 @@ class PodReviewer:
 
 def _decode_new_pod(request: _Raw, *, now: float) -> Pod:
     """Decode what tells a replacement. A new pod has no UID or creation time yet, and usually no name."""
-    metadata, spec = request["object"]["metadata"], request["object"]["spec"]
+    metadata = request["object"]["metadata"]
+    spec = request["object"]["spec"]
     return Pod(
         namespace=request["namespace"],
         name=metadata.get("name") or "",

@@ -34,7 +34,9 @@ class _PlannedInstallation(InstallationReader):
 
     def __init__(self, api: KubeApi, inputs: AssessInputs, policy: Policy) -> None:
         super().__init__(api, DEFAULT_NAMESPACE, get_page=_no_page)
-        self.server_version, self._cluster, self._policy = inputs.server_version, inputs.cluster, policy
+        self.server_version = inputs.server_version
+        self._cluster = inputs.cluster
+        self._policy = policy
 
     @property
     def policy(self) -> Policy:
@@ -60,7 +62,8 @@ def advise_on_autoscalers(inputs: AssessInputs, api: KubeApi, preset: Policy) ->
         readable = inputs.surroundings.live or "NodePool.karpenter.sh" in inputs.surroundings.saved
         pools = _describe_all(inspect_node_pools(planned)) if readable else []
         settings += pools or ["Karpenter's NodePools were not read: compare them with docs/autoscalers.md"]
-    drains, steering = [], []
+    drains = []
+    steering = []
     with suppress(*UNREADABLE):
         drains = [f"drains are turned off: {one.seen}" for one in karpenter.check_for_drains(planned)]
         steering = [f"{one.seen}: {one.fix}" for one in karpenter.check_for_steering(planned)]

@@ -17,7 +17,8 @@ from simulator.estimate.outcome import HOT
 
 _MOST_CELLS: Final = 168
 _MOST_NODES: Final = 200
-_OPEN_BUSIEST, _OPEN_IDLEST = 10, 5
+_OPEN_BUSIEST = 10
+_OPEN_IDLEST = 5
 _BOUNDS: Final = (0.1, 0.25, 0.5, 0.75, HOT)
 _TITLES: Final = {CPU: "CPU", MEMORY: "Memory"}
 
@@ -27,11 +28,14 @@ class _Column:
 
     def __init__(self, assessment: Assessment, resource: str, *, first: int) -> None:
         use = assessment.use
-        self.title, self._step, self._is_measured = _TITLES[resource], use.step, assessment.basis != "requests"
+        self.title = _TITLES[resource]
+        self._step = use.step
+        self._is_measured = assessment.basis != "requests"
         self._shares = use.shares.get(resource, np.full_like(use.shares[CPU], np.nan))[first:]
         unknown = np.full(len(use.nodes), np.nan)
         requests = assessment.requests.get(resource, NodeRequests(allocatable=unknown, shares=unknown))
-        self._requested, self._sizes = requests.shares, requests.allocatable
+        self._requested = requests.shares
+        self._sizes = requests.allocatable
         self.mean = np.ma.masked_invalid(self._shares).mean(axis=0).filled(np.nan)
         self.overloaded = (self._shares > HOT).sum(axis=0)
 
@@ -45,7 +49,8 @@ class _Column:
 
     def cell(self, at: int) -> str:
         """Draw one node."""
-        used, requested = float(self.mean[at]), float(self._requested[at])
+        used = float(self.mean[at])
+        requested = float(self._requested[at])
         picture = bar(
             ("idle", math.nan if math.isnan(used) else requested), (f"l{np.searchsorted(_BOUNDS, used)}", used)
         )
@@ -61,7 +66,8 @@ class _Column:
         """Draw a node's use over time. A cell that covers several samples shows the highest."""
         shares = np.nan_to_num(self._shares[:, at], nan=-1.0)
         cells = np.maximum.reduceat(shares, range(0, len(shares), math.ceil(len(shares) / _MOST_CELLS)))
-        boxes, x = [], 0
+        boxes = []
+        x = 0
         for level, run in groupby(np.where(cells < 0, -1, np.searchsorted(_BOUNDS, cells)).tolist()):
             width = len([*run])
             boxes += [f'<rect class="l{level}" x="{x}" width="{width}" height="1"/>'] if level >= 0 else []
@@ -91,7 +97,8 @@ def render_node_map(assessment: Assessment) -> str:
 
 
 def _name(node: str, assessment: Assessment) -> str:
-    fewer, tag = assessment.consolidation, ""
+    fewer = assessment.consolidation
+    tag = ""
     if node in assessment.health.not_ready_nodes:
         tag = ' <b class="tag bad">NotReady</b>'
     elif fewer is not None and node in fewer.names:

@@ -37,7 +37,8 @@ def as_findings(found: Iterable[Finding | OwnDrains], installation: Installation
 
 def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Finding:
     """Say whether the autoscaler should drain by itself. It should if its drains are held, or are needed."""
-    policy, unheld = installation.policy, why_not_held(installation)
+    policy = installation.policy
+    unheld = why_not_held(installation)
     if not drains.enabled:
         return _without_own_drains(drains, policy, held=unheld is None)
     if unheld is None:

@@ -48,7 +48,8 @@ def find_blocked(budgets: Iterable[Raw], reason: str, *, now: float) -> Blocked:
 
 def _active_minutes(budget: Raw, now: float) -> Iterator[slice]:
     """Yield a budget's windows, counted from the last midnight. Karpenter's schedules are in UTC."""
-    crontab, today = parse_crontab(budget["schedule"]), datetime.fromtimestamp(now, UTC).date()
+    crontab = parse_crontab(budget["schedule"])
+    today = datetime.fromtimestamp(now, UTC).date()
     length = int((duration(budget.get("duration") or "") or 0) / 60)
     for day in range(-min(length // _DAY + 1, _DAYS), _DAYS):
         if crontab.runs_on(today + timedelta(days=day)):

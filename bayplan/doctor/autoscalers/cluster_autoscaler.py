@@ -52,7 +52,8 @@ def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Findi
 
 def inspect_cluster_autoscaler(installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
     """Yield what would keep it from removing a node in time, and whether it drains nodes by itself."""
-    nodes, deployed = _its_nodes(installation), find_deployed(installation)
+    nodes = _its_nodes(installation)
+    deployed = find_deployed(installation)
     for one in deployed:
         yield from _check_deployed(one, nodes, installation)
     if nodes and not deployed and has_live_status(installation):
@@ -80,7 +81,8 @@ def _check_managed(provider: str, installation: InstallationReader) -> Iterator[
 def _check_deployed(
     found: DeployedAutoscaler, nodes: Sequence[Node], installation: InstallationReader
 ) -> Iterator[Finding | OwnDrains]:
-    name, flags = found.name, found.flags
+    name = found.name
+    flags = found.flags
     if flags.get("scale-down-enabled", "").lower() in _FALSE:
         if nodes:
             yield warning(

@@ -40,7 +40,9 @@ def inspect_node_pools(installation: InstallationReader) -> Iterator[Finding | O
 
 
 def _check_pool(name: str, spec: Raw, installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
-    disruption, policy, now = spec.get("disruption") or {}, installation.policy, installation.clock.now()
+    disruption = spec.get("disruption") or {}
+    policy = installation.policy
+    now = installation.clock.now()
     try:
         blocked = {
             one: find_blocked(disruption.get("budgets") or (), one, now=now) for one in ("Empty", "Underutilized")

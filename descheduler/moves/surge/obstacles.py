@@ -44,7 +44,8 @@ class ObstacleFinder:
 
         The patch is tried as a dry run if the caller may patch pods. With `patching`, it must have that right.
         """
-        now, key = self._clock.monotonic(), (pod.owner, patching)
+        now = self._clock.monotonic()
+        key = (pod.owner, patching)
         found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
         if fresh or key not in found:
             try:
@@ -104,7 +105,8 @@ class ObstacleFinder:
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
-        now, namespace = self._clock.monotonic(), ref.namespace
+        now = self._clock.monotonic()
+        namespace = ref.namespace
         found = {other: one for other, one in self._autoscalers.items() if now - one[0] < _CACHED_FOR}
         if namespace not in found:
             found[namespace] = now, read_autoscalers(self._api, namespace)
@@ -120,7 +122,8 @@ class ObstacleFinder:
         return f"a {kind.name} needs the extended fence" if patching and not has_extended_fence(self._api) else None
 
     def _try_patch(self, pod: Pod, raw: patches.RawPod) -> str | None:
-        move, stand_in = f"{self._namespace}/{pod.uid}", patches.read_stand_in(self._api, pod)
+        move = f"{self._namespace}/{pod.uid}"
+        stand_in = patches.read_stand_in(self._api, pod)
         try:
             patches.detach(self._api, raw, move=move, deadline=self._clock.now(), stand_in=stand_in, dry_run=True)
         except ApiError as error:

@@ -39,7 +39,8 @@ def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
 
 def is_attached(raw: RawPod) -> bool:
     """Return whether a pod has the template hash and the controller reference that detaching removes."""
-    labels, owners = raw["metadata"].get("labels") or {}, raw["metadata"].get("ownerReferences") or ()
+    labels = raw["metadata"].get("labels") or {}
+    owners = raw["metadata"].get("ownerReferences") or ()
     return kind_by_hash(labels).surges and find_mark(labels) is None and any(one.get("controller") for one in owners)
 
 
@@ -74,7 +75,8 @@ def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
     """
     if pod.owner is None or not has_extended_fence(api):
         return None
-    path, select = REPLICA_SET.path(pod.namespace), f"metadata.name={pod.owner.name}"
+    path = REPLICA_SET.path(pod.namespace)
+    select = f"metadata.name={pod.owner.name}"
     sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
     owners = (one for raw in sets for one in raw["metadata"].get("ownerReferences") or () if one.get("controller"))
     # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
@@ -130,7 +132,8 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
     Raises:
         ApiError: the patch failed or got no response.
     """
-    labels, owners = raw["metadata"]["labels"], raw["metadata"].get("ownerReferences") or ()
+    labels = raw["metadata"]["labels"]
+    owners = raw["metadata"].get("ownerReferences") or ()
     mark = find_mark(labels) or DETACHED
     changes: dict[str, Any] = {
         "labels": {MARKS[mark]: labels[mark], mark: None},

@@ -133,7 +133,8 @@ class SurgeRunner(Undoer):
             why, cause = self._detach(record, candidate, barred)
         except ApiError as error:
             refused = isinstance(error, StatusError) and error.status < 500  # noqa: PLR2004  # HTTP's own line
-            why, cause = f"the patch failed: {error}", Cause.NOT_DETACHED if refused else Cause.HALTED
+            why = f"the patch failed: {error}"
+            cause = Cause.NOT_DETACHED if refused else Cause.HALTED
         if why is None:
             record = self._store(record, state_machine.in_phase(record, SurgePhase.DETACHED))
             if record.surging:
@@ -268,7 +269,8 @@ class SurgeRunner(Undoer):
         """Return whether a hold that cannot be read might still count on a pod's replacement."""
         if pod.detached is None or self._server_time.now() >= pod.detached.deadline:
             return False
-        policy, for_drain = self._policy().policy, move == mark_of(pod.uid, namespace=self._namespace)
+        policy = self._policy().policy
+        for_drain = move == mark_of(pod.uid, namespace=self._namespace)
         if isinstance(error, Forbidden):  # the component drains is missing, which waiting does not mend
             return for_drain
         return for_drain or find_drain_halt(policy, self._controls.read(policy), pod.namespace) is None

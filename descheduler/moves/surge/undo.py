@@ -68,7 +68,8 @@ def reattach(
     Raises:
         ApiError, MalformedObject: the pod may still be detached.
     """
-    evicted, evictor = "", ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
+    evicted = ""
+    evictor = ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
     remedy_failed = False
     for left in reversed(range(patches.ATTEMPTS)):
         raw = patches.read_detached(api, pod, move=move)

@@ -74,7 +74,8 @@ class PlanProgressMonitor:
 
     def drop(self, steps: Iterable[PlanEntry], why: StopReason) -> None:
         """Stop pursuing these steps and what depends on them."""
-        self.plan, self._seen = without_steps(self.plan, steps, evicted=self.evicted_at), None
+        self.plan = without_steps(self.plan, steps, evicted=self.evicted_at)
+        self._seen = None
         self.failure = self.failure or replace(why, overtaken=False)
 
     def progress(self, cluster: Cluster) -> Progress:
@@ -83,7 +84,8 @@ class PlanProgressMonitor:
 
     def look(self) -> tuple[Cluster, Progress]:
         """Return the plan's view of the cluster and its progress, recomputed only if the view changed."""
-        cluster, seen = self.surroundings(), self._seen
+        cluster = self.surroundings()
+        seen = self._seen
         if seen is None or seen[0] is not cluster or seen[1] is not self.validated:
             found = self.progress(cluster)
             abort = found.abort or self.guard.purpose.why_needless(self.guard.plan, cluster)
@@ -112,7 +114,8 @@ class PlanProgressMonitor:
 
     def check_autoscalers(self) -> StopReason | None:
         """Stop a plan that can still be undone if a node is being bought for its pod."""
-        deps, policy = self.guard.deps, self.loaded.policy
+        deps = self.guard.deps
+        policy = self.loaded.policy
         if self.evicted_at or not (self.plan.disruptions and policy.plan.asks_autoscalers):
             return None
         refusal = deps.autoscalers.check(self.plan, self.look()[0], policy)
@@ -295,7 +298,8 @@ class DisruptionRunner:
 
     def _await_victims(self) -> StopReason | None:
         """Wait until the pods evicted so far are gone. More evictions would follow, so a halt ends the wait."""
-        guard, reads_at = replace(self._watch.guard, good_until=math.inf), -math.inf
+        guard = replace(self._watch.guard, good_until=math.inf)
+        reads_at = -math.inf
         while True:
             _, progress = self._watch.look()
             left = [str(step) for step in (*progress.standing, *progress.ending) if step.uid in self._watch.evicted_at]

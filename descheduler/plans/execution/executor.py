@@ -103,7 +103,8 @@ class PlanExecutor:
 
         Nothing has been evicted yet. The new revision must be acknowledged and validated like the first.
         """
-        guard, deps = self._guard, self._deps
+        guard = self._guard
+        deps = self._deps
         if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
             return False
         stop = RepairStop(AbortWatcher(guard))
@@ -178,7 +179,8 @@ class PlanExecutor:
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
-        deps, policy = self._deps, self._loaded.policy
+        deps = self._deps
+        policy = self._loaded.policy
         context = deps.context(cluster, ledger, policy, deps.measure_plan(self._guard.plan, cluster), observing=False)
         refusal = validation.validate_plan(
             self._guard.plan, context, resting=self._resting, purpose=self._guard.purpose
@@ -186,7 +188,8 @@ class PlanExecutor:
         if refusal is None:
             return None
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
-        plan, scheduler = self._guard.plan, policy.scheduler
+        plan = self._guard.plan
+        scheduler = policy.scheduler
         if not unread and (
             refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
         ):

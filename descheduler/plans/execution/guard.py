@@ -338,12 +338,14 @@ class PlanEvictions:
 
     def _draft(self, victim: Victim) -> EvictionRecord:
         """Return a step's record. The extender reads the plan itself, whereas the webhook reads reservations."""
-        record, policy = evicting.draft_record(victim, policy_hash=self._loaded.hash), self._loaded.policy
+        record = evicting.draft_record(victim, policy_hash=self._loaded.hash)
+        policy = self._loaded.policy
         reserves = policy.steers_by_webhook and self._guard is not None
         return with_reservation(record, victim.candidate.pod, policy) if reserves else record
 
     def _judged(self, step: PlanEntry, attempt: EvictionAttempt) -> StopReason | None:
-        refusal, answer = attempt.refusal, attempt.answer
+        refusal = attempt.refusal
+        answer = attempt.answer
         if refusal is not None:
             passing = refusal.rail in _TRANSIENT and attempt.record is None
             reason = f"{step} not evicted: {refusal}"

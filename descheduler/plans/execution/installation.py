@@ -59,7 +59,8 @@ def take_slot(deps: PlanDependencies, plan: Plan) -> StopReason | None:
 
 def await_acknowledgement(guard: PlanGuard) -> StopReason | None:
     """Wait up to 5 s for every live replica to acknowledge the plan; return the reason on failure."""
-    deps, abort_watcher = guard.deps, AbortWatcher(guard)
+    deps = guard.deps
+    abort_watcher = AbortWatcher(guard)
     ends = deps.clock.monotonic() + ACKNOWLEDGED_WITHIN
     while True:
         lacking = deps.replicas.look() or deps.replicas.lacking(guard.plan.version)

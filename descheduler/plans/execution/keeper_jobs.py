@@ -26,13 +26,15 @@ class PlanKeepers:
     """The keepers of one revision of a plan. Without them it goes on, since its checks count only those that exist."""
 
     def __init__(self, deps: PlanDependencies, plan: Plan) -> None:
-        self._deps, self._plan = deps, plan
+        self._deps = deps
+        self._plan = plan
         self._names: list[str] = []
         self.why_missing = ""
 
     def start(self, read: ReadCluster) -> None:
         """Create the Jobs, and wait briefly for their pods."""
-        deps, plan = self._deps, self._plan
+        deps = self._deps
+        plan = self._plan
         for at, keeper in enumerate(keepers_for(plan, read())):
             name = f"{KEEPER_PREFIX}{plan.name}-{plan.revision}-{at}"
             self._names.append(name)  # a failed call may yet arrive

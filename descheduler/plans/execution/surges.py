@@ -82,7 +82,8 @@ class PlanSurges:
 
     def give_back(self, why: str, *, keep: Collection[PlanEntry] = ()) -> bool:
         """Undo the unfinished surges except `keep`. Return False if one is left for the cycles after the plan's end."""
-        text, undone = f"the plan {self._guard.plan.name} {'goes on without it' if keep else 'has ended'}: {why}", True
+        text = f"the plan {self._guard.plan.name} {'goes on without it' if keep else 'has ended'}: {why}"
+        undone = True
         for step in [one for one in reversed(self.open) if one not in keep]:
             record = self.open.pop(step)
             cause = cause_of_ending(record, self._deps.policy().policy, now=self._deps.reader.now())
@@ -130,7 +131,9 @@ class PlanSurges:
         """
         if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
             return Refusal(PLAN_ACTIVE, why)
-        plan, purpose, deps = self._guard.plan, self._guard.purpose, self._deps
+        plan = self._guard.plan
+        purpose = self._guard.purpose
+        deps = self._deps
         freed = candidate.node if self._companions(candidate.node) else None  # a destination's pods are read anew
         context = deps.reread(
             Victim(candidate=candidate, destination=freed), ledger, deps.policy().policy, load=self._load

@@ -120,7 +120,8 @@ def _row(
     for pod, use in zip(layout.pods, uses, strict=True):
         if pod.node is not None:
             present[pod.node] += use
-    share, everything = spare_load(0.0, layout.context.policy), sum(uses)
+    share = spare_load(0.0, layout.context.policy)
+    everything = sum(uses)
     room = []
     for name, full in capacity.items():
         if name not in loads or full == 0:
@@ -179,7 +180,8 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     instead of the pending pods. A placeholder that already has a node stays there. `misplaced` maps the UIDs of pods
     that break a constraint to the reason; if given, they must leave their nodes, and pending pods are left out.
     """
-    context, intent = replace(context, standings=measured.standings), KEEP_ROOM if placeholders else MAKE_ROOM
+    context = replace(context, standings=measured.standings)
+    intent = KEEP_ROOM if placeholders else MAKE_ROOM
     partition = partition_pods(
         context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None, to_judge=to_judge
     )
@@ -210,7 +212,8 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     layout = ProblemLayout.of(context, partition)
     admits = context.purpose == RULE  # a congested site accepts nothing until `HeadroomExceptions` opens it
     placing = PLACE_AFTER_MOVES if admits else PLACE_PENDING
-    demand, allowed = ResourceDemand.of(layout), allowed_nodes(intent, layout.forecast)
+    demand = ResourceDemand.of(layout)
+    allowed = allowed_nodes(intent, layout.forecast)
     eligible = eligibility(layout, demand, allowed=allowed, placing=placing)
     unplaceable = _too_large(layout, demand.amounts, eligible)
     unplaceable |= incomplete_gangs(layout.without(unplaceable))

@@ -73,7 +73,8 @@ class SolveInput:
 
         A node that is cordoned or not Ready takes no pod, so neither its load nor the loss of its signal matters.
         """
-        cluster, measured = self.context.cluster, self.measured
+        cluster = self.context.cluster
+        measured = self.measured
         resources = sorted(name for name, signal in self.context.policy.signals.resources.items() if signal.additive)
         nodes = sorted(node.name for node in cluster.nodes.values() if node.ready and not node.cordoned)
         scores = (measured.load_of(node, name) for node in nodes for name in resources)
@@ -123,7 +124,8 @@ class GivenMoves:
 
 def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
     """Return the moves if the request has already decided them, or a result if they are outdated. Otherwise None."""
-    purpose, pods = question.purpose, question.context.cluster.pods
+    purpose = question.purpose
+    pods = question.context.cluster.pods
     if isinstance(purpose, SwapPods):
         swap = purpose.swap_of(min(question.relief))
         moves = GivenMoves(targets=swap.targets, surge_only=swap.surge_only)

@@ -79,7 +79,8 @@ def eligibility(
     has further masks, by UID, that a pod's nodes must be in. `allowed` returns the nodes that the verdict allows a pod
     that moves, and `placing` is the intent for a pending one.
     """
-    shelf, schedulable = _SiteSets(tuple(range(len(layout.rows.nodes)))), schedulable_nodes(layout)
+    shelf = _SiteSets(tuple(range(len(layout.rows.nodes))))
+    schedulable = schedulable_nodes(layout)
     numbers = []
     placed = allowed_nodes(placing, layout.forecast)
     moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
@@ -334,7 +335,8 @@ def _spread_keys(pods: Sequence[Pod], layout: ProblemLayout, areas: _Areas) -> I
 
 
 def _spread(wish: _SpreadKey, area: _Area, carriers: tuple[int, ...], layout: ProblemLayout) -> Spread:
-    constraint, domains = wish.constraint, area.domains
+    constraint = wish.constraint
+    domains = area.domains
     fixed = Counter(
         domains[layout.ground.row_of(pod)] for pod in _counted(wish, layout.ground.crowd) if not pod.terminating
     )
@@ -367,8 +369,12 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
 
 def all_budgets(layout: ProblemLayout) -> tuple[tuple[Budget, ...], OutrightBudgets]:
     """Return the problem's budgets, and those that a paced plan is checked against once its surges are known."""
-    context, refs = layout.context, layout.cluster.workload_of
-    in_all, at_once, fixed, surging = list[Budget](), list[Budget](), list[Budget](), set[int]()
+    context = layout.context
+    refs = layout.cluster.workload_of
+    in_all = list[Budget]()
+    at_once = list[Budget]()
+    fixed = list[Budget]()
+    surging = set[int]()
     paced = dict[int, WorkloadRef]()
     for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
         candidate = _candidate(layout.cluster.pods[layout.pods[members[0]].uid])
@@ -430,7 +436,8 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
 
 
 def _fixed_pace(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) -> Iterator[Budget]:
-    context, first = layout.context, layout.pods[members[0]]
+    context = layout.context
+    first = layout.pods[members[0]]
     most = math.inf if moves_with_siblings(first, context) else context.per_workload
     if most == 1 or traits_of(ref).ordered or _sizes_differ(members, layout):
         yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
@@ -455,13 +462,15 @@ def _floor(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) ->
 
 def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
     """Return whether pods of one template differ in their requests, which makes their replacements ambiguous."""
-    pods, templates = (layout.pods[at] for at in members), layout.cluster.templates
+    pods = (layout.pods[at] for at in members)
+    templates = layout.cluster.templates
     return len({layout.requests_on_arrival(pod) for pod in pods if pod.owner and pod.owner.uid in templates}) > 1
 
 
 def _free(members: tuple[int, ...], layout: ProblemLayout) -> int:
     """Return how many more pods of a workload may be disrupted, given those already moving or starting."""
-    context, candidate = layout.context, _candidate(layout.pods[members[0]])
+    context = layout.context
+    candidate = _candidate(layout.pods[members[0]])
     moving = sum(1 for _ in history.in_flight(context.ref(candidate), context))
     return max(0, int(context.per_workload) - max(moving, len(history.starting_siblings(candidate, context))))
 

@@ -42,7 +42,8 @@ def _count(budget: Budget, uids: Collection[str], problem: Problem) -> int:
 
 def _without_room(plan: Plan, context: EvictionContext) -> set[str]:
     """Return the UIDs of the pods whose replacements wait for a later step, or for ever."""
-    room, found = TargetRoom(plan, context), set[str]()
+    room = TargetRoom(plan, context)
+    found = set[str]()
     for step in plan.disruptions:
         if step.target is None or room.why_not_free(step) is not None:
             found.add(step.uid)

@@ -62,7 +62,8 @@ class ProblemLayout:
     def of(context: EvictionContext, partition: PodPartition) -> "ProblemLayout":
         """Return the layout of all pods that may be placed or moved."""
         replacements = context.replacements
-        pods, arriving = [], {}
+        pods = []
+        arriving = {}
         for pod in (*partition.movable, *partition.leaving, *partition.pending):
             coming = replacements.of(pod) if pod.uid in context.cluster.pods else pod  # else a placeholder
             held = granted(pod) if pod.node in partition.resizing else pod.requests

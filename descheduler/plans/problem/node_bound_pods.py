@@ -42,7 +42,8 @@ def with_tied_pods(
     found = sorted((*growing, *daemons.values()), key=str)
     reasons = {pod.uid: why for pod in found if (why := _why_left_out(pod, context))}
     yielding = dict(_giving_way([pod for pod in growing if pod.uid not in reasons], partition, context))
-    growing, reasons = [pod for pod in growing if pod.uid not in yielding], reasons | yielding
+    growing = [pod for pod in growing if pod.uid not in yielding]
+    reasons = reasons | yielding
     later = dict(left_out_of_turn([pod for pod in growing if pod.uid not in reasons], context, resting))
     waiting = [pod for pod in found if pod.uid not in reasons and pod.uid not in later]
     staying = {*partition.fixed, *(pod.uid for pod in growing)}
@@ -94,7 +95,8 @@ def reserve_tied_sites(problem: Problem, partition: PodPartition) -> Problem:
     only = {at for at, one in sites if one.name in awaited and (one.name in partition.resizing or not one.accepts)}
     if not only:
         return problem
-    sets, items = [tuple(at for at in each if at not in only) for each in problem.eligibility], [*problem.items]
+    sets = [tuple(at for at in each if at not in only) for each in problem.eligibility]
+    items = [*problem.items]
     slow = {pod.uid for pod in partition.movable if pod.node in partition.resizing and pod.grace_seconds > _IN_TIME}
     for at, item in enumerate(problem.items):
         if item.key in slow:
@@ -122,7 +124,8 @@ def _item(pod: Pod) -> Pod:
 
 
 def _why_left_out(pod: Pod, context: EvictionContext) -> str | None:
-    name, policy = tied_node(pod), context.policy
+    name = tied_node(pod)
+    policy = context.policy
     if why := why_tie_is_ignored(pod, policy) or (None if pod.node else why_devices_uncounted(pod, policy)):
         return why
     if not policy.plan.serves(pod.priority):

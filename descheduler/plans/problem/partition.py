@@ -114,7 +114,8 @@ def _held(
 
     A pod must stay if a rail refuses to move it or if it shares a single-node volume.
     """
-    fixed, surge_only = dict[str, Refusal](), set[str]()
+    fixed = dict[str, Refusal]()
+    surge_only = set[str]()
     for pod in bound:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
         answer = release_for_plan(candidate, context, resting=resting)

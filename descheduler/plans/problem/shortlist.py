@@ -66,12 +66,15 @@ class _Shortlist:
         context: EvictionContext,
         resting: Mapping[WorkloadOnNode, float],
     ) -> None:
-        self._waiting, self._context, self._resting = waiting, context, resting
+        self._waiting = waiting
+        self._context = context
+        self._resting = resting
         self._occupancy = occupancy = context.new_occupancy()
         self._allowed = allowed_nodes(PLACE_AFTER_MOVES, without_moves(context, occupancy))
         self._chance = np.random.default_rng(abs(int(context.now)) // _TURN)
         self._released: dict[str, bool] = {}
-        self._names, row = [*occupancy.rows.row], occupancy.rows.row
+        self._names = [*occupancy.rows.row]
+        row = occupancy.rows.row
         scores = (one.scores.values() if (one := context.standings.get(name)) else () for name in row)
         self._load = np.array([max(each, default=1.0) for each in scores])  # a busy node may need more moves
         self._resources = sorted({CPU}.union(*(pod.requests.amounts for pod in waiting)) - occupancy.ignored)
@@ -134,7 +137,8 @@ class _Shortlist:
 
     def _fewest_moves(self, pod: Pod, lacking: Amounts) -> Floats:
         """Estimate each node's moves by its largest pod that has somewhere to go, or that `pod` outranks."""
-        useful, largest = self._may_fit_elsewhere | (self._priorities < pod.priority), np.zeros_like(lacking)
+        useful = self._may_fit_elsewhere | (self._priorities < pod.priority)
+        largest = np.zeros_like(lacking)
         for most, sizes in zip(largest, self._sizes, strict=True):
             np.maximum.at(most, self._rows[useful], sizes[useful])
         moves = np.where((lacking > 0) & (largest == 0), np.inf, np.ceil(lacking / largest.clip(1)))

@@ -49,12 +49,14 @@ class ServiceLimits:
         problem: Problem, layout: ProblemLayout, *, resource: str, measured: Iterable[str], margin: float = 0.0
     ) -> "ServiceLimits | None":
         """Return the limits for a problem whose room ends at the common limit, or None if no service has one."""
-        known, common = layout.context.tolerances, spare_load(0.0, layout.context.policy)
+        known = layout.context.tolerances
+        common = spare_load(0.0, layout.context.policy)
         exact = {name: known.own_limit(name) - margin + _ROUNDING for name in known.services}
         limits = {name: limit // _SIZE_STEP * _SIZE_STEP for name, limit in exact.items() if limit < common}
         if not limits or resource not in problem.resources:
             return None
-        at, row = problem.resources.index(resource), layout.rows.row
+        at = problem.resources.index(resource)
+        row = layout.rows.row
         capacity = np.array([max(1, site.allocatable[at]) for site in problem.sites], np.float64)
         spare = np.array([site.room[at] for site in problem.sites], np.float64)
         for item in problem.items:
@@ -93,8 +95,11 @@ class ServiceLimits:
             replace(site, room=(*site.room[:at], site.room[at] - int(less), *site.room[at + 1 :]))
             for site, less in zip(problem.sites, self.withheld.tolist(), strict=True)
         )
-        sets, items, step = [*problem.eligibility], [*problem.items], _SIZE_STEP * float(self.capacity.mean())
-        by_kind, by_mask = dict[tuple[int, float, float], int](), dict[tuple[int, bytes], int]()
+        sets = [*problem.eligibility]
+        items = [*problem.items]
+        step = _SIZE_STEP * float(self.capacity.mean())
+        by_kind = dict[tuple[int, float, float], int]()
+        by_mask = dict[tuple[int, bytes], int]()
         for number, item in enumerate(items):
             if item.node is None:  # a pending pod is better off slow
                 continue
@@ -138,7 +143,8 @@ class ServiceLimits:
 
     def why_broken(self, problem: Problem, moves: Mapping[int, int]) -> str | None:
         """Return which limit would be broken once some running items have moved to these sites, or None."""
-        load, limits = self.load.copy(), self.hosting(moves)
+        load = self.load.copy()
+        limits = self.hosting(moves)
         for number, site in moves.items():
             item = problem.items[number]
             load[site] += item.requests[self.resource] / self.capacity[site]
@@ -151,7 +157,8 @@ class ServiceLimits:
 
     def hosting(self, arrivals: Mapping[int, int]) -> "ServiceLimits":
         """Return the limits once some items have come to these sites."""
-        ceilings, limited_by = self.ceilings.copy(), [*self.limited_by]
+        ceilings = self.ceilings.copy()
+        limited_by = [*self.limited_by]
         for number, site in arrivals.items():
             if number in self.brought and self.brought[number][0] < ceilings[site]:
                 ceilings[site], limited_by[site] = self.brought[number]

@@ -36,20 +36,24 @@ class HeadroomExceptions:
 
     def kept_out(self, problem: Problem, assignment: Assignment) -> list[int]:
         """Return the items that a solution leaves pending, and that load may have kept off a node."""
-        items, load = problem.items, [*self.columns.values()]
+        items = problem.items
+        load = [*self.columns.values()]
         left = [at for at, site in enumerate(assignment) if site is None and items[at].node is None]
         left = [at for at in left if items[at].key in self.layout.cluster.pods]
         if not left or not load:
             return []
-        room, spare = np.array([site.room for site in problem.sites], np.float64), self._spare(problem, assignment)
+        room = np.array([site.room for site in problem.sites], np.float64)
+        spare = self._spare(problem, assignment)
         room[:, load] = np.inf
         doubtful = np.array([not site.accepts for site in problem.sites])
         doubtful[[site for _, site in self._services]] = True
         # The newest first, or pods that wait for good would keep all others from being looked at.
         left.sort(key=lambda at: (items[at].tier, -self.layout.pods[at].created_at))
-        alike, found = grouped(((items[at].eligible, items[at].requests), at) for at in left), list[int]()
+        alike = grouped(((items[at].eligible, items[at].requests), at) for at in left)
+        found = list[int]()
         for (eligible, requests), group in islice(alike.items(), _MOST_SIZES):
-            needs, sites = np.array(requests), [*problem.eligibility[eligible]]
+            needs = np.array(requests)
+            sites = [*problem.eligibility[eligible]]
             short = doubtful[sites] | (spare[sites] < needs[load]).any(axis=1)
             if (short & (room[sites] >= needs).all(axis=1)).any():
                 found += (at for at in group if items[at].key not in self.layout.partition.tied)
@@ -57,7 +61,9 @@ class HeadroomExceptions:
 
     def admitting(self, problem: Problem, admitted: Sequence[int]) -> Problem:
         """Return the problem in which these items bring no load, and may go to nodes that moves would cool."""
-        items, sets, apart = [*problem.items], [*problem.eligibility], list[PodAntiAffinity]()
+        items = [*problem.items]
+        sets = [*problem.eligibility]
+        apart = list[PodAntiAffinity]()
         movable = {item.key: at for at, item in enumerate(items)}
         for group in grouped(((items[at].eligible, items[at].requests), at) for at in admitted).values():
             first = items[group[0]]
@@ -68,7 +74,8 @@ class HeadroomExceptions:
             for at in group:
                 items[at] = replace(items[at], requests=light, eligible=len(sets) - 1)
             if others := tuple(movable[pod.uid] for pod, _ in hurt if pod.uid in movable):
-                name, domains = f"services beside {self.layout.pods[group[0]]}", tuple(range(len(problem.sites)))
+                name = f"services beside {self.layout.pods[group[0]]}"
+                domains = tuple(range(len(problem.sites)))
                 apart.append(PodAntiAffinity(name=name, carriers=group, others=others, domains=domains))
         separations = (*problem.separations, *apart)
         return self._cooled(replace(problem, items=tuple(items), eligibility=tuple(sets), separations=separations))
@@ -77,7 +84,8 @@ class HeadroomExceptions:
         """Return the sites where a moved pod would join an admitted one at a risk. `problem` has the true load."""
         places = zip(problem.items, assignment, strict=True)
         targets = {site for item, site in places if site is not None and item.node not in {None, site}}
-        shared, spare = targets.intersection(assignment[at] for at in admitted), self._spare(problem, assignment)
+        shared = targets.intersection(assignment[at] for at in admitted)
+        spare = self._spare(problem, assignment)
         return {site for site in shared if self._services or (spare[site] < 0).any()}
 
     def _spare(self, problem: Problem, assignment: Assignment) -> Floats:
@@ -90,7 +98,8 @@ class HeadroomExceptions:
     @cached_property
     def _services(self) -> list[tuple[Pod, int]]:
         """The running pods that have an objective, with their sites."""
-        layout, known = self.layout, self.layout.context.tolerances
+        layout = self.layout
+        known = self.layout.context.tolerances
         pods = (*layout.pods, *layout.partition.standing) if known.services else ()
         running = (pod for pod in pods if pod.node in layout.rows.row and not pod.terminating)
         services = (pod for pod in running if known.avoids_suspects(service_of(pod, known)))
@@ -98,7 +107,8 @@ class HeadroomExceptions:
 
     def _hurt_by(self, requests: Sequence[int], problem: Problem) -> Iterator[tuple[Pod, int]]:
         """Yield the services that could not bear a new neighbour. One without a learned limit keeps the common one."""
-        context, at = self.layout.context, self.columns.get(CPU)
+        context = self.layout.context
+        at = self.columns.get(CPU)
         for pod, site in self._services:
             load = self.measured.load_of(pod.node or "", CPU)
             if at is not None and load is not None:
@@ -125,7 +135,8 @@ class HeadroomExceptions:
 
 
 def _with_excess(problem: Problem, column: int, excess: Mapping[int, float], *, measured: Collection[str]) -> Problem:
-    parts, present = list[int](), dict.fromkeys(excess, 0)
+    parts = list[int]()
+    present = dict.fromkeys(excess, 0)
     for item in problem.items:
         if item.node is not None and item.key in measured:
             parts.append(min(_WHOLE, int(_WHOLE * item.requests[column] / excess[item.node])))

@@ -17,10 +17,13 @@ from policies.values.pods import Pod
 
 def without_contests(built: BuiltProblem, contests: Iterable[Contest]) -> BuiltProblem:
     """Return the problem in which no pod may go where it would lose to these rivals. They may get a plan instead."""
-    items, eligibility, lost = list(built.problem.items), list(built.problem.eligibility), dict(built.contested)
+    items = list(built.problem.items)
+    eligibility = list(built.problem.eligibility)
+    lost = dict(built.contested)
     pending = [(at, pod) for at, pod in enumerate(built.pods) if pod.node is None]
     for contest in contests:
-        rival, open_to_rival = contest.rival, _sites_open_to(contest.rival, built)
+        rival = contest.rival
+        open_to_rival = _sites_open_to(contest.rival, built)
         for at, pod in pending:
             covers = not rival.requests.lacking(pod.requests)  # any room for this pod would do for the rival
             if pod.uid == contest.pod.uid or are_alike(pod, contest.pod):
@@ -45,7 +48,8 @@ def _is_behind(pod: Pod, rival: Pod) -> bool:
 
 def _sites_open_to(pod: Pod, built: BuiltProblem) -> set[int]:
     """Return the sites on which a pod lacks nothing but room."""
-    occupancy, closed = built.context.new_occupancy(), np.zeros(len(built.nodes), np.bool_)
+    occupancy = built.context.new_occupancy()
+    closed = np.zeros(len(built.nodes), np.bool_)
     for predicate in PREDICATES:
         for closure in () if predicate is RESOURCES else predicate.closures(pod, occupancy):
             closed |= closure.rows

@@ -25,7 +25,9 @@ def plan_given_moves(moves: GivenMoves, question: SolveInput, template: Plan) ->
 
 
 def _plan(moves: GivenMoves, question: SolveInput, template: Plan) -> Plan | Refusal:
-    purpose, cluster, scheduler = question.purpose, question.context.cluster, question.context.policy.scheduler
+    purpose = question.purpose
+    cluster = question.context.cluster
+    scheduler = question.context.policy.scheduler
     replacements = Replacements(cluster, scheduler)
     arrivals = [(replacements.of(cluster.pods[uid]), target) for uid, target in moves.targets.items()]
     steps = [entry_for(pod, target, cluster, "") for pod, target in arrivals]

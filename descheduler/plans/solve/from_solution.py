@@ -113,7 +113,8 @@ def _follow(affinity: PodAffinity, assignment: Assignment, stepping: set[int], r
 
     A pod's rank is unchanged if its domain already has a matching pod.
     """
-    domains, matching = affinity.domains, set(affinity.matching)
+    domains = affinity.domains
+    matching = set(affinity.matching)
     first: dict[int, int] = {}
     for at in affinity.matching:
         place = assignment[at]
@@ -142,7 +143,8 @@ class EntryReasons:
         coming: dict[int, list[int]] = {}
         going: dict[int, list[int]] = {}
         for at in (*order.placements, *order.disruptions):
-            source, target = built.problem.items[at].node, assignment[at]
+            source = built.problem.items[at].node
+            target = assignment[at]
             if target is not None:
                 coming.setdefault(target, []).append(at)
             if source is not None:
@@ -154,7 +156,8 @@ class EntryReasons:
         site = self.assignment[at]
         assert site is not None, "a placed pod must have a target node"  # noqa: S101  # for the type checker
         going = self.going.get(site, ())
-        node, tied = self.built.nodes[site], self.built.tied.get(self.built.pods[at].uid)
+        node = self.built.nodes[site]
+        tied = self.built.tied.get(self.built.pods[at].uid)
         fits = "fits" if tied is None or tied.deferred is None else f"can grow by {describe_growth(tied.deferred)}"
         return (
             f"{fits} on {node} after {self._names(going)} {'leaves' if len(going) == 1 else 'leave'}"
@@ -164,9 +167,11 @@ class EntryReasons:
 
     def of_disruption(self, at: int) -> str:
         """Return the reason for moving or evicting a running pod."""
-        item, target = self.built.problem.items[at], self.assignment[at]
+        item = self.built.problem.items[at]
+        target = self.assignment[at]
         assert item.node is not None, "a disrupted pod must have a current node"  # noqa: S101  # for the type checker
-        source, coming = self.built.nodes[item.node], self.coming.get(item.node, ())
+        source = self.built.nodes[item.node]
+        coming = self.coming.get(item.node, ())
         where = "" if target is None else f", and fits on {self.built.nodes[target]}"
         if item.key in self.built.misplaced:
             return f"leaves {source}{where}: {self.built.misplaced[item.key]}"
@@ -220,8 +225,10 @@ def count_pods(
     cluster: Cluster, assigned: Iterable[tuple[Pod, str | None]], kinds: Iterable[PodKind]
 ) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
     """Return what `quotas_and_headcounts` does, given pods as they would arrive, each with its node after the plan."""
-    chosen, pairs = set(kinds), list(assigned)
-    places, items = {pod.uid: node for pod, node in pairs}, {pod.uid: pod for pod, _ in pairs}
+    chosen = set(kinds)
+    pairs = list(assigned)
+    places = {pod.uid: node for pod, node in pairs}
+    items = {pod.uid: pod for pod, _ in pairs}
     live = [pod for pod, _ in PlanKinds(chosen).among(cluster.pods.values()) if not (pod.ended or pod.terminating)]
     arriving = {pod.uid: items[pod.uid] for pod in live if places.get(pod.uid, pod.node) != pod.node}
     replacements = Replacements(cluster)
@@ -349,7 +356,8 @@ def _entries(built: BuiltProblem, assignment: Assignment) -> Iterator[PlanEntry]
         yield _entry(built, assignment, at, reasons.of_disruption(at))
     for at in order.placements:
         if (tied := built.tied.get(built.pods[at].uid)) is not None:
-            entry, tie = _entry(built, assignment, at, reasons.of_placement(at)), tie_of(tied, built.context.policy)
+            entry = _entry(built, assignment, at, reasons.of_placement(at))
+            tie = tie_of(tied, built.context.policy)
             yield replace(entry, uid=tied.uid, workload=None, requests=tied.requests, tie=tie)
         elif built.pods[at].uid in built.context.cluster.pods:  # not a placeholder for kept room
             yield _entry(built, assignment, at, reasons.of_placement(at))
@@ -362,7 +370,8 @@ def _entry(built: BuiltProblem, assignment: Assignment, at: int, reason: str) ->
 
 def entry_for(pod: Pod, target: str | None, cluster: Cluster, reason: str) -> PlanEntry:
     """Return the step that places, moves or evicts a pod, given as it would arrive on `target`."""
-    owner, leaves = pod.owner, PlanAction.EVICT if target is None else PlanAction.MOVE
+    owner = pod.owner
+    leaves = PlanAction.EVICT if target is None else PlanAction.MOVE
     return PlanEntry(
         action=PlanAction.PLACE if pod.node is None else leaves,
         namespace=pod.namespace,

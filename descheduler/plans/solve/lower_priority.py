@@ -26,7 +26,9 @@ def with_lower_priorities(first: Solved, solve: Callable[[BuiltProblem], Solved 
     built, best, plan = first
     if isinstance(plan, Refusal) or not plan.disruptions:
         return first
-    items, budgets, left = built.problem.items, built.problem.budgets, _MOST_SOLVES
+    items = built.problem.items
+    budgets = built.problem.budgets
+    left = _MOST_SOLVES
     ranks: dict[tuple[int, bool], list[int]] = {}
     for at, (pod, item) in enumerate(zip(built.pods, items, strict=True)):
         if item.node is not None and not item.must_leave:
@@ -41,6 +43,7 @@ def with_lower_priorities(first: Solved, solve: Callable[[BuiltProblem], Solved 
             _, solution, other = found
             if isinstance(other, Refusal) or smaller(best.vector, solution.vector):
                 break
-            best, plan = replace(best, assignment=solution.assignment, vector=solution.vector), other
+            best = replace(best, assignment=solution.assignment, vector=solution.vector)
+            plan = other
         budgets = (*budgets, replace(budget, allowed=moved))
     return built, best, plan

@@ -42,7 +42,8 @@ def solve_with_own_use(
             replace(question, context=question.context.with_load(measure([pods[uid] for uid in given.targets])))
         )
     first = computed = solve(question)
-    asked, solves = question, 1
+    asked = question
+    solves = 1
     while computed.plan is not None and computed.built is not None and computed.plan.disruptions:
         moved = [pods[step.uid] for step in computed.plan.disruptions]
         context = computed.built.context.with_load(measure(moved))
@@ -55,7 +56,8 @@ def solve_with_own_use(
             return replace(computed, plan=None, why_none=answer.rail, refusal=answer, state=state, question=question)
         load = measure(pods_concerned(moved, (step.target for step in computed.plan.disruptions), context))
         asked = _knowing(asked, load)
-        computed, solves = solve(asked), solves + 1
+        computed = solve(asked)
+        solves = solves + 1
     if computed is not first:
         computed = replace(computed, state=first.state, question=asked)
     return _with_less_loss(computed, asked, solve, measure=measure, stop=stop)

@@ -35,7 +35,8 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
 
     A new target must have room before any pod has left it, so the plan's steps never have to wait for more.
     """
-    problem, assignment = built.problem, list(solution.assignment)
+    problem = built.problem
+    assignment = list(solution.assignment)
     arriving = {at: site for at, site in enumerate(assignment) if site is not None and site != problem.items[at].node}
     if not arriving or built.preempts_up_to is not None:
         return solution
@@ -45,11 +46,14 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
-    spare, entangled, checks = _spare_room(problem, solution), _entangled(problem), _MOST_CHECKS
+    spare = _spare_room(problem, solution)
+    entangled = _entangled(problem)
+    checks = _MOST_CHECKS
     accepts = np.array([site.accepts for site in problem.sites])
     awaited = occupancy.rows.named(map(tied_node, built.tied.values()))  # a pod that goes there may have to move again
     for at, site in arriving.items():
-        pod, item = built.pods[at], problem.items[at]
+        pod = built.pods[at]
+        item = problem.items[at]
         if pod.uid not in occupancy.cluster.pods:  # the room for `keepRoom` has no preferences
             continue
         able = np.zeros(len(accepts), np.bool_)

@@ -99,8 +99,10 @@ class PlanSolver:
             left = max(left, question.time_limit / 2)
         if question.start is not None:
             # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
-            options, left = replace(options, start=_assignment_of(question.start, built)), question.time_limit
-        whole, ends = built, self.clock.monotonic() + left
+            options = replace(options, start=_assignment_of(question.start, built))
+            left = question.time_limit
+        whole = built
+        ends = self.clock.monotonic() + left
 
         def solve(one: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
             limit = left if one is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
@@ -150,7 +152,8 @@ class PlanSolver:
         The same happens if it takes a service to a node that becomes too busy for it, or frees room for a rival.
         """
         built, narrowings = first_problem(built)
-        left, contested = options.time_limit, 0
+        left = options.time_limit
+        contested = 0
         while True:
             began = self.clock.monotonic()
             limits = built.limits
@@ -176,7 +179,8 @@ class PlanSolver:
                 left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
                 continue
             if not stuck and (narrower := within_outright_budgets(built, answer)):
-                built, left = narrower, max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+                built = narrower
+                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
                 continue
             if not stuck:
                 return built, solution, answer
@@ -209,7 +213,8 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
 
 def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
     """Return whether any pod has left a contended node, or begun terminating there, since the first solve."""
-    before, now = first.context.cluster.pods, context.cluster.pods
+    before = first.context.cluster.pods
+    now = context.cluster.pods
     hot = {before[uid].node for uid in first.relief if uid in before}
     running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
     return any(pod is None or pod.ended or pod.terminating for pod in map(now.get, running))
@@ -304,7 +309,8 @@ class PlannerState:
         self.recovery.remember(plan, loaded)
 
     def _report(self, carried: ExecutionResult) -> None:
-        deps, plan = self.deps, carried.plan
+        deps = self.deps
+        plan = carried.plan
         deps.metrics.ended(plan, outcome=str(plan.phase), word=carried.end.word)
         deps.events.tell(outcome.end_events(plan, deps.namespace, carried.evicted))
         deps.reporter.write_plan(plan, outcome=str(plan.phase))
@@ -332,7 +338,8 @@ class RequestSolver:
         all of it. If `stop` is given, it is the stop signal instead of the request queue.
         """
         began = self.deps.clock.monotonic()
-        ends, since = began + within, began if within < math.inf else -math.inf
+        ends = began + within
+        since = began if within < math.inf else -math.inf
         turns = [self.request.relief, *self.request.otherwise]
         while True:
             relief = turns.pop(0)

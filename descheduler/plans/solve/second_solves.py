@@ -43,7 +43,8 @@ def _is_slow(pod: Pod, timeout: float) -> bool:
 
 
 def _admitting(built: BuiltProblem, solve: _Solve) -> Solved:
-    first, headroom_exceptions = solve(built), built.headroom_exceptions
+    first = solve(built)
+    headroom_exceptions = built.headroom_exceptions
     if headroom_exceptions is None or not (
         admitted := headroom_exceptions.kept_out(built.problem, first[1].assignment)
     ):

@@ -33,7 +33,8 @@ def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProb
         if item.node is not None:
             free[item.node] -= item.requests
     sets = {sites: number for number, sites in reversed(list(enumerate(problem.eligibility)))}
-    eligibility, known = list(problem.eligibility), dict[tuple[int, tuple[int, ...]], int]()
+    eligibility = list(problem.eligibility)
+    known = dict[tuple[int, tuple[int, ...]], int]()
 
     def narrowed(eligible: int, requests: tuple[int, ...]) -> int:
         if (eligible, requests) not in known:
@@ -71,7 +72,8 @@ def _pin(built: BuiltProblem, uids: Collection[str]) -> BuiltProblem:
 
 def within_outright_budgets(built: BuiltProblem, plan: Plan) -> BuiltProblem | None:
     """Return a narrower problem if a plan evicts too many pods outright. The second time, none is left that could."""
-    problem, outright = built.problem, built.outright
+    problem = built.problem
+    outright = built.outright
     if not (broken := outright.broken_by(plan, problem, built.context)):
         return None
     more = (*outright.in_all, *outright.at_once) if outright.broken_before else broken

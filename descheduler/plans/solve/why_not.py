@@ -35,7 +35,8 @@ _BY_LOAD: Final = "there is room by requests, but measured load forbids the plan
 
 def waiting(computed: ComputedPlan) -> Iterator[Pod]:
     """Yield the placeable pods, including relief victims, that a solve leaves without a node."""
-    built, solution = computed.built, computed.solution
+    built = computed.built
+    solution = computed.solution
     if built is not None and solution is not None:
         for pod, item, place in zip(built.pods, built.problem.items, solution.assignment, strict=True):
             if (place is None or computed.refusal is not None) and (item.node is None or item.must_leave):
@@ -55,7 +56,8 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
 
     The search takes at most `plan.timeLimit`.
     """
-    question, solution = computed.question, computed.solution
+    question = computed.question
+    solution = computed.solution
     if question is not None and question.purpose.background:
         return None
     if computed.refusal is not None and computed.refusal.rail == NO_HEADROOM:
@@ -100,7 +102,8 @@ class _BarrierSearch:
             fewer = forbidden.keys() - {bound}
             again = self._ask(fewer) if bound in forbidden else None
             if again is not None and self._gains(again):
-                found, forbidden = again, self._forbidden(again, fewer)
+                found = again
+                forbidden = self._forbidden(again, fewer)
         return self._to_verdict(_entries(found), forbidden) if forbidden else None
 
     def _by_load(self) -> PendingExplanation | None:
@@ -137,7 +140,8 @@ class _BarrierSearch:
 
     def _gains(self, found: ComputedPlan) -> bool:
         """Return whether a plan places more pods than the original one, comparing the highest priority first."""
-        before, after = self._gained(self.first), self._gained(found)
+        before = self._gained(self.first)
+        after = self._gained(found)
         return next(
             (after[one] > before[one] for one in sorted({*before, *after}, reverse=True) if after[one] != before[one]),
             False,
@@ -174,7 +178,8 @@ def _no_room(found: ComputedPlan) -> PendingExplanation:
     """Return the verdict if no setting is in the way. Name a pod that stays only for now, or only in an unheld plan."""
     if (built := found.built) is None:
         return PendingExplanation()
-    problem, pods = built.problem, built.context.cluster.pods
+    problem = built.problem
+    pods = built.context.cluster.pods
     wanted = {built.nodes[at] for one in problem.items if one.node is None for at in problem.eligibility[one.eligible]}
     unheld = built.context.unheld
     notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))

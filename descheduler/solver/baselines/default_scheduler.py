@@ -146,7 +146,8 @@ class _Queue:
 
     def _score(self, index: int, node: int) -> Fraction:
         """Return kube-scheduler's LeastAllocated score: the shares of CPU and memory left free, added up."""
-        site, requests = self._problem.sites[node], self._problem.items[index].requests
+        site = self._problem.sites[node]
+        requests = self._problem.items[index].requests
         return sum(
             (
                 Fraction(self._free[node][resource] - requests[resource], site.allocatable[resource])

@@ -41,7 +41,8 @@ class Metric:
 
     def expression(self) -> cp_model.LinearExprT:
         """Return the sum as a CP-SAT expression, for use in a constraint or an objective."""
-        variables, weights = [x for x, _ in self.terms], [weight for _, weight in self.terms]
+        variables = [x for x, _ in self.terms]
+        weights = [weight for _, weight in self.terms]
         return cp_model.LinearExpr.weighted_sum(variables, weights) + self.constant
 
 
@@ -159,7 +160,8 @@ class PodModel:
         self._seated.clear()
         for turn in self._turns:
             domain = self.cp.proto.variables[turn.index].domain
-            domain[0], domain[1] = 0, 0
+            domain[0] = 0
+            domain[1] = 0
         self._turns.clear()
 
     def _bound_out(self, index: int, most: int) -> None:

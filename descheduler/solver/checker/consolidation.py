@@ -19,7 +19,8 @@ def check_consolidation(
     malformed = tuple(_check_indices(consolidation, nodes, moves))
     if malformed or not (nodes or moves):
         return malformed
-    emptied, moved = frozenset(nodes), frozenset(move.item for move in moves)
+    emptied = frozenset(nodes)
+    moved = frozenset(move.item for move in moves)
     replay = Replay(problem, moved)
     matched = [(term, pod) for term in problem.attractions for pod in set(term.carriers) if replay.has_match(term, pod)]
     skews = [_skew(each, replay, replay.set_of(each.least_over)) for each in problem.spreads]
@@ -101,7 +102,8 @@ def _check_spreads(replay: Replay, emptied: frozenset[int], skews: list[int]) ->
         domains = remaining[key]
         if len(domains) < spread.min_domains <= len(today):
             yield _violation(ViolationKind.SPREAD, spread.name, f"{spread.min_domains} domains to remain", len(domains))
-        skew, allowed = _skew(spread, replay, domains), max(spread.max_skew, before)
+        skew = _skew(spread, replay, domains)
+        allowed = max(spread.max_skew, before)
         if skew > allowed:
             yield _violation(ViolationKind.SPREAD, spread.name, f"a final skew of at most {allowed}", skew)
 

@@ -71,14 +71,16 @@ def check_gains(judged: ResolvedAssignment) -> Iterator[Violation]:
     It is worse if its objective vector is larger, or if it lowers cluster usage without placing more pods of a higher
     tier.
     """
-    problem, nothing = judged.problem, doing_nothing(judged.problem)
+    problem = judged.problem
+    nothing = doing_nothing(judged.problem)
     planned = solution.vector_of(problem, judged.assignment, judged.options)
     today = solution.vector_of(problem, nothing, judged.options)
     if solution.smaller(today, planned):
         yield Violation(
             rule=ViolationKind.VECTOR, where="the plan", seen=_text(planned), allowed=f"at most {_text(today)}"
         )
-    before, after = solution.usage(problem, nothing), solution.usage(problem, judged.assignment)
+    before = solution.usage(problem, nothing)
+    after = solution.usage(problem, judged.assignment)
     if after < before and not _excused(judged):
         yield Violation(
             rule=ViolationKind.USAGE,

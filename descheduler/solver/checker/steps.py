@@ -34,7 +34,8 @@ class Replay:
 
     def move(self, pod: int, node: int) -> list[Violation]:
         """Move a pod, and return the rules that its arrival breaks."""
-        item, site = self.problem.items[pod], self.problem.sites[node]
+        item = self.problem.items[pod]
+        site = self.problem.sites[node]
         self._take(self.places[pod], item.requests, -1)
         self._take(node, item.requests, 1)
         for counts, domains in self._counted_in[pod]:

@@ -27,7 +27,9 @@ from descheduler.solver.cpsat.variables import MOST, ModelBuilder, Subproblem, S
 from descheduler.solver.search import IncumbentSearch, Status
 
 _SMALL: Final = 1e-7
-_RUNNING, _PENDING = 1.0, 3.0  # initial cost of an artificial variable, per unit of pod weight
+# initial cost of an artificial variable, per unit of pod weight
+_RUNNING = 1.0
+_PENDING = 3.0
 _RAISE: Final = 2.5  # factor on that cost while the LP optimum still uses the variable
 
 _SMOOTH: Final = 0.4  # dual smoothing: weight of the prices that gave the best bound
@@ -171,7 +173,8 @@ class ColumnGenerator:
     """Alternates between the master LP and pricing until the bound meets the LP's cost."""
 
     def __init__(self, loads: Knapsacks, allowance: UnplacedAllowance) -> None:
-        self._loads, self._allowance = loads, allowance
+        self._loads = loads
+        self._allowance = allowance
         self.master = MasterProblem(loads, allowance)
         self._worth = np.zeros_like(loads.left)
         self._saved = (loads.own @ loads.weight).astype(np.float64)
@@ -219,8 +222,10 @@ class ColumnGenerator:
 
     def _cost(self, prices: Floats, tops: Floats) -> float:
         """Return the Lagrangian bound: the total price of all pods minus each node's best net value."""
-        allowance, loads = self._allowance, self._loads
-        paid, best = float(prices @ loads.size), float((self._saved - tops).sum())
+        allowance = self._allowance
+        loads = self._loads
+        paid = float(prices @ loads.size)
+        best = float((self._saved - tops).sum())
         cost = paid + best - _ERROR * (paid + float(np.abs(tops).sum()))
         for tier, unplaced in enumerate(allowance.unplaced):
             kinds = np.flatnonzero(allowance.tier == tier)
@@ -243,7 +248,9 @@ class ColumnSelection:
 
     def __init__(self, frame: Subproblem, loads: Knapsacks, allowance: UnplacedAllowance, found: PricedColumns) -> None:
         self.builder = ModelBuilder()
-        self._frame, self._loads, self._found = frame, loads, found
+        self._frame = frame
+        self._loads = loads
+        self._found = found
         self._chosen = list(self.builder.variables([1] * len(found.node)))
         for node in range(loads.nodes):
             self.builder.one_of([self._chosen[at] for at in np.flatnonzero(found.node == node)])
@@ -260,7 +267,8 @@ class ColumnSelection:
 
     def plan(self, values: Values) -> Ints:
         """Decode the selection into a plan; pods within a class are assigned arbitrarily."""
-        loads, frame = self._loads, self._frame
+        loads = self._loads
+        frame = self._frame
         counts = np.zeros_like(loads.own)
         chosen = np.flatnonzero(np.array([values[variable] for variable in self._chosen]))
         counts[self._found.node[chosen]] = self._found.counts[chosen]
@@ -277,11 +285,13 @@ class ColumnSelection:
         out = [Sum() for _ in spare]
         for kind, (size, tier) in enumerate(zip(self._loads.size.tolist(), allowance.tier.tolist(), strict=True)):
             at = np.flatnonzero(counts[:, kind])
-            variables, coefficients = [self._chosen[one] for one in at], counts[at, kind].tolist()
+            variables = [self._chosen[one] for one in at]
+            coefficients = counts[at, kind].tolist()
             if spare[tier] and allowance.pending[kind]:
                 left_out = self.builder.variable(int(allowance.pending[kind]))
                 out[tier].add(left_out)
-                variables, coefficients = [*variables, left_out], [*coefficients, 1]
+                variables = [*variables, left_out]
+                coefficients = [*coefficients, 1]
             self.builder.row(variables, coefficients, least=size, most=MOST)
         for total, unplaced in zip(out, allowance.unplaced, strict=True):
             self.builder.at_most(total, unplaced)
@@ -309,8 +319,11 @@ class GapCloser:
     """
 
     def __init__(self, search: IncumbentSearch, frame: Subproblem) -> None:
-        self._search, self._frame, self._until = search, frame, 0.0
-        tables, classes = frame.prepared.tables, frame.prepared.classes
+        self._search = search
+        self._frame = frame
+        self._until = 0.0
+        tables = frame.prepared.tables
+        classes = frame.prepared.classes
         self._loads = build_knapsacks(frame)
         self._allowance = UnplacedAllowance(
             tier=tables.tier[frame.sample],

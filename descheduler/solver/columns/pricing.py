@@ -67,12 +67,15 @@ def build_knapsacks(frame: Subproblem) -> Knapsacks:
     """Return the knapsacks of the full subproblem."""
     tables = frame.prepared.tables
     shape = (len(frame.sites), len(frame.kinds))
-    own, most = np.zeros(shape, dtype=np.int64), np.zeros(shape, dtype=np.int64)
+    own = np.zeros(shape, dtype=np.int64)
+    most = np.zeros(shape, dtype=np.int64)
     own[frame.site, frame.kind] = frame.present
     most[frame.site, frame.kind] = frame.most
-    sizes, room = tables.requests[frame.sample], tables.room[frame.sites]
+    sizes = tables.requests[frame.sample]
+    room = tables.room[frame.sites]
     binding = (most @ sizes > room).any(axis=0)
-    sizes, room = sizes[:, binding], room[:, binding]
+    sizes = sizes[:, binding]
+    room = room[:, binding]
     copies = most.max(axis=0, initial=0)
     kind = np.repeat(np.arange(shape[1]), copies)
     copy = np.arange(len(kind)) - np.repeat(np.cumsum(copies) - copies, copies)
@@ -235,7 +238,9 @@ def price_columns(
 
     If `over` interrupts the search, the result has no columns and a weaker bound.
     """
-    values, worth, floor = asked.values, asked.worth, asked.floor
+    values = asked.values
+    worth = asked.worth
+    floor = asked.floor
     reduced = np.where(loads.allowed, values - worth @ loads.share.T, -np.inf)
     bound = (worth * loads.left).sum(axis=1) + np.where(reduced > 0, reduced, 0.0).sum(axis=1)
     wanted = np.maximum(bound - floor, 0.0) + _ROUNDING_MARGIN
@@ -262,7 +267,11 @@ class _PartialColumns:
     """
 
     def __init__(self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, each: int) -> None:
-        self._loads, self._items, self._worth, self._gap, self._each = loads, items, worth, gap, each
+        self._loads = loads
+        self._items = items
+        self._worth = worth
+        self._gap = gap
+        self._each = each
         self.cut = np.full(loads.nodes, np.inf)
         used = items.forced.astype(np.int64) @ loads.sizes
         self.node: Ints = np.flatnonzero((used <= loads.room).all(axis=1))
@@ -287,9 +296,13 @@ class _PartialColumns:
 
     def _decide(self, step: int) -> None:
         """Branch every partial column on its node's next item."""
-        node, items = self.node, self._items
-        item, is_open, reduced = items.item[:, step], items.is_open[:, step], items.reduced[:, step]
-        size, gap = self._loads.sizes[item][node], self._gap[node]
+        node = self.node
+        items = self._items
+        item = items.item[:, step]
+        is_open = items.is_open[:, step]
+        reduced = items.reduced[:, step]
+        size = self._loads.sizes[item][node]
+        gap = self._gap[node]
         room = self._room - size
         lost = self._loss + np.maximum(-reduced, 0.0)[node]
         may = is_open[node] & (self._taken | items.first[:, step][node]) & (lost <= gap)
@@ -328,20 +341,28 @@ class _PartialColumns:
         self._keep(order[~late])
 
     def _keep(self, which: Ints) -> None:
-        self.node, self._room, self._loss = self.node[which], self._room[which], self._loss[which]
-        self._record, self._taken = self._record[which], self._taken[which]
+        self.node = self.node[which]
+        self._room = self._room[which]
+        self._loss = self._loss[which]
+        self._record = self._record[which]
+        self._taken = self._taken[which]
 
     def contents(self, values: Floats) -> tuple[Ints, Floats]:
         """Return each column's value and its number of pods of each class."""
-        loads, forced = self._loads, self._items.forced
+        loads = self._loads
+        forced = self._items.forced
         always = np.zeros_like(loads.most)
         np.add.at(always, (np.nonzero(forced)[0], loads.kind[np.nonzero(forced)[1]]), 1)
-        counts, value = always[self.node], np.where(forced, values, 0.0).sum(axis=1)[self.node]
-        parents, chosen = _joined(self._parents), _joined(self._chosen)
-        record, row = self._record, np.arange(len(self.node))
+        counts = always[self.node]
+        value = np.where(forced, values, 0.0).sum(axis=1)[self.node]
+        parents = _joined(self._parents)
+        chosen = _joined(self._chosen)
+        record = self._record
+        row = np.arange(len(self.node))
         while len(row):
             going = record >= 0
-            record, row = record[going], row[going]
+            record = record[going]
+            row = row[going]
             item = chosen[record]
             counts[row, loads.kind[item]] += 1
             value[row] += values[self.node[row], item]

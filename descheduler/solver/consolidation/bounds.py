@@ -51,9 +51,12 @@ class Knapsack:
     def __init__(self, cluster: Cluster, solve: LinearSolver) -> None:
         self._solve = solve
         self._candidates = cluster.candidates
-        self.weights, self.costs = cluster.weight[self._candidates], cluster.cost[self._candidates]
-        rooms, others = self._binding(_room_rows(cluster)), self._binding(_limit_rows(cluster))
-        self.rooms, rows = len(rooms), rooms + others
+        self.weights = cluster.weight[self._candidates]
+        self.costs = cluster.cost[self._candidates]
+        rooms = self._binding(_room_rows(cluster))
+        others = self._binding(_limit_rows(cluster))
+        self.rooms = len(rooms)
+        rows = rooms + others
         self.uses: Reals = np.array([uses for uses, _ in rows]).reshape(len(rows), len(self._candidates))
         self.limits: Reals = np.array([limit for _, limit in rows])
         self._gains = np.minimum(self.uses, 0)
@@ -83,7 +86,8 @@ class Knapsack:
     def cheapest(self, weight: int, required: Bools) -> tuple[int, Relaxation]:
         """Return a lower bound on the cost of the plans that empty `weight` or more, and the `required` candidates."""
         most = self.weights.max(initial=1)
-        uses, limits = np.vstack([self.uses, -self.weights / most]), np.append(self.limits, -weight / most)
+        uses = np.vstack([self.uses, -self.weights / most])
+        limits = np.append(self.limits, -weight / most)
         relaxed = self._relax(-self.costs.astype(np.float64), uses, limits, required)
         return max(0, math.ceil(-relaxed.bound)), relaxed
 
@@ -100,11 +104,13 @@ class Knapsack:
 
 def solve_by_tightest_row(values: Reals, uses: Reals, limits: Reals) -> tuple[Reals, Reals]:
     """Solve a linear program as if it had only the row that bounds it most. This needs no OR-Tools."""
-    low, high = np.zeros(len(limits)), np.full(len(limits), 1e3 * np.abs(values).max(initial=1))
+    low = np.zeros(len(limits))
+    high = np.full(len(limits), 1e3 * np.abs(values).max(initial=1))
     for _ in range(_HALVINGS):
         price = (low + high) / 2
         exceeded = (uses * (values > price[:, None] * uses)).sum(axis=1) > limits
-        low, high = np.where(exceeded, price, low), np.where(exceeded, high, price)
+        low = np.where(exceeded, price, low)
+        high = np.where(exceeded, high, price)
     bounds = high * limits + np.maximum(values - high[:, None] * uses, 0).sum(axis=1)
     prices = high * (np.arange(len(limits)) == (bounds.argmin() if len(limits) else 0))
     return prices, (values > prices @ uses).astype(np.float64)
@@ -139,7 +145,8 @@ def _limit_rows(cluster: Cluster) -> Iterator[_Row]:
 
 def _apart_rows(cluster: Cluster) -> Iterator[_Row]:
     """Yield a row for groups of pods that must not share a node: each that moves needs a node that has none of them."""
-    problem, tables = cluster.problem, cluster.tables
+    problem = cluster.problem
+    tables = cluster.tables
     groups = [port.members for port in problem.exclusives]
     labelled = IdentityMemo[Domains, bool](lambda domains: min(domains) >= 0)
     groups += [

@@ -14,7 +14,9 @@ from descheduler.solver.limits import rank_within
 
 Reals: TypeAlias = npt.NDArray[np.float64]
 _SCARCITY: Final = 4  # a resource that is 84% as full as the fullest gets half its price
-_SEVERAL, _NONE = -1, -2  # in place of the only node that a pod fits on
+# in place of the only node that a pod fits on
+_SEVERAL = -1
+_NONE = -2
 _WHOLE_PLAN: Final = "the plan"
 
 
@@ -46,9 +48,11 @@ class Cluster:
     """
 
     def __init__(self, consolidation: ConsolidationProblem) -> None:
-        self.consolidation, self.problem = consolidation, consolidation.problem
+        self.consolidation = consolidation
+        self.problem = consolidation.problem
         self.tables = tables = tabulate(self.problem)
-        self.home, self.nodes = tables.home, len(tables.room)
+        self.home = tables.home
+        self.nodes = len(tables.room)
         used = _binding_resources(tables.room.T.astype(np.float64), tables.requests.T.astype(np.float64))
         self.requests: Reals = np.pad(tables.requests[:, used].T, ((0, 0), (0, 1))).astype(np.float64, order="C")
         self.room: Reals = tables.room[:, used].T.astype(np.float64, order="C")
@@ -108,7 +112,8 @@ class Cluster:
                 self.budgets_of.setdefault(pod, []).append(budget)
 
     def _margin(self, margin: Margin) -> MarginRoom:
-        problem, resource = self.problem, margin.resource
+        problem = self.problem
+        resource = margin.resource
         kept, whole = margin.share.as_integer_ratio()
         inside = np.isin(np.arange(self.nodes), margin.sites)
         counts = inside.tolist()
@@ -134,7 +139,8 @@ class Cluster:
 
     def _has_destination(self) -> Bools:
         """Return a mask of the pods that would fit on another eligible node, once that has given up what it may."""
-        origin, most = self.tables.origin, self.most_departures[self.tables.origin]
+        origin = self.tables.origin
+        most = self.most_departures[self.tables.origin]
         rooms = self.free.copy()
         for resource, requests in enumerate(self.requests[:, :-1]):
             largest = rank_within(origin, -requests.astype(np.int64)) < most
@@ -142,7 +148,8 @@ class Cluster:
         only = np.full(len(self.samples), _SEVERAL)
         mask_of = self.tables.mask_of[self.samples]
         for mask in np.unique(mask_of).tolist():
-            nodes, sizes = np.flatnonzero(self.masks[mask]), np.flatnonzero(mask_of == mask)
+            nodes = np.flatnonzero(self.masks[mask])
+            sizes = np.flatnonzero(mask_of == mask)
             offered = rooms[:, nodes]
             if len(nodes) > 1:  # two roomy nodes settle most sizes at once
                 roomy = np.argsort(-(offered / self.mean_request[:, None]).min(axis=0))[:2]

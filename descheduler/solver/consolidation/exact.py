@@ -44,9 +44,11 @@ class ExactModel:
     """
 
     def __init__(self, cluster: Cluster, prepared: PreparedProblem, areas: Iterable[SpreadArea]) -> None:
-        self._cluster, self._prepared = cluster, prepared
+        self._cluster = cluster
+        self._prepared = prepared
         self._model = Model(full_subproblem(prepared, prepared.tables.origin), evict_for_count=False, exact=True)
-        self._builder, self._layout = self._model.builder, self._model.layout
+        self._builder = self._model.builder
+        self._layout = self._model.layout
         self._emptied = dict(
             zip(cluster.candidates.tolist(), self._builder.variables([1] * len(cluster.candidates)), strict=True)
         )
@@ -61,20 +63,24 @@ class ExactModel:
             self._add_min_domains(area)
         if cluster.consolidation.max_nodes is not None:
             self._builder.at_most(self._over_nodes([1] * cluster.nodes), cluster.consolidation.max_nodes)
-        closed, weight = self._over_nodes(-1 * cluster.closed), self._over_nodes(-cluster.weight)
+        closed = self._over_nodes(-1 * cluster.closed)
+        weight = self._over_nodes(-cluster.weight)
         self._terms = (closed, weight, self._model.weights[0])
         self._limits = [self._builder.at_most(term, MOST + term.constant) for term in self._terms]
 
     def improve(self, known: Score, limit: Score, solve: SmallSolver) -> ExactResult:
         """Search for a plan that beats the `known` score, part by part. No plan beats `limit`."""
-        score, bound, values = list(known), list(limit), None
+        score = list(known)
+        bound = list(limit)
+        values = None
         for part, term in enumerate(self._terms):
             if score[part] < bound[part]:
                 self._require(part, score[part] + 1)
                 found, least = solve(self._builder, term)
                 bound[part] = min(bound[part], max(score[part], -least))
                 if found is not None:
-                    values, score = found, [-each.value(found) for each in self._terms]
+                    values = found
+                    score = [-each.value(found) for each in self._terms]
                     bound[-1] = bound[-1] if part else 0  # a plan with more closed nodes may weigh and cost less
             self._require(part, score[part])
         if values is None:
@@ -96,9 +102,13 @@ class ExactModel:
 
     def _add_node(self, node: int) -> None:
         """Require that a node is either emptied whole or gives up only a few pods."""
-        frame, layout, builder, cluster = self._layout.frame, self._layout, self._builder, self._cluster
+        frame = self._layout.frame
+        layout = self._layout
+        builder = self._builder
+        cluster = self._cluster
         cells = np.flatnonzero(frame.site == node)
-        pods, most = len(cluster.residents[node]), cluster.consolidation.most_departures(node)
+        pods = len(cluster.residents[node])
+        most = cluster.consolidation.most_departures(node)
         staying = Sum()
         staying.extend((layout.stay[cell] for cell in cells.tolist() if layout.stay[cell] >= 0), -1)
         if (emptied := self._emptied.get(node)) is not None:
@@ -114,7 +124,8 @@ class ExactModel:
         builder.at_most(staying, most - pods)
 
     def _add_margin(self, margin: MarginRoom) -> None:
-        frame, used = self._layout.frame, self._over_nodes(margin.room)
+        frame = self._layout.frame
+        used = self._over_nodes(margin.room)
         for cell in np.flatnonzero(margin.inside[frame.site]).tolist():
             request = margin.request[int(frame.sample[frame.kind[cell]])]
             used.add(self._layout.put[cell], request)
@@ -133,7 +144,8 @@ class ExactModel:
     def _add_reduced(self, total: Sum, most: int) -> None:
         """Add `total <= most` in the largest unit that is exact, unless its sum would not fit into 64 bits."""
         unit = math.gcd(*total.coefficients) or 1
-        coefficients, most = [each // unit for each in total.coefficients], (most - total.constant) // unit
+        coefficients = [each // unit for each in total.coefficients]
+        most = (most - total.constant) // unit
         if max(abs(most), len(self._cluster.home) * sum(map(abs, coefficients))) < _TOO_LARGE:
             self._builder.at_most(Sum(total.variables, coefficients), most)
 

@@ -21,8 +21,11 @@ class NodeSearch:
     """Changes a plan by whole nodes. `ranking` lists the candidates, by their position, in the order to try them."""
 
     def __init__(self, placer: Placer, knapsack: Knapsack) -> None:
-        self._placer, self._knapsack = placer, knapsack
-        self._packing, self._cluster, self._random = placer.packing, placer.cluster, placer.random
+        self._placer = placer
+        self._knapsack = knapsack
+        self._packing = placer.packing
+        self._cluster = placer.cluster
+        self._random = placer.random
         self._candidates = self._cluster.candidates
         self.ranking: Ints = np.arange(len(self._candidates))
         self._failures = np.zeros(len(self._candidates))
@@ -37,11 +40,13 @@ class NodeSearch:
 
         The pods of many nodes are placed together, largest first. Constraints may be left broken.
         """
-        knapsack, tried = self._knapsack, np.zeros(len(self._candidates), dtype=np.bool_)
+        knapsack = self._knapsack
+        tried = np.zeros(len(self._candidates), dtype=np.bool_)
         left = knapsack.limits - knapsack.uses @ self.chosen
         for at in self._open().tolist():
             if (knapsack.uses[:, at] <= left).all():
-                left, tried[at] = left - knapsack.uses[:, at], True
+                left = left - knapsack.uses[:, at]
+                tried[at] = True
         planned = self._candidates[self.ranking[tried[self.ranking]]].tolist()
         self._placer.avoided[planned] = True
         waiting: list[int] = []
@@ -58,7 +63,8 @@ class NodeSearch:
 
     def add_each(self) -> None:
         """Try to empty each further candidate once, until many in a row have failed."""
-        failures, fitting = 0, self._knapsack.fitting(self.chosen)
+        failures = 0
+        fitting = self._knapsack.fitting(self.chosen)
         hopeless = np.zeros(len(self._candidates), dtype=np.bool_)
         for at in self._open().tolist():
             if failures >= _FAILURES or self._placer.is_over():
@@ -66,7 +72,8 @@ class NodeSearch:
             if not fitting[at] or hopeless[at]:
                 continue
             if self.add(at, _FEW):
-                failures, fitting = 0, self._knapsack.fitting(self.chosen)
+                failures = 0
+                fitting = self._knapsack.fitting(self.chosen)
                 self._packing.commit()
             else:
                 failures += 1
@@ -74,9 +81,12 @@ class NodeSearch:
 
     def _no_easier(self, at: int) -> Bools:
         """Return the candidates with a pod like this one's largest or larger, if that fits into no free room."""
-        cluster, packing, like = self._cluster, self._packing, np.zeros(self._cluster.nodes, dtype=np.bool_)
+        cluster = self._cluster
+        packing = self._packing
+        like = np.zeros(self._cluster.nodes, dtype=np.bool_)
         for pod in sorted(cluster.residents[self._candidates[at]], key=cluster.bulk.__getitem__)[-1:]:
-            request, mask = cluster.requests[:, pod, None], cluster.tables.mask_of[pod]
+            request = cluster.requests[:, pod, None]
+            mask = cluster.tables.mask_of[pod]
             if not (cluster.masks[mask] & packing.stays & (packing.free >= request).all(axis=0)).any():
                 larger = (cluster.requests[:, :-1] >= request).all(axis=0) & (cluster.tables.mask_of == mask)
                 like[cluster.tables.origin[larger]] = True
@@ -84,7 +94,8 @@ class NodeSearch:
 
     def add(self, at: int, displacements: int) -> bool:
         """Empty one more candidate if that is possible with so many displacements."""
-        packing, node = self._packing, int(self._candidates[at])
+        packing = self._packing
+        node = int(self._candidates[at])
         self._placer.work += 1
         mark = packing.mark()
         if self.may_empty(node) and self._placer.place_all(packing.empty(node), displacements) and packing.holds(mark):
@@ -118,7 +129,8 @@ class NodeSearch:
         self._unless_worse(lambda: self._placer.place_all(self._placer.send_home(pod), displacements))
 
     def _exchange(self, kept: int) -> bool:
-        packing, node = self._packing, int(self._candidates[kept])
+        packing = self._packing
+        node = int(self._candidates[kept])
         before = packing.score
         packing.keep(node)
         if not all(packing.ties.allow(pod, node, node) for pod in self._cluster.residents[node]):
@@ -134,7 +146,8 @@ class NodeSearch:
     def _unless_worse(self, change: Callable[[], bool]) -> None:
         packing = self._packing
         self._placer.work += 2
-        mark, before = packing.mark(), packing.score
+        mark = packing.mark()
+        before = packing.score
         if not (change() and packing.score >= before and packing.holds(mark)):
             packing.undo(mark)
         packing.commit()
@@ -154,7 +167,8 @@ class NodeSearch:
 
     def may_empty(self, node: int) -> bool:
         """Whether the budgets and every `minDomains` allow emptying one more node."""
-        packing, home = self._packing, self._cluster.home
+        packing = self._packing
+        home = self._cluster.home
         leaving = [pod for pod in packing.pods_on(node) if home[pod] == node]
         return not self._cluster.exceeded_budget(leaving, packing.allowed) and not any(
             area.depends_on(node) for area in packing.ties.areas

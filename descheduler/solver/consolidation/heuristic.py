@@ -19,7 +19,9 @@ _TRIES: Final = (0, 20, 200)  # displacements allowed in each attempt to empty a
 _CHOICES: Final = 4  # of nodes by the totals
 _CHOOSING: Final = 3_000  # work after which no further choice is tried
 # Local search stops after so much work without a gain: a base, an amount for each pod, and at most.
-_PATIENCE, _PATIENCE_PER_POD, _MOST_PATIENCE = 150, 8, 12_000
+_PATIENCE = 150
+_PATIENCE_PER_POD = 8
+_MOST_PATIENCE = 12_000
 _CELLS: Final = 10_000  # of the knapsack, which each step reads, for the work of one placement
 _GAIN: Final = 200  # a gain in moves counts from one in so many
 _LEAST_STEP: Final = 10  # work that a step of local search counts as when the kinds of step take turns
@@ -31,7 +33,9 @@ class HeuristicSearch:
     def __init__(
         self, cluster: Cluster, clock: SolveClock, stop: Stop, *, seed: int, solve: LinearSolver = solve_by_tightest_row
     ) -> None:
-        self.cluster, self.packing, self.knapsack = cluster, Packing(cluster), Knapsack(cluster, solve)
+        self.cluster = cluster
+        self.packing = Packing(cluster)
+        self.knapsack = Knapsack(cluster, solve)
         self.placer = Placer(self.packing, clock, np.random.default_rng(seed))
         self.nodes = NodeSearch(self.placer, self.knapsack)
         self.incumbent = Incumbent(self.placer, self.knapsack, stop)
@@ -55,8 +59,10 @@ class HeuristicSearch:
 
     def fill(self) -> None:
         """Empty the nodes that are best by the totals. If some cannot be emptied, choose again without them."""
-        incumbent, allowed = self.incumbent, self.knapsack.possible.copy()
-        start, required = incumbent.best, self.nodes.chosen
+        incumbent = self.incumbent
+        allowed = self.knapsack.possible.copy()
+        start = incumbent.best
+        required = self.nodes.chosen
         choice = self.choose(allowed, required)
         if choice is not None and (required == incumbent.closed).all():
             closed = start.score.closed
@@ -85,13 +91,19 @@ class HeuristicSearch:
 
     def improve(self) -> None:
         """Search near the best plan until it has long stopped improving. The kinds of step get equal work."""
-        nodes, packing, placer, incumbent = self.nodes, self.packing, self.placer, self.incumbent
+        nodes = self.nodes
+        packing = self.packing
+        placer = self.placer
+        incumbent = self.incumbent
         patience = min(_PATIENCE + _PATIENCE_PER_POD * len(packing.where), _MOST_PATIENCE)
         self._rank(min(incumbent.limit.weight, packing.score.weight + 1), incumbent.closed)
-        score, gained_at = packing.score, placer.work  # of the last gain that counts
+        # of the last gain that counts
+        score = packing.score
+        gained_at = placer.work
         spent = dict.fromkeys((nodes.grow, nodes.exchange, nodes.trim), 0)
         while packing.score < incumbent.limit and placer.work - gained_at < patience and not placer.is_over():
-            step, before = min(spent, key=spent.__getitem__), placer.work
+            step = min(spent, key=spent.__getitem__)
+            before = placer.work
             step()
             packing.commit()
             placer.work += 1 + self.knapsack.uses.size // _CELLS
@@ -99,12 +111,14 @@ class HeuristicSearch:
             if packing.score > score._replace(saving=score.saving + -score.saving // _GAIN):
                 if score[:2] < incumbent.limit[:2] <= packing.score[:2]:
                     incumbent.offer()  # for the bound on the moves
-                score, gained_at = packing.score, placer.work
+                score = packing.score
+                gained_at = placer.work
         incumbent.keep_best()
 
     def _rank(self, weight: int, first: Bools) -> None:
         """Order the candidates: these `first`, and then by how much they help to empty this weight with few moves."""
-        knapsack, closed = self.knapsack, self.incumbent.closed
+        knapsack = self.knapsack
+        closed = self.incumbent.closed
         _, taken, gain = knapsack.cheapest(weight, self.incumbent.required)[1]
         self.nodes.ranking = np.lexsort(
             (knapsack.costs / knapsack.weights, -gain.round(6), -taken.round(6), ~first, ~closed)

@@ -17,7 +17,10 @@ class Incumbent:
     """
 
     def __init__(self, placer: Placer, knapsack: Knapsack, stop: Stop) -> None:
-        self._placer, self._packing, self._knapsack, self._stop = placer, placer.packing, knapsack, stop
+        self._placer = placer
+        self._packing = placer.packing
+        self._knapsack = knapsack
+        self._stop = stop
         self.best = OrderedPlan()
         self.closed = placer.cluster.closed[placer.cluster.candidates] & knapsack.possible
         self.required = np.zeros_like(self.closed)
@@ -40,7 +43,8 @@ class Incumbent:
     def offer(self) -> None:
         """Make the plan under construction valid, and make it the best plan if it is better."""
         if not self._stop.is_set() and (plan := put_in_order(self._placer)).score > self.best.score:
-            before, self.best = self.best, plan
+            before = self.best
+            self.best = plan
             if plan.score[:2] != before.score[:2]:
                 self._update_limit()
 
@@ -63,7 +67,9 @@ class Incumbent:
         self._update_limit()
 
     def _update_limit(self) -> None:
-        score, weight, knapsack = self.best.score, self.limit.weight, self._knapsack
+        score = self.best.score
+        weight = self.limit.weight
+        knapsack = self._knapsack
         if score.closed == self.closed.sum() > self.required.sum():
             self.required = self.closed
             weight = min(weight, knapsack.most(knapsack.weights, self.required))

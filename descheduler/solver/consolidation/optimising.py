@@ -22,7 +22,8 @@ class OptimisingSearch(HeuristicSearch):
 
     def __init__(self, cluster: Cluster, clock: SolveClock, stop: Stop, *, seed: int) -> None:
         super().__init__(cluster, clock, stop, seed=seed, solve=solve_linear)
-        self._clock, self._solver = clock, SmallSolver(clock, seed)
+        self._clock = clock
+        self._solver = SmallSolver(clock, seed)
         self._settled = False  # whether the last exact model has no better plan
 
     def stages(self) -> dict[str, Callable[[], None]]:
@@ -53,7 +54,8 @@ class OptimisingSearch(HeuristicSearch):
                 return
 
     def _follow_patterns(self) -> None:
-        score, limit = self.incumbent.best.score, self.incumbent.limit
+        score = self.incumbent.best.score
+        limit = self.incumbent.limit
         close = score.weight >= _CLOSE * limit.weight and limit.saving <= _CLOSE**2 * score.saving
         if self._settled or close or (sizes := Sizes.of(self.cluster)) is None:
             return

@@ -59,7 +59,8 @@ def _cheapest_first(packing: Packing) -> list[int]:
 
     The moves that make room on a node are shared among the pods that arrive there.
     """
-    cluster, nodes = packing.cluster, np.flatnonzero(~packing.stays)
+    cluster = packing.cluster
+    nodes = np.flatnonzero(~packing.stays)
     pods = np.fromiter(packing.away, dtype=np.int64)
     places = np.array([packing.where[pod] for pod in packing.away], dtype=np.int64)
     shares = packing.departures[places] / np.bincount(places, minlength=cluster.nodes)[places]
@@ -73,7 +74,8 @@ class _Replay:
     """Carries out a plan's moves from the start, node by node. A move that cannot be made yet is tried again later."""
 
     def __init__(self, packing: Packing) -> None:
-        self._packing, self._cluster = packing, packing.cluster
+        self._packing = packing
+        self._cluster = packing.cluster
         self.nodes = _cheapest_first(packing)
         self.moves: list[Move] = []
         self._left = dict(packing.away)
@@ -85,7 +87,8 @@ class _Replay:
 
     def run(self) -> list[int]:
         """Make all moves that can be made, and return the pods of the others."""
-        packing, home = self._packing, self._cluster.home
+        packing = self._packing
+        home = self._cluster.home
         for pod in self._left:
             packing.ties.change(pod, packing.where[pod], home[pod])
         for node in self.nodes:
@@ -99,7 +102,8 @@ class _Replay:
         return list(self._left)
 
     def _move_the_rest(self) -> bool:
-        before, home = len(self._left), self._cluster.home
+        before = len(self._left)
+        home = self._cluster.home
         for pod in list(self._left):
             if self.nodes:
                 self._move(pod, self.nodes[-1] if self._packing.stays[home[pod]] else home[pod], ())
@@ -109,7 +113,9 @@ class _Replay:
         """Make a move if it is possible, after those that free its room. `path` are the nodes that wait for it."""
         if pod not in self._left:
             return True
-        packing, home, node = self._packing, self._cluster.home[pod], self._packing.where[pod]
+        packing = self._packing
+        home = self._cluster.home[pod]
+        node = self._packing.where[pod]
         leaving = iter(self._leaving.get(node, ()) if node not in path and len(path) < _LONGEST_CHAIN else ())
         while not self._is_possible(pod, node):
             if (other := next(leaving, None)) is None:
@@ -130,7 +136,9 @@ class _Replay:
 
     def _exchange_destinations(self) -> bool:
         """Let pods of one size exchange destinations where that allows a move, as when replicas would trade zones."""
-        packing, home, before = self._packing, self._cluster.home, len(self._left)
+        packing = self._packing
+        home = self._cluster.home
+        before = len(self._left)
         by_size: dict[int, list[int]] = defaultdict(list)
         for pod in self._left:
             by_size[int(self._cluster.size_of[pod])].append(pod)
@@ -143,7 +151,9 @@ class _Replay:
         return len(self._left) < before
 
     def _can_exchange(self, pod: int, other: int) -> bool:
-        packing, home, node = self._packing, self._cluster.home, self._packing.where[other]
+        packing = self._packing
+        home = self._cluster.home
+        node = self._packing.where[other]
         return (
             bool(self.nodes)
             and home[pod] != node
@@ -152,7 +162,8 @@ class _Replay:
         )
 
     def _exchange(self, pod: int, other: int) -> None:
-        packing, home = self._packing, self._cluster.home
+        packing = self._packing
+        home = self._cluster.home
         for each, old, new in (
             (pod, packing.where[pod], packing.where[other]),
             (other, packing.where[other], packing.where[pod]),

@@ -29,7 +29,8 @@ class Packing:
     """
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.ties = cluster, PodConstraints(cluster.problem, cluster.home)
+        self.cluster = cluster
+        self.ties = PodConstraints(cluster.problem, cluster.home)
         self.where = list(cluster.home)
         self.free: Reals = cluster.free.copy()
         self.stays: Bools = np.ones(cluster.nodes, dtype=np.bool_)
@@ -114,7 +115,8 @@ class Packing:
 
     def destinations(self, pod: int) -> Bools:
         """Return a mask of the other nodes that a waiting pod may go to, if they have room."""
-        cluster, home = self.cluster, self.cluster.home[pod]
+        cluster = self.cluster
+        home = self.cluster.home[pod]
         nodes: Bools = cluster.masks[cluster.tables.mask_of[pod]] & self.stays
         nodes[home] = False
         for tie in self.ties.of.get(pod, ()):
@@ -136,7 +138,8 @@ class Packing:
 
         A pod from `node` must not go to any of them, or the moves would wait for each other in a circle.
         """
-        home, found = self.cluster.home, {node}
+        home = self.cluster.home
+        found = {node}
         queue = [node]
         for current in queue:
             for pod in self.pods_on(current):
@@ -146,7 +149,8 @@ class Packing:
         return queue
 
     def _toggle(self, node: int) -> None:
-        cluster, by = self.cluster, 1 if self.stays[node] else -1
+        cluster = self.cluster
+        by = 1 if self.stays[node] else -1
         self.stays[node] = by < 0
         self.emptied += by
         self._closed += by * bool(cluster.closed[node])
@@ -157,7 +161,9 @@ class Packing:
             area.count_node(node, -by)
 
     def _put(self, pod: int, new: int) -> None:
-        cluster, old, home = self.cluster, self.where[pod], self.cluster.home[pod]
+        cluster = self.cluster
+        old = self.where[pod]
+        home = self.cluster.home[pod]
         self.where[pod] = new
         if old >= 0:
             self._take_off(pod, old)
@@ -171,7 +177,8 @@ class Packing:
             self.cost += leaves * self._weights[pod]
             for budget in cluster.budgets_of.get(pod, ()):
                 self.allowed[budget] -= leaves
-        old, new = home if old < 0 else old, home if new < 0 else new
+        old = home if old < 0 else old
+        new = home if new < 0 else new
         if old != new:
             self.ties.change(pod, old, new)
             for at, margin in enumerate(cluster.margins) if self._pools[old] != self._pools[new] else ():

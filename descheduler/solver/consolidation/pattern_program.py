@@ -22,7 +22,10 @@ from descheduler.solver.consolidation.placing import Placer
 _WORTH: Final = 30  # of the lightest node, in multiples of the cost of emptying an average node
 _CLOSED: Final = 5  # of a closed node, in multiples of the heaviest node's worth
 _WORK: Final = 25_000  # in placements
-_FOR_WEIGHT, _FOR_MOVES, _FOR_ROUNDING = 0.6, 0.8, 0.9  # shares of it up to which each phase adds patterns
+# shares of it up to which each phase adds patterns
+_FOR_WEIGHT = 0.6
+_FOR_MOVES = 0.8
+_FOR_ROUNDING = 0.9
 _ROUNDS: Final = 40  # of new patterns
 _STALLED: Final = 3  # rounds without progress that end them
 _NEW: Final = 400  # patterns in a round
@@ -35,14 +38,18 @@ class PatternProgram:
     """The linear program. Its rows are the sizes, the groups of nodes, the knapsack's limits and the total weight."""
 
     def __init__(self, sizes: Sizes, knapsack: Knapsack, placer: Placer, most_weight: int, clock: SolveClock) -> None:
-        self._clock, self._began = clock, (placer.work, min(clock.used(), clock.limit - 1e-3))
-        self._sizes, self._cluster, self._placer = sizes, sizes.cluster, placer
+        self._clock = clock
+        self._began = (placer.work, min(clock.used(), clock.limit - 1e-3))
+        self._sizes = sizes
+        self._cluster = sizes.cluster
+        self._placer = placer
         cluster = sizes.cluster
         self._lp = pywraplp.Solver.CreateSolver("GLOP")
         # Without presolve GLOP continues from its last basis.
         self._lp.SetSolverSpecificParametersAsString(f"use_preprocessing:false max_number_of_iterations:{_PIVOTS}")
         self._lp.Objective().SetMaximization()
-        self._size_of, self._costs = sizes.size_of.tolist(), cluster.tables.weight.tolist()
+        self._size_of = sizes.size_of.tolist()
+        self._costs = cluster.tables.weight.tolist()
         self._unit = int(cluster.weight[cluster.candidates].min())
         self._worth = _WORTH * (1 + float(cluster.cost.mean()))
         self._first_group = sizes.requests.shape[1]
@@ -73,7 +80,8 @@ class PatternProgram:
 
     def solve(self) -> list[Pattern] | None:
         """Return a pattern for each node that changes, or None if the program found no solution in time."""
-        sizes, cluster = self._sizes, self._cluster
+        sizes = self._sizes
+        cluster = self._cluster
         bulk = cluster.price @ sizes.requests
         slot = self._worth * bulk / (cluster.price @ cluster.room).mean()
         for prices in (slot / self._worth, slot):
@@ -90,7 +98,9 @@ class PatternProgram:
     def _dive(self) -> None:
         """Round the solution, a few patterns at a time, and let the others adapt."""
         for dive in range(_DIVES):
-            amounts, value, variables = self._amounts, self._value, list(self._columns.values())
+            amounts = self._amounts
+            value = self._value
+            variables = list(self._columns.values())
             whole = np.floor(amounts + _WHOLE)
             parts = amounts - whole
             if not (fractional := int((parts > _WHOLE).sum())) or self._used() > 1:
@@ -121,7 +131,8 @@ class PatternProgram:
             if (prices := self._relax()) is None:
                 return bool(turn)
             stalled = stalled + 1 if abs(self._value - before) < 0.05 + 1e-5 * self._value else 0
-            slot, node = prices[: self._first_group], prices[self._first_group : self._first_limit]
+            slot = prices[: self._first_group]
+            node = prices[self._first_group : self._first_limit]
             if stalled >= _STALLED or turn == rounds - 1 or self._used() > until or not self._extend(slot, node, _NEW):
                 break
         return True
@@ -134,7 +145,8 @@ class PatternProgram:
             if status == pywraplp.Solver.OPTIMAL:
                 response = linear_solver_pb2.MPSolutionResponse()
                 self._lp.FillSolutionResponseProto(response)
-                self._amounts, self._value = np.array(response.variable_value), response.objective_value
+                self._amounts = np.array(response.variable_value)
+                self._value = response.objective_value
                 return np.array(response.dual_value).clip(0)
             if self._lp.iterations() < _PIVOTS:
                 break
@@ -170,7 +182,8 @@ class PatternProgram:
 
 def follow(patterns: list[Pattern], sizes: Sizes, placer: Placer, may_empty: Callable[[int], bool]) -> None:
     """Replace the placer's plan by these patterns. Pods that cannot take a slot are placed like any others."""
-    packing, cluster = placer.packing, placer.cluster
+    packing = placer.packing
+    cluster = placer.cluster
     packing.adopt((), {})
     unused = [iter(nodes) for nodes in sizes.groups]
     waiting: dict[int, list[int]] = defaultdict(list)

@@ -13,7 +13,9 @@ import numpy as np
 from descheduler.solver.arrays import Bools, Ints
 from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows, usable_amounts
 
-_EXACT_SIZES, _MERGED_SIZES = 64, 40  # the most sizes that are kept apart, and the most after merging
+# the most sizes that are kept apart, and the most after merging
+_EXACT_SIZES = 64
+_MERGED_SIZES = 40
 _MANY_PODS: Final = 15  # on a node; if their sizes differ too, they fill the gaps without patterns
 _CHOICES: Final = 25_000  # sets of pods that may leave, over all groups of nodes
 _KINDS: Final = 7  # kinds of pods on a node among which those that leave are chosen
@@ -38,7 +40,8 @@ class Sizes:
     """
 
     def __init__(self, cluster: Cluster, size_of: Ints) -> None:
-        self.cluster, self.size_of = cluster, size_of
+        self.cluster = cluster
+        self.size_of = size_of
         count = np.bincount(size_of)
         self.requests: Reals = np.array([np.bincount(size_of, row[:-1]) / count for row in cluster.requests])
         mask_of = np.zeros(len(count), dtype=np.int64)
@@ -46,16 +49,15 @@ class Sizes:
         self._eligible: Bools = cluster.masks[mask_of]
         bulk = (cluster.price @ self.requests)[size_of]
         may_leave = cluster.movable[:-1] & (cluster.most_departures[cluster.tables.origin] > 0)
-        pinned, weights = (~may_leave).tolist(), cluster.tables.weight.tolist()
+        pinned = (~may_leave).tolist()
+        weights = cluster.tables.weight.tolist()
         # Sorted by their kind, a node's pods begin with the largest that can move.
         kinds = list(zip(pinned, (-bulk).tolist(), size_of.tolist(), weights, strict=True))
         self.pods = [sorted(pods, key=kinds.__getitem__) for pods in cluster.residents]
         self._area = distinct_rows(np.packbits(self._eligible, axis=0).T)[0]
         margins = np.array([margin.room for margin in cluster.margins], dtype=np.float64)
-        rooms, candidate = (
-            usable_amounts(cluster.room, cluster.requests),
-            np.isin(range(cluster.nodes), cluster.candidates),
-        )
+        rooms = usable_amounts(cluster.room, cluster.requests)
+        candidate = np.isin(range(cluster.nodes), cluster.candidates)
         alike = distinct_rows(np.vstack([rooms, self._area, candidate, cluster.weight, cluster.closed, *margins]).T)[0]
         groups: dict[object, list[int]] = {}
         for node, pods in enumerate(self.pods):
@@ -66,7 +68,8 @@ class Sizes:
     @staticmethod
     def of(cluster: Cluster) -> "Sizes | None":
         """Return the cluster by sizes, or None if patterns do not suit it."""
-        size_of, samples = cluster.size_of, cluster.samples
+        size_of = cluster.size_of
+        samples = cluster.samples
         # A request counts by its root, so that large pods are told apart more finely than small ones.
         roots = np.sqrt(cluster.price[:, None] * cluster.requests[:, samples])
         most = _EXACT_SIZES
@@ -76,7 +79,8 @@ class Sizes:
             if not steps or len(size_of) > _MANY_PODS * cluster.nodes:
                 break
             rows = np.vstack([np.ceil(roots / roots.max() * steps), cluster.tables.mask_of[samples]])
-            size_of, most = distinct_rows(rows.T)[0][cluster.size_of], _MERGED_SIZES
+            size_of = distinct_rows(rows.T)[0][cluster.size_of]
+            most = _MERGED_SIZES
         return None
 
     def _list_choices(self, groups: list[tuple[tuple[bool, float, int, int], ...]]) -> None:
@@ -141,7 +145,8 @@ class Sizes:
 
     def _fill(self, slot: Reals, order: Ints) -> tuple[Reals, Ints]:
         """Fill each room with the sizes in this order. Return each room's worth, and its slots by size."""
-        left, slots = self._rooms.copy(), np.zeros(self._open.shape, dtype=np.int64)
+        left = self._rooms.copy()
+        slots = np.zeros(self._open.shape, dtype=np.int64)
         worth = np.zeros(left.shape[1])
         for size in order[slot[order] > _GAIN].tolist():
             request = self.requests[:, size, None]

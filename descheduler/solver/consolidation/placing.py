@@ -40,11 +40,14 @@ class Placer:
     """
 
     def __init__(self, packing: Packing, clock: SolveClock, random: np.random.Generator) -> None:
-        self.packing, self.cluster, self.random = packing, packing.cluster, random
+        self.packing = packing
+        self.cluster = packing.cluster
+        self.random = random
         self.avoided: Bools = np.zeros(self.cluster.nodes, dtype=np.bool_)
         self.work = self._charged = 0
         self.seconds_per_move = 0.0
-        self._clock, self._over = clock, False
+        self._clock = clock
+        self._over = False
         self._failures: Reals = np.ones(len(self.cluster.bulk))
         self._origin: Ints = np.append(self.cluster.tables.origin, NOWHERE)
         self._move_cost: Reals = _MOVE * np.append(self.cluster.tables.weight, 0)
@@ -86,7 +89,8 @@ class Placer:
 
     def send_home(self, pod: int) -> list[int]:
         """Return a pod to its node, which then stays. Return the pods that had arrived there and must now wait."""
-        packing, home = self.packing, self.cluster.home[pod]
+        packing = self.packing
+        home = self.cluster.home[pod]
         if not packing.stays[home]:
             packing.keep(home)
             self.avoided[home] = False
@@ -108,7 +112,9 @@ class Placer:
     def _place(self, pod: int) -> bool:
         """Put a waiting pod into free room, on its own node if that stays."""
         self.work += 1
-        packing, home, request = self.packing, self.cluster.home[pod], self.cluster.requests[:, pod, None]
+        packing = self.packing
+        home = self.cluster.home[pod]
+        request = self.cluster.requests[:, pod, None]
         if self.is_over():
             return False
         fits = covers(packing.free, request[:, 0])
@@ -148,14 +154,16 @@ class Placer:
     def _displace_for(self, pod: int, queue: list[tuple[float, int]]) -> bool:
         """Put a waiting pod where it displaces the least, and add the displaced pods to the queue."""
         self.work += _DISPLACING
-        packing, cluster = self.packing, self.cluster
+        packing = self.packing
+        cluster = self.cluster
         if self.is_over():
             return False
         self._failures[pod] += _STEP
         nodes = self._nearly_fitting(pod)
         costs, choices = self._cheapest_displacements(pod, nodes)
         for at in np.argsort(costs)[:_DISPLACED].tolist():
-            node, displaced = int(nodes[at]), [other for other in choices[at].tolist() if other >= 0]
+            node = int(nodes[at])
+            displaced = [other for other in choices[at].tolist() if other >= 0]
             leaving = [other for other in displaced if cluster.home[other] == node]
             if np.isfinite(costs[at]) and not cluster.exceeded_budget(leaving, packing.allowed):
                 for other in displaced:
@@ -167,7 +175,9 @@ class Placer:
 
     def _nearly_fitting(self, pod: int) -> Ints:
         """Return a random sample of a pod's destinations that favours those with the least room missing."""
-        packing, home, request = self.packing, self.cluster.home[pod], self.cluster.requests[:, pod, None]
+        packing = self.packing
+        home = self.cluster.home[pod]
+        request = self.cluster.requests[:, pod, None]
         allowed = packing.destinations(pod) & (self.cluster.room >= request).all(axis=0)
         allowed[home] = packing.stays[home] and packing.ties.allow(pod, home, home)
         nodes = allowed.nonzero()[0]
@@ -178,7 +188,9 @@ class Placer:
 
     def _cheapest_displacements(self, pod: int, nodes: Ints) -> tuple[Reals, Ints]:
         """Return for each node the cost of making room for a pod, which may be infinite, and the pods to displace."""
-        packing, cluster, rows = self.packing, self.cluster, np.arange(len(nodes))[:, None]
+        packing = self.packing
+        cluster = self.cluster
+        rows = np.arange(len(nodes))[:, None]
         departures = cluster.most_departures[nodes] - packing.departures[nodes] + (nodes == cluster.home[pod])
         pods = packing.slots[nodes]
         usable = cluster.movable[pods] & ((self._origin[pods] != nodes[:, None]) | (departures > 0)[:, None])

@@ -64,7 +64,8 @@ class SmallSolver:
         free = np.flatnonzero(knapsack.possible & allowed & ~required)
         if len(free) > _MAX_WHOLE:
             return None
-        builder, limits = ModelBuilder(), knapsack.limits - knapsack.uses @ required
+        builder = ModelBuilder()
+        limits = knapsack.limits - knapsack.uses @ required
         variables = list(builder.variables([1] * len(free)))
         for uses, limit in zip(knapsack.uses * _FINE, limits * _FINE, strict=True):
             builder.at_most(Sum(variables, np.floor(uses[free]).astype(np.int64).tolist()), math.floor(limit))

@@ -14,7 +14,8 @@ from descheduler.solver.consolidation.problem import Consolidation, Consolidatio
 from descheduler.solver.solution import Options, Stop
 
 # Time kept for ordering and checking the plan, for each pod and each move, in multiples of the arrays' time per pod.
-_PER_POD, _PER_MOVE = 1.5, 8.0
+_PER_POD = 1.5
+_PER_MOVE = 8.0
 _MANY_PODS: Final = 1_000  # below this, the time for the arrays hardly depends on the pods
 
 
@@ -25,7 +26,8 @@ def search(consolidation: ConsolidationProblem, options: Options, stop: Stop) ->
     kind = _search_type()
     clock = SolveClock(options, stop, pods=len(consolidation.problem.items))
     solve = kind(Cluster(consolidation), clock, stop, seed=options.seed)
-    incumbent, timings = solve.incumbent, {"arrays": clock.wall()}
+    incumbent = solve.incumbent
+    timings = {"arrays": clock.wall()}
     if not clock.deterministic:
         clock.limit -= min(_PER_POD * clock.wall(), clock.limit / 3)
         solve.placer.seconds_per_move = _PER_MOVE * clock.wall() / max(_MANY_PODS, len(consolidation.problem.items))

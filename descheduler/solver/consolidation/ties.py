@@ -26,7 +26,8 @@ class PodConstraint:
     __slots__ = ("_counts", "_regions", "name", "pods")
 
     def __init__(self, name: str, regions: DomainNodes, home: Sequence[int], *roles: Iterable[int]) -> None:
-        self.name, self._regions = name, regions
+        self.name = name
+        self._regions = regions
         self._counts = [(frozenset(role), PodsPerDomain()) for role in roles]
         for members, counts in self._counts:
             counts.update(Counter(regions.of[home[pod]] for pod in members))
@@ -34,7 +35,8 @@ class PodConstraint:
 
     def change(self, pod: int, old: int, new: int) -> None:
         """Record that a pod moved from node `old` to node `new`."""
-        old, new = self._regions.of[old], self._regions.of[new]
+        old = self._regions.of[old]
+        new = self._regions.of[new]
         if old != new:
             for members, counts in self._counts:
                 if pod in members:
@@ -85,7 +87,8 @@ class _AntiAffinity(PodConstraint):
     __slots__ = ()
 
     def allows(self, pod: int, old: int, new: int) -> bool:
-        old, new = self._regions.of[old], self._regions.of[new]
+        old = self._regions.of[old]
+        new = self._regions.of[new]
         for (mine, _), (theirs, counts) in zip(self._counts, self._counts[::-1], strict=True):
             if new in counts and new >= 0 and pod in mine and counts[new] > (old == new and pod in theirs):
                 return False
@@ -108,7 +111,8 @@ class _Affinity(PodConstraint):
     __slots__ = ("_carriers", "_exempt", "_fixed")
 
     def __init__(self, term: PodAffinity, regions: DomainNodes, home: Sequence[int]) -> None:
-        self._carriers, self._fixed = frozenset(term.carriers), frozenset(term.fixed) - {NO_DOMAIN}
+        self._carriers = frozenset(term.carriers)
+        self._fixed = frozenset(term.fixed) - {NO_DOMAIN}
         self._exempt = term.first_exempt and not term.fixed
         matching = frozenset(term.matching)
         counts = Counter(regions.of[home[pod]] for pod in matching)
@@ -147,8 +151,10 @@ class SpreadArea:
     def __init__(self, regions: DomainNodes, over: Iterable[int]) -> None:
         self.today = frozenset(over)
         self.remaining = set(self.today)
-        self.needed, self.name = 0, ""
-        self.of, self._nodes = regions.of, Counter(regions.of)
+        self.needed = 0
+        self.name = ""
+        self.of = regions.of
+        self._nodes = Counter(regions.of)
 
     def count_node(self, node: int, by: int) -> None:
         """Record that a node goes (-1) or stays after all (1)."""
@@ -174,18 +180,23 @@ class _Spread(PodConstraint):
 
     def __init__(self, spread: Spread, regions: DomainNodes, home: Sequence[int], area: SpreadArea) -> None:
         super().__init__(spread.name, regions, home, spread.counted)
-        self._carriers, self._area = frozenset(spread.carriers), area
-        self._max_skew, self._min_domains = spread.max_skew, spread.min_domains
+        self._carriers = frozenset(spread.carriers)
+        self._area = area
+        self._max_skew = spread.max_skew
+        self._min_domains = spread.min_domains
         self.pods |= self._carriers
         for domain, pods in spread.fixed:
             self._counts[0][1].add(domain, pods)
         self._final_skew = max(spread.max_skew, self._skew())
         if area.needed < spread.min_domains <= len(area.today):
-            area.needed, area.name = spread.min_domains, spread.name
+            area.needed = spread.min_domains
+            area.name = spread.name
 
     def allows(self, pod: int, old: int, new: int) -> bool:
         """Answer as `_choice` does, but stop at the first domain that has too few pods."""
-        source, target, today = self._regions.of[old], self._regions.of[new], self._area.today
+        source = self._regions.of[old]
+        target = self._regions.of[new]
+        today = self._area.today
         if pod not in self._carriers or target == NO_DOMAIN:
             return pod not in self._carriers
         counted, counts = self._counts[0]
@@ -245,7 +256,8 @@ class PodConstraints:
         return pod not in self.of or all(tie.allows(pod, old, new) for tie in self.of[pod])
 
     def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[PodConstraint]:
-        regions, sets = IdentityMemo(DomainNodes), IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
+        regions = IdentityMemo(DomainNodes)
+        sets = IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
         nodes = tuple(range(len(problem.sites)))
         ports = (
             PodAntiAffinity(name=port.name, carriers=port.members, others=port.members, domains=nodes)
@@ -257,7 +269,8 @@ class PodConstraints:
         for affinity in problem.attractions:
             yield _Affinity(affinity, regions.of(affinity.domains), home)
         for spread in problem.spreads:
-            region, over = regions.of(spread.domains), sets.of(spread.least_over)
+            region = regions.of(spread.domains)
+            over = sets.of(spread.least_over)
             if (key := (id(region), id(over))) not in self._areas:
                 self._areas[key] = SpreadArea(region, over)
             yield _Spread(spread, region, home, self._areas[key])

@@ -39,25 +39,27 @@ class AffinityTracker:
     def __init__(
         self, affinity: PodAffinity, tables: ProblemArrays, regions: DomainNodes, settled: frozenset[int]
     ) -> None:
-        self._home, self._regions = tables.home, regions
-        self._carriers, self._matching = frozenset(affinity.carriers), frozenset(affinity.matching)
+        self._home = tables.home
+        self._regions = regions
+        self._carriers = frozenset(affinity.carriers)
+        self._matching = frozenset(affinity.matching)
         self._settled = settled
         self._first_exempt = affinity.first_exempt
         self._fixed = frozenset(domain for domain in affinity.fixed if domain >= 0)
-        self._bound, self._comers, self._own, self._late = (
-            PodsPerDomain(),
-            PodsPerDomain(),
-            PodsPerDomain(),
-            PodsPerDomain(),
-        )
+        self._bound = PodsPerDomain()
+        self._comers = PodsPerDomain()
+        self._own = PodsPerDomain()
+        self._late = PodsPerDomain()
 
     def change(self, pod: int, old: int, new: int) -> None:
         """Record that a pod involved in this affinity term moved from node `old` to node `new`."""
-        carries, matches = pod in self._carriers, pod in self._matching
+        carries = pod in self._carriers
+        matches = pod in self._matching
         for place, step in ((old, -1), (new, 1)):
             if place < 0:
                 continue
-            domain, new_here = self._regions.of[place], place != self._home[pod]
+            domain = self._regions.of[place]
+            new_here = place != self._home[pod]
             if matches and domain >= 0:
                 self._match(pod, domain, step, new=new_here)
             if new_here and carries:

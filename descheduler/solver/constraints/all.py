@@ -16,7 +16,8 @@ from descheduler.solver.problem import PodAntiAffinity, Problem
 def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[ConstraintTracker]]:
     """Return the `ConstraintTracker` objects that involve each pod, omitting budgets that no plan could exceed."""
     of: dict[int, list[ConstraintTracker]] = {}
-    regions, over = IdentityMemo(DomainNodes), IdentityMemo(MinimumDomains.of)
+    regions = IdentityMemo(DomainNodes)
+    over = IdentityMemo(MinimumDomains.of)
 
     def tie(members: Iterable[int], made: ConstraintTracker) -> None:
         for member in set(members):

@@ -26,7 +26,8 @@ def roles(anti_affinity: PodAntiAffinity) -> dict[int, int]:
     """Return each pod's role: whether it declares the anti-affinity term, matches it, or both."""
     if anti_affinity.carriers == anti_affinity.others:
         return dict.fromkeys(anti_affinity.carriers, BOTH)
-    carriers, others = set(anti_affinity.carriers), set(anti_affinity.others)
+    carriers = set(anti_affinity.carriers)
+    others = set(anti_affinity.others)
     return {pod: BOTH if pod in carriers and pod in others else int(pod in others) for pod in carriers | others}
 
 
@@ -92,7 +93,8 @@ def add_anti_affinity(builder: ModelBuilder, layout: ModelVariables) -> None:
 
 
 def _add(builder: ModelBuilder, layout: ModelVariables, anti_affinity: PodAntiAffinity) -> None:
-    carriers, others = set(anti_affinity.carriers), set(anti_affinity.others)
+    carriers = set(anti_affinity.carriers)
+    others = set(anti_affinity.others)
     domains = anti_affinity.domains
     members = domain_sums(layout, carriers | others, domains)
     sides = [domain_sums(layout, side, domains) for side in (carriers - others, others - carriers)]
@@ -132,7 +134,8 @@ def _met_today(layout: ModelVariables, anti_affinity: PodAntiAffinity, domain: i
     def here(pods: Sequence[int]) -> set[int]:
         return {pod for pod in pods if home[pod] >= 0 and anti_affinity.domains[home[pod]] == domain}
 
-    carriers, others = here(anti_affinity.carriers), here(anti_affinity.others)
+    carriers = here(anti_affinity.carriers)
+    others = here(anti_affinity.others)
     return bool(carriers and others) and len(carriers | others) > 1
 
 
@@ -147,7 +150,8 @@ def add_host_ports(builder: ModelBuilder, layout: ModelVariables) -> None:
         for node, region in domain_sums(layout, exclusive.members, nodes).items():
             if region.most <= 1 or not region.coming:
                 continue
-            total, most = region.standing, 1
+            total = region.standing
+            most = 1
             if today[node] > 1:  # an existing clash may remain, but an arriving pod must be alone
                 total = total.plus(Sum([arrival_literal(builder, region)], [region.most]))
                 most += region.most

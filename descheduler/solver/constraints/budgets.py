@@ -20,7 +20,8 @@ class BudgetTracker:
     __slots__ = ("_home", "_left", "_tables")
 
     def __init__(self, tables: ProblemArrays, members: Iterable[int], allowed: int) -> None:
-        self._home, self._tables = tables.home, tables
+        self._home = tables.home
+        self._tables = tables
         self._left: int = max(allowed, 0) - sum(self._home[member] >= 0 for member in set(members))
 
     def change(self, pod: int, old: int, new: int) -> None:

@@ -47,7 +47,9 @@ def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) 
 
 class _Row:
     def __init__(self, amounts: Ints, room: int, unit: int) -> None:
-        self._amounts, self._room, self._unit = amounts, room, unit
+        self._amounts = amounts
+        self._room = room
+        self._unit = unit
         self._common = int(np.gcd.reduce(amounts))
 
     def coarse(self) -> bool:

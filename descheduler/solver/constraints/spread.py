@@ -33,11 +33,15 @@ class SpreadTracker:
     __slots__ = ("_carriers", "_comers", "_count", "_counted", "_few", "_home", "_over", "_regions", "_skew")
 
     def __init__(self, spread: Spread, tables: ProblemArrays, regions: DomainNodes, over: MinimumDomains) -> None:
-        self._home, self._regions = tables.home, regions
-        self._carriers, self._counted = frozenset(spread.carriers), frozenset(spread.counted)
-        self._over, self._few = over.domains, over.named < spread.min_domains
+        self._home = tables.home
+        self._regions = regions
+        self._carriers = frozenset(spread.carriers)
+        self._counted = frozenset(spread.counted)
+        self._over = over.domains
+        self._few = over.named < spread.min_domains
         self._skew = spread.max_skew
-        self._count, self._comers = PodsPerDomain(), PodsPerDomain()
+        self._count = PodsPerDomain()
+        self._comers = PodsPerDomain()
         for domain, pods in spread.fixed:
             if domain >= 0:
                 self._count.add(domain, pods)

@@ -52,7 +52,8 @@ class Model:
 
     def _fates(self) -> None:
         """Require each pod to be either on exactly one node or unplaced."""
-        layout, frame = self.layout, self.layout.frame
+        layout = self.layout
+        frame = self.layout.frame
         start = np.searchsorted(frame.kind, np.arange(len(frame.kinds) + 1))
         for kind, (count, out) in enumerate(zip(frame.count.tolist(), layout.out, strict=True)):
             pods = [*layout.put[start[kind] : start[kind + 1]], out]
@@ -87,7 +88,8 @@ class Model:
         fixed = tables.running & ~frame.free & (frame.where == tables.origin)
         rest = tables.running & ~fixed
         totals = [Sum(constant=int(tables.weight[rest & (tables.tier == tier)].sum())) for tier in range(tables.tiers)]
-        tier, weight = tables.tier[frame.sample].tolist(), tables.weight[frame.sample].tolist()
+        tier = tables.tier[frame.sample].tolist()
+        weight = tables.weight[frame.sample].tolist()
         for kind, stay in zip(frame.kind.tolist(), self.layout.stay, strict=True):
             if stay >= 0:
                 totals[tier[kind]].add(stay, -weight[kind])

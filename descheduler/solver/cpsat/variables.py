@@ -181,7 +181,9 @@ class PreparedProblem:
     """A problem with its arrays, classes and constraints, and how many pods of each class run on each node now."""
 
     def __init__(self, problem: Problem, tables: ProblemArrays, classes: PodClasses) -> None:
-        self.problem, self.tables, self.classes = problem, tables, classes
+        self.problem = problem
+        self.tables = tables
+        self.classes = classes
         self.concerns = ConstraintIndex(problem)
         running = tables.running
         self._keys, self._counts = np.unique(classes.keys(tables, tables.origin)[running], return_counts=True)
@@ -252,7 +254,8 @@ def subproblem_around(prepared: PreparedProblem, where: Ints, sites: Ints, waiti
 
 def build_subproblem(prepared: PreparedProblem, where: Ints, *, pods: Bools, sites: Ints) -> Subproblem:
     """Return the subproblem in which these pods may be placed on these nodes."""
-    tables, classes = prepared.tables, prepared.classes
+    tables = prepared.tables
+    classes = prepared.classes
     index = np.flatnonzero(pods)
     kinds, count = np.unique(classes.of[index], return_counts=True)
     samples = classes.sample[kinds]
@@ -300,7 +303,8 @@ class ModelVariables:
 
     def arrival(self, cell: int) -> Sum:
         """Return the number of pods that arrive in a cell (a pod class on a node), as a sum of variables."""
-        put, stay = self.put[cell], self.stay[cell]
+        put = self.put[cell]
+        stay = self.stay[cell]
         if stay == put:
             return Sum()
         return Sum([put], [1]) if stay < 0 else Sum([put, stay], [1, -1])
@@ -342,7 +346,8 @@ class ModelVariables:
     def counts(self, where: Ints) -> Ints:
         """Return the number of pods that a plan puts in each cell (a pod class on a node)."""
         frame = self.frame
-        classes, tables = frame.prepared.classes, frame.prepared.tables
+        classes = frame.prepared.classes
+        tables = frame.prepared.tables
         placed = frame.pods[where[frame.pods] >= 0]
         keys, counts = np.unique(classes.keys(tables, where)[placed], return_counts=True)
         wanted = frame.kinds[frame.kind] * len(tables.room) + frame.nodes
@@ -355,7 +360,8 @@ class ModelVariables:
 def add_variables(builder: ModelBuilder, frame: Subproblem) -> ModelVariables:
     """Add a subproblem's variables to the model."""
     classes = frame.prepared.classes
-    most, present = frame.most.tolist(), frame.present.tolist()
+    most = frame.most.tolist()
+    present = frame.present.tolist()
     put = list(builder.variables(most))
     stay = [
         -1 if not here else (variable if upper <= here else builder.variable(here))

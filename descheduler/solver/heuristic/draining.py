@@ -15,9 +15,13 @@ from descheduler.solver.arrays import NOWHERE, Bools, Ints
 from descheduler.solver.heuristic.ejections import Movers
 from descheduler.solver.heuristic.state import DrainStep, WorkingPlan
 
-_NODES, _OF_MANY = 16, 8  # nodes tried, smallest shortfall first: in a small cluster, and in a large one
+# nodes tried, smallest shortfall first: in a small cluster, and in a large one
+_NODES = 16
+_OF_MANY = 8
 _MANY = 200
-_CACHED_STEPS, _CACHED_PODS = 2048, 500  # at most 10 MB of keys
+# at most 10 MB of keys
+_CACHED_STEPS = 2048
+_CACHED_PODS = 500
 _CHEAP = 1  # a cost that cannot be beaten
 _PARTNERS = 128  # nodes considered for a swap, most free room first
 _STEPS = 8  # most steps per node
@@ -86,7 +90,8 @@ def _share(state: WorkingPlan, amounts: Ints) -> Floats:
 
 def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int) -> int | None:
     """Make room on a node, place the pod there and return the cost. On failure, change nothing and return None."""
-    mark, spent = state.mark(), 0
+    mark = state.mark()
+    spent = 0
     for _ in range(_STEPS):
         steps = () if state.over() else _cached_best(state, pod, node, candidates)
         step = next((one for one in steps if one.cost <= most - spent), None)
@@ -146,7 +151,8 @@ def _best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[D
 
 def _possible(state: WorkingPlan, node: int, candidates: Movers, scarce: Bools) -> _Steps | None:
     """Return the single moves and exchanges that fit on both nodes and free some of a `scarce` resource."""
-    where, open_nodes = state.where, _partners(state, node)
+    where = state.where
+    open_nodes = _partners(state, node)
     (leavers,) = ((where == node) & candidates.allowed).nonzero()
     (comers,) = (open_nodes[where] & (where >= 0) & candidates.allowed).nonzero()
     (empty,) = open_nodes.nonzero()
@@ -162,7 +168,8 @@ def _possible(state: WorkingPlan, node: int, candidates: Movers, scarce: Bools) 
     one, other = (fits & helps).nonzero()
     if not len(one):
         return None
-    leaver, comer = leavers[one], who[other]
+    leaver = leavers[one]
+    comer = who[other]
     freed = state.by_resource.take(leaver, axis=1) - state.by_resource.take(comer, axis=1)
     return _Steps(leaver, comer, places[other], freed)
 
@@ -188,7 +195,8 @@ def _cost(state: WorkingPlan, steps: _Steps, node: int) -> Ints:
     tables = state.tables
 
     def outward(pods: Ints) -> Ints:
-        home, weight = tables.origin[pods], tables.weight[pods]
+        home = tables.origin[pods]
+        weight = tables.weight[pods]
         return np.asarray(weight * np.subtract(home == node, home == steps.node, dtype=np.int64))
 
     return outward(steps.leaver) - outward(steps.comer) * (steps.comer >= 0)

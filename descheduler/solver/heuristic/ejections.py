@@ -81,7 +81,8 @@ def eject_chain(state: WorkingPlan, classes: PodClasses, pod: int, candidates: M
 def _link(state: WorkingPlan, pod: int, first: int, last: int) -> bool:
     """Move `last` elsewhere, `first` to the node of `last`, and `pod` to the node of `first`."""
     mark = state.mark()
-    node, next_node = int(state.where[first]), int(state.where[last])
+    node = int(state.where[first])
+    next_node = int(state.where[last])
     state.move(first, NOWHERE)
     state.move(last, NOWHERE)
     if state.open_to(pod)[node]:
@@ -157,7 +158,8 @@ def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> lis
     nodes = state.where[index]
     missing = tables.requests[pod] - state.free[nodes]
     rank = np.arange(len(index)) - np.searchsorted(nodes, nodes)
-    firsts, seconds = [], []
+    firsts = []
+    seconds = []
     for step in range(1, _PODS):
         first = np.flatnonzero(nodes[:-step] == nodes[step:])
         if not len(first):
@@ -168,7 +170,8 @@ def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> lis
         seconds.append(first + step)
     if not firsts:
         return []
-    first, second = np.concatenate(firsts), np.concatenate(seconds)
+    first = np.concatenate(firsts)
+    second = np.concatenate(seconds)
     spare = tables.requests[index[first]] + tables.requests[index[second]] - missing[first]
     cost = candidates.cost[index[first]] + candidates.cost[index[second]]
     order = np.lexsort((first, (spare * tables.scale).sum(axis=1), cost))[:_TRIES]

@@ -38,7 +38,8 @@ class FittingNodes:
         kinds = np.unique(classes.of[pods])
         self._row = np.full(len(classes), NOWHERE)
         self._row[kinds] = np.arange(len(kinds))
-        self._of, self._where = classes.of, state.where
+        self._of = classes.of
+        self._where = state.where
         asked = tables.requests[classes.sample[kinds]]
         nodes = np.flatnonzero((state.free >= asked.min(axis=0, initial=_ALL)).all(axis=1))
         room = (state.free[nodes] * tables.scale).sum(axis=1)
@@ -53,7 +54,8 @@ class FittingNodes:
         """Return which pods would fit on a node other than their own."""
         if not len(self.nodes):
             return np.zeros(len(pods), dtype=np.bool_)
-        kinds, at = self._row[self._of[pods]], self._at[self._where[pods]]
+        kinds = self._row[self._of[pods]]
+        at = self._at[self._where[pods]]
         here = self._fits[kinds, at] & (at >= 0)
         found: Bools = self._count[kinds] > here
         return found
@@ -138,7 +140,9 @@ class InsertionMoves:
 
 def price_insertions(tables: ProblemArrays, where: Ints, pod: int, steps: InsertionMoves) -> Insertions:
     """Compute the cost and the needed room of each way to place a pod, starting from the plan `where`."""
-    who, after, node = steps.who, steps.after, steps.node
+    who = steps.who
+    after = steps.after
+    node = steps.node
     moves = who >= 0
     before = np.where(moves, where[who], NOWHERE)
     home = tables.origin[who]
@@ -254,10 +258,14 @@ class _Finder:
     def __init__(
         self, state: WorkingPlan, ends: FittingNodes, search: InsertionQuery, random: np.random.Generator
     ) -> None:
-        self._state, self._tables, self._ends, self._random = state, state.tables, ends, random
+        self._state = state
+        self._tables = state.tables
+        self._ends = ends
+        self._random = random
         self._asked: Ints = self._tables.requests[search.pod]
         self._ours = _allowed(state, search.pod)
-        self._cost, self._most = search.candidates.cost, search.most
+        self._cost = search.candidates.cost
+        self._most = search.most
         pods = np.flatnonzero(search.candidates.allowed & (self._cost <= search.most))
         self._pods: Ints = pods if len(pods) <= _PODS else np.sort(random.choice(pods, _PODS, replace=False))
         self._room = state.free[state.where[self._pods]] + self._tables.requests[self._pods]
@@ -296,7 +304,8 @@ class _Finder:
     def _chains(self, alone: Ints) -> tuple[Ints, ...]:
         """Return two-move chains: one pod displaces another, which takes its place or moves to a third node."""
         alone = self._some(alone)
-        head, spare = self._pods[alone], self._room[alone] - self._asked
+        head = self._pods[alone]
+        spare = self._room[alone] - self._asked
         at = self._replaceable(head, spare)
         links = self._links(head, at)
         return (
@@ -326,7 +335,9 @@ class _Finder:
 
     def _links(self, head: Ints, at: Ints) -> Bools:
         """Return a matrix of which pod in `head` (row) could displace which pod at the positions `at` (column)."""
-        tables, where, tail = self._tables, self._state.where, self._pods[at]
+        tables = self._tables
+        where = self._state.where
+        tail = self._pods[at]
         links = fit_matrix(tables.requests[head], self._room[at])
         links &= tables.masks[tables.mask_of[head]][:, where[tail]]
         links &= where[head][:, None] != where[tail][None, :]
@@ -346,13 +357,17 @@ class _Finder:
     def _exchanges(self, head: Ints, tail: Ints, links: Bools) -> Ints:
         """Return the ways to make room by swapping a pod of `head` with a pod of `tail`."""
         one, other = self._drawn(links)
-        head, tail, where = head[one], tail[other], self._state.where
+        head = head[one]
+        tail = tail[other]
+        where = self._state.where
         return self._rows(where[head], head, where[tail], tail, where[head])
 
     def _shifts(self, head: Ints, tail: Ints, links: Bools) -> Ints:
         """Return the ways to make room in which a pod of `head` displaces a pod of `tail` to a third node."""
         one, other = self._drawn(links)
-        head, tail, where = head[one], tail[other], self._state.where
+        head = head[one]
+        tail = tail[other]
+        where = self._state.where
         ends = self._ends.draw(tail, (where[tail], where[head]), self._random)
         return self._rows(where[head], head, where[tail], tail, ends)
 
@@ -363,12 +378,14 @@ class _Finder:
 
     def _pairs(self) -> Ints:
         """Return the ways to make room by moving two pods of one node to other nodes."""
-        where, requests = self._state.where, self._tables.requests
+        where = self._state.where
+        requests = self._tables.requests
         pods = self._pods[self._movable & self._ours[where[self._pods]]]
         pods = pods[np.lexsort((self._random.random(len(pods)), where[pods]))]
         nodes = where[pods]
         missing = self._asked - self._state.free[nodes]
-        firsts, seconds = [pods[:0]], [pods[:0]]
+        firsts = [pods[:0]]
+        seconds = [pods[:0]]
         for step in range(1, _NEIGHBOURS):
             one = np.flatnonzero(nodes[:-step] == nodes[step:])
             if not len(one):
@@ -376,7 +393,8 @@ class _Finder:
             enough = (requests[pods[one]] + requests[pods[one + step]] >= missing[one]).all(axis=1)
             firsts.append(pods[one[enough]])
             seconds.append(pods[one[enough] + step])
-        first, second = np.concatenate(firsts), np.concatenate(seconds)
+        first = np.concatenate(firsts)
+        second = np.concatenate(seconds)
         chosen = self._sample(np.flatnonzero(self._cost[first] + self._cost[second] <= self._most))
         return self._both(first[chosen], second[chosen])
 

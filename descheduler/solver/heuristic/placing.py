@@ -160,7 +160,10 @@ class _Filler:
     """Places pods one by one, skipping classes that have failed since the plan last changed."""
 
     def __init__(self, state: WorkingPlan, classes: PodClasses, *, frozen: bool) -> None:
-        self._state, self._classes, self._price, self._frozen = state, classes, 0, frozen
+        self._state = state
+        self._classes = classes
+        self._price = 0
+        self._frozen = frozen
         self._failed: set[int] = set()
 
     def begin(self, budget: int) -> None:
@@ -211,7 +214,9 @@ def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> No
     for pods in _linked_steps(tables.origin, targets):
         if state.over():
             return
-        mark, weight, placed = state.mark(), disrupted_weight(state), (state.where >= 0).sum()
+        mark = state.mark()
+        weight = disrupted_weight(state)
+        placed = (state.where >= 0).sum()
         for pod in pods:
             state.move(pod, NOWHERE)
         for pod in pods:
@@ -230,10 +235,12 @@ def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
     """Group the pods whose moves are linked by a shared source or target node."""
     groups: list[tuple[set[int], list[int]]] = []
     for pod, target in targets.items():
-        nodes, pods = {int(origin[pod]), target} - {NOWHERE}, [pod]
+        nodes = {int(origin[pod]), target} - {NOWHERE}
+        pods = [pod]
         for group in [one for one in groups if one[0] & nodes]:
             groups.remove(group)
-            nodes, pods = nodes | group[0], group[1] + pods
+            nodes = nodes | group[0]
+            pods = group[1] + pods
         groups.append((nodes, pods))
     return [pods for _, pods in groups]
 

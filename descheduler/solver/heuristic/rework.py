@@ -50,7 +50,9 @@ class PodTrials:
     """
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
-        self._state, self._rules, self._random = state, rules, rules.random
+        self._state = state
+        self._rules = rules
+        self._random = rules.random
 
     def attempt(self) -> bool:
         """Remove some pods and reinsert them at no greater cost. On failure the caller must roll back."""
@@ -70,7 +72,8 @@ class PodTrials:
 
     def _chosen(self, guests: Ints) -> list[int]:
         """Choose a random pod and a few more, preferring pods that share its source or destination node."""
-        where, origin = self._state.where, self._state.tables.origin
+        where = self._state.where
+        origin = self._state.tables.origin
         first = int(self._random.choice(guests))
         node = where[first] if origin[first] < 0 or self._random.random() < 0.5 else origin[first]  # noqa: PLR2004  # even odds
         here = (where[guests] == node) | (origin[guests] == node)
@@ -81,8 +84,10 @@ class PodTrials:
 
     def _go_home(self, pods: Ints) -> None:
         """Return moved pods to their original nodes in random order, until no more fit."""
-        state, tables = self._state, self._state.tables
-        home, returned = tables.origin[pods], True
+        state = self._state
+        tables = self._state.tables
+        home = tables.origin[pods]
+        returned = True
         while returned:
             fits = (state.free[home] >= tables.requests[pods]).all(axis=1) & (state.where[pods] != home)
             returned = any([state.send_home(pod) for pod in self._random.permutation(pods[fits]).tolist()])  # noqa: C419  # all of them
@@ -111,7 +116,8 @@ class PodTrials:
 
         The mask's last entry stands for `NOWHERE`.
         """
-        free, tables = self._state.free, self._state.tables
+        free = self._state.free
+        tables = self._state.tables
         near = np.zeros(len(free) + 1, dtype=np.bool_)
         missing = (np.maximum(tables.requests[pod] - free, 0) * tables.scale).sum(axis=1)
         least = np.argpartition(missing, 2 * _NEAR - 1)[: 2 * _NEAR]
@@ -142,7 +148,9 @@ class ComponentTrials:
     """
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
-        self._state, self._rules, self._random = state, rules, rules.random
+        self._state = state
+        self._rules = rules
+        self._random = rules.random
         self._known: dict[int, Insertions] = {}
         self._ends: FittingNodes | None = None
 
@@ -151,7 +159,8 @@ class ComponentTrials:
         plan = self._plan()
         if not len(plan.guests):
             return False
-        most, where = disrupted_weight(self._state), self._state.where
+        most = disrupted_weight(self._state)
+        where = self._state.where
         aim = self._aim(plan) if self._random.random() < _AIMED else None
         chosen = aim[2] if aim else where[self._random.choice(plan.guests, self._random.integers(1, _FEW + 1))]
         piece = self._piece(plan, chosen)
@@ -165,7 +174,8 @@ class ComponentTrials:
 
     def _plan(self) -> _Component:
         """Return the whole plan as one component: all newly placed pods and all moved pods."""
-        where, tables = self._state.where, self._state.tables
+        where = self._state.where
+        tables = self._state.tables
         placed = where >= 0
         guests = np.flatnonzero(placed & ~tables.running)
         moved = np.flatnonzero(placed & tables.running & (where != tables.origin))
@@ -173,7 +183,8 @@ class ComponentTrials:
 
     def _aim(self, plan: _Component) -> tuple[int, int, Ints] | None:
         """Return a pod, a cheaper way to place it, and the nodes whose moves must be undone first."""
-        state, tables = self._state, self._state.tables
+        state = self._state
+        tables = self._state.tables
         pod = int(self._random.choice(plan.guests))
         own = self._piece(plan, state.where[[pod]])
         ways = self._ways(pod)
@@ -187,15 +198,20 @@ class ComponentTrials:
 
     def _piece(self, plan: _Component, nodes: Ints) -> _Component:
         """Return the part of the plan that is connected to these nodes by moves."""
-        state, moved, guests = self._state, plan.moved, plan.guests
-        here, home = state.where[moved], state.tables.origin[moved]
+        state = self._state
+        moved = plan.moved
+        guests = plan.guests
+        here = state.where[moved]
+        home = state.tables.origin[moved]
         reached = np.zeros(len(state.free), dtype=np.bool_)
         reached[nodes] = True
-        links, before = reached[here] | reached[home], -1
+        links = reached[here] | reached[home]
+        before = -1
         while (count := int(links.sum())) != before:
             reached[here[links]] = True
             reached[home[links]] = True
-            links, before = reached[here] | reached[home], count
+            links = reached[here] | reached[home]
+            before = count
         return _Component(reached, guests[reached[state.where[guests]]], moved[links])
 
     def _take_back(self, piece: _Component) -> None:
@@ -244,7 +260,9 @@ class ComponentTrials:
 
     def _search(self, pod: int, budget: int, among: Bools) -> bool:
         """Search the nodes in `among` for a way to place a pod, and cache the result."""
-        state, mark, where = self._state, self._state.mark(), self._state.where.copy()
+        state = self._state
+        mark = self._state.mark()
+        where = self._state.where.copy()
         if budget < 0 or not self._rules.place(state, pod, budget, among):
             return False
         way = insertion_from_changes(state.tables, where, pod, state.changed(mark))
@@ -273,7 +291,8 @@ class ComponentTrials:
         return self._known[kind]
 
     def _found(self, pod: int) -> Insertions:
-        state, mark = self._state, self._state.mark()
+        state = self._state
+        mark = self._state.mark()
         self._take_back(self._plan())
         if self._ends is None:
             self._ends = FittingNodes(state, self._rules.classes, np.flatnonzero(state.where >= 0))
@@ -304,7 +323,8 @@ class _Reworker:
     """Runs trials and undoes those that make the plan worse."""
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
-        self._state, self._rules = state, rules
+        self._state = state
+        self._rules = rules
         self._parts = PodTrials(state, rules)
         self._components = ComponentTrials(state, rules) if len(state.free) > _LARGE else None
         self._key = ordering(rules.options)
@@ -323,7 +343,8 @@ class _Reworker:
         if done and state.changed(mark) and state.holds(mark):
             found = self._key(score(state.tables, state.where))
             if found <= self._held:
-                better, self._held = found < self._held, found
+                better = found < self._held
+                self._held = found
                 return better
         state.undo(mark)
         return False

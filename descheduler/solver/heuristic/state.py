@@ -173,7 +173,8 @@ class WorkingPlan:
 
     def send_home(self, pod: int) -> bool:
         """Return a moved pod to its original node; change nothing if it does not fit there."""
-        mark, home = self.mark(), int(self.tables.origin[pod])
+        mark = self.mark()
+        home = int(self.tables.origin[pod])
         self.move(pod, NOWHERE)
         if self.open_to(pod)[home]:
             self.move(pod, home)
@@ -193,7 +194,9 @@ class WorkingPlan:
         if place >= 0:
             self.free[place] -= request
         self.where[pod] = place
-        home, before, after = self._home[pod], self._stand(pod, old), self._stand(pod, place)
+        home = self._home[pod]
+        before = self._stand(pod, old)
+        after = self._stand(pod, place)
         self._disruptions += (0 <= home != after) - (0 <= home != before)
         for tie in self._ties.get(pod, ()):
             tie.change(pod, before, after)

@@ -39,13 +39,18 @@ class SizeSearch:
     def __init__(
         self, search: IncumbentSearch, limits: DisruptionLimits, state: WorkingPlan, rules: HeuristicContext
     ) -> None:
-        self._search, self._limits, self._state, self._rules = search, limits, state, rules
-        self._tables, self._clock = search.prepared.tables, search.clock
+        self._search = search
+        self._limits = limits
+        self._state = state
+        self._rules = rules
+        self._tables = search.prepared.tables
+        self._clock = search.clock
         self._random = np.random.default_rng(search.options.seed)
 
     def improve(self, until: float) -> None:
         """Optimise each tier that has unplaced pods. The last tier is always optimised, to reduce moves."""
-        tables, clock = self._tables, self._clock
+        tables = self._tables
+        clock = self._clock
         pending = ~tables.running & ~self._rules.hopeless
         tiers = np.unique(tables.tier[pending]).tolist()
         for tier in tiers:
@@ -64,7 +69,8 @@ class SizeSearch:
 
     def _tier(self, cluster: SizedCluster, tier: int, until: float) -> None:
         """Place more pods of a tier, or as many with fewer moves, without losing any of a more important tier."""
-        search, tables = self._search, self._tables
+        search = self._search
+        tables = self._tables
         placed = self._placed(cluster, tier)
         each = min(self._limits.total * int(tables.weight.max(initial=0)) + 1, _MAX_WORTH)
         price = each if search.options.price is None else min(each, search.options.price)
@@ -116,9 +122,13 @@ class SizeSearch:
 
         Before the plan is offered, any pending pods that need at most one move are added to it.
         """
-        search, state, rules = self._search, self._state, self._rules
+        search = self._search
+        state = self._state
+        rules = self._rules
         undo_unneeded_moves(state, over=self._clock.over)
-        found, held, price = score(self._tables, state.where), search.score, search.options.price
+        found = score(self._tables, state.where)
+        held = search.score
+        price = search.options.price
         gained = sum(held.unplaced[: tier + 1]) - sum(found.unplaced[: tier + 1])
         if price is not None and found.weight > held.weight + price * max(gained, 0):
             return False
@@ -176,7 +186,8 @@ def _take_slot(state: WorkingPlan, pod: int, slots: Ints) -> bool:
     This keeps more nodes available for pods with anti-affinity.
     """
     usable = slots * state.open_to(pod)
-    node, mark = int(usable.argmax()), state.mark()
+    node = int(usable.argmax())
+    mark = state.mark()
     if usable[node]:
         state.move(pod, node)
         if state.holds(mark):

@@ -75,7 +75,8 @@ class SizedCluster:
 
     def __init__(self, search: IncumbentSearch, limits: DisruptionLimits, *, pending: Bools, movable: Bools) -> None:
         tables = self.tables = search.prepared.tables
-        self.classes, self.limits = search.prepared.classes, limits
+        self.classes = search.prepared.classes
+        self.limits = limits
         sample, of = distinct_rows(np.column_stack([tables.requests, tables.mask_of]))
         pods = np.bincount(of[pending | movable], minlength=len(sample))
         needed = np.bincount(of[pending | (movable & (search.where != tables.origin))], minlength=len(sample)) > 0
@@ -157,7 +158,9 @@ class PatternPricer:
     """
 
     def __init__(self, cluster: SizedCluster, clock: SolveClock, random: np.random.Generator) -> None:
-        self._cluster, self._clock, self._random = cluster, clock, random
+        self._cluster = cluster
+        self._clock = clock
+        self._random = random
         nodes = np.array([group[0] for group in cluster.groups])
         self._pods = np.array([pod for node in nodes for pod in cluster.residents[node]], dtype=np.int64)
         self._start = np.cumsum([0, *(len(cluster.residents[node]) for node in nodes)])
@@ -170,9 +173,11 @@ class PatternPricer:
         self._leaving = [self._class[level.members] for level in levels]
         self._offsets = np.cumsum([0, *(len(level.group) for level in levels)])
         self._group = np.concatenate([level.group for level in levels])
-        free, node = np.concatenate([level.free for level in levels]), nodes[self._group]
+        free = np.concatenate([level.free for level in levels])
+        node = nodes[self._group]
         first, self._room_of = distinct_rows(np.column_stack([free, cluster.admission[node]]))
-        self._rooms, self._node = np.asfortranarray(free[first]), node[first]
+        self._rooms = np.asfortranarray(free[first])
+        self._node = node[first]
         self._fitting: dict[int, Ints] = {}
         clock.charge(len(free) * 40 * _SECONDS_PER_ROW)
 
@@ -188,7 +193,8 @@ class PatternPricer:
         step = np.arange(len(row)) - (count.cumsum() - count)[row]
         added = first[row] + step
         new = (step == 0) | (self._class[added] != self._class[added - 1])
-        sets, added = sets.take(row[new]), added[new]
+        sets = sets.take(row[new])
+        added = added[new]
         freed = self._cluster.tables.requests[self._pods[added]]
         return _DepartureSets(sets.group, np.column_stack([sets.members, added]), sets.free + freed)
 
@@ -205,7 +211,8 @@ class PatternPricer:
 
         The best sets come closest to making room for a pending pod, while leaving the least room free.
         """
-        cluster, scale = self._cluster, self._cluster.tables.scale
+        cluster = self._cluster
+        scale = self._cluster.tables.scale
         sizes, pods = np.unique(cluster.size_of[cluster.pending], return_counts=True)
         targets = cluster.requests[sizes[np.argsort(-pods, kind="stable")[:_TARGETS]]]
         missing = np.min([shares(np.maximum(asked - sets.free, 0), scale) for asked in targets], axis=0)
@@ -235,7 +242,8 @@ class PatternPricer:
     def _fill(self, price: Reals) -> tuple[Reals, npt.NDArray[np.int32]]:
         """For each free capacity, return the value and the slots of the best of several greedy packings."""
         volume = shares(self._cluster.requests, self._cluster.tables.scale) + _EPSILON
-        best, slots = np.full(len(self._rooms), -1.0), np.zeros((len(self._rooms), len(price)), dtype=np.int32)
+        best = np.full(len(self._rooms), -1.0)
+        slots = np.zeros((len(self._rooms), len(price)), dtype=np.int32)
         for turn in range(_ORDERS):
             # Noise breaks ties, which gives the integer program varied packings. It shrinks in later turns.
             noise = np.exp(self._random.normal(0, 0.5 ** (2 * (turn // 2) + 1), len(price)))
@@ -245,7 +253,8 @@ class PatternPricer:
             for size, rooms, count in steps:
                 worth[rooms] += price[size] * count
             better = worth > best + _EPSILON
-            best[better], slots[better] = worth[better], 0
+            best[better] = worth[better]
+            slots[better] = 0
             for size, rooms, count in steps:
                 slots[rooms[better[rooms]], size] = count[better[rooms]]
             if self._clock.over():
@@ -255,14 +264,16 @@ class PatternPricer:
 
     def _greedy(self, order: Ints) -> Iterator[tuple[int, Ints, Ints]]:
         """Yield each pod size in order, with the free capacities it still fits into and how many pods fit in each."""
-        cluster, free = self._cluster, self._rooms.T.copy()
+        cluster = self._cluster
+        free = self._rooms.T.copy()
         for size in order.tolist():
             if self._clock.over():
                 return
             asked = cluster.requests[size]
             if size not in self._fitting:
                 self._fitting[size] = np.flatnonzero(cluster.eligible[size, self._node] & covers(self._rooms, asked))
-            rooms, resources = self._fitting[size], np.flatnonzero(asked).tolist()
+            rooms = self._fitting[size]
+            resources = np.flatnonzero(asked).tolist()
             for resource in resources:
                 rooms = rooms[free[resource][rooms] >= asked[resource]]
             count = np.full(len(rooms), cluster.supply[size])

@@ -44,7 +44,8 @@ class PatternProgram:
     """
 
     def __init__(self, cluster: SizedCluster, *, worth: Sequence[int], wanted: Sequence[int]) -> None:
-        self._cluster, self._tier = cluster, len(wanted) - 1
+        self._cluster = cluster
+        self._tier = len(wanted) - 1
         self._lp = pywraplp.Solver.CreateSolver("GLOP")
         # Without presolve GLOP continues from its last basis.
         self._lp.SetSolverSpecificParametersAsString(f"use_preprocessing:false max_number_of_iterations:{_PIVOTS}")
@@ -118,7 +119,8 @@ class PatternProgram:
         return None
 
     def _read(self) -> SlotPrices:
-        cluster, response = self._cluster, linear_solver_pb2.MPSolutionResponse()
+        cluster = self._cluster
+        response = linear_solver_pb2.MPSolutionResponse()
         self._lp.FillSolutionResponseProto(response)
         self._amounts, self._losses = np.array(response.variable_value), -np.array(response.reduced_cost)
         self.value = response.objective_value
@@ -147,10 +149,12 @@ class PatternProgram:
         drawn = list(dict.fromkeys(others.tolist()))[:free]
         decided = np.isin(group, [-1, *drawn, *group[self._amounts - whole > _USED]])
         columns = np.flatnonzero((decided & possible) | (whole > 0))
-        builder, loss = ModelBuilder(), Sum()
+        builder = ModelBuilder()
+        loss = Sum()
         rows: dict[_RowKey, Sum] = {}
         for at in columns.tolist():
-            column, fixed = self._columns[at], int(whole[at])
+            column = self._columns[at]
+            fixed = int(whole[at])
             variable = builder.variable(column.most) if decided[at] else builder.variable(fixed, least=fixed)
             loss.add(variable, -column.gain)
             for key, coefficient in column.rows.items():

@@ -50,7 +50,8 @@ def moves_with_siblings(pod: Pod, context: EvictionContext) -> bool:
 
 def keeps_checkpoints(pod: Pod, cluster: Cluster) -> bool:
     """Return whether the annotation is `true` on a pod or, if the pod lacks it, on its Job."""
-    own, job = pod.annotations.get(CHECKPOINTS), job_of(pod, cluster)
+    own = pod.annotations.get(CHECKPOINTS)
+    job = job_of(pod, cluster)
     return bool(job and job.checkpoints) if own is None else own == "true"
 
 
@@ -113,7 +114,8 @@ def _time_to_replace(pod: Pod, failures: int) -> float:
 
 def _failures(pod: Pod, job: JobState, context: EvictionContext) -> int:
     """Count a Job's failed pods, with those that are leaving or chosen to. Its status lags by a second or so."""
-    view, ref = context.view, context.cluster.workload_of.get(pod.uid)
+    view = context.view
+    ref = context.cluster.workload_of.get(pod.uid)
 
     def find_terminating() -> frozenset[str]:
         return frozenset(one.uid for one in view.pods_in(ref) if one.terminating and one.owner == pod.owner)
@@ -130,7 +132,8 @@ def evictions_left(pod: Pod, context: EvictionContext) -> int:
     """Return how many pods like this one its Job may lose in one plan."""
     if (job := job_of(pod, context.cluster)) is None:
         return 0
-    plan, failures = context.policy.plan, _failures(pod, job, context)
+    plan = context.policy.plan
+    failures = _failures(pod, job, context)
     most = min(
         plan.max_disruptions, job.backoff_limit - failures if job.on_eviction is OnEviction.COUNT else job.wanted
     )
@@ -141,7 +144,8 @@ def evictions_left(pod: Pod, context: EvictionContext) -> int:
 
 def with_willing_jobs(context: EvictionContext) -> EvictionContext:
     """Return the context as it would be after every change that the obstacles name."""
-    plan, cluster = context.policy.plan, context.cluster
+    plan = context.policy.plan
+    cluster = context.cluster
     willing = {
         uid: replace(
             one,

@@ -131,7 +131,8 @@ def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Ref
     Unusable means cordoned, not Ready or being removed. Many such nodes indicate an upgrade or outage.
     """
     left_out = len(context.view.left_out)
-    nodes, unusable = len(context.cluster.nodes) - left_out, len(context.view.unusable) - left_out
+    nodes = len(context.cluster.nodes) - left_out
+    unusable = len(context.view.unusable) - left_out
     most = context.policy.eviction.max_unusable_nodes
     if unusable <= most * nodes + 1e-9:
         return None
@@ -167,11 +168,9 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     A new policy reaches each pod at its own time. So all plans, and the moves in a namespace that has just joined
     `enforce`, wait until every live replica has read that list.
     """
-    served, scheduler, policy = (
-        context.controls.schedulers,
-        next_scheduler(candidate.pod, context.cluster),
-        context.policy,
-    )
+    served = context.controls.schedulers
+    scheduler = next_scheduler(candidate.pod, context.cluster)
+    policy = context.policy
     if context.observing or not policy.steering.require_extender:
         return None
     if candidate.pod.namespace and (lag := find_lagging_replica(policy, context.controls, candidate.pod.namespace)):

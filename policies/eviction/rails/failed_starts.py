@@ -90,7 +90,8 @@ def is_overdue(record: EvictionRecord, now: float, times: LandingTimes, snapshot
 
 def has_failed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> bool:
     """Return whether an eviction removed a pod and no new pod of its workload has become steadily Ready."""
-    seen, now = record.verification, view.cluster.now
+    seen = record.verification
+    now = view.cluster.now
     if not _took_a_working_pod(record) or seen.landing is Landing.SCALED_DOWN:
         return False
     wait_is_over = is_overdue(record, now, times, view.cluster) or seen.landing is Landing.MOVED
@@ -124,7 +125,8 @@ def _lacks_a_pod(record: EvictionRecord, view: ClusterIndex) -> bool:
 
 def _has_relapsed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> bool:
     """Return whether the replacement, or a later pod that has had time to start, is not steadily Ready."""
-    now, uid = view.cluster.now, record.verification.replacement_uid
+    now = view.cluster.now
+    uid = record.verification.replacement_uid
     replacement = view.cluster.pods.get(uid or "")
     if replacement is not None and not replacement.ended and not replacement.terminating:
         return not _is_steady(replacement, record, now, times)
@@ -171,7 +173,8 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
 
     A failed surge leaves the old pod running, so it blocks only plain evictions.
     """
-    ref, view = context.ref(candidate), context.view
+    ref = context.ref(candidate)
+    view = context.view
     if not (records := view.workload_records(ref)):
         return None
     times = LandingTimes.of(context.policy)
@@ -223,7 +226,8 @@ def stopped_namespaces(context: EvictionContext) -> dict[str, Refusal]:
 def _outages(
     unstarted: Callable[[EvictionContext], dict[WorkloadRef, float]], context: EvictionContext
 ) -> FailureScope:
-    most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
+    most = context.policy.eviction.max_failed_workloads
+    times = LandingTimes.of(context.policy)
 
     def find() -> FailureScope:
         failed_at = unstarted(context)
@@ -248,7 +252,8 @@ def _stop_of(namespace: str, failure_scope: FailureScope, context: EvictionConte
 
 
 def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespace: str = "") -> Refusal:
-    names, most = ", ".join(map(str, failed[:_NAMED])), context.policy.eviction.max_failed_workloads
+    names = ", ".join(map(str, failed[:_NAMED]))
+    most = context.policy.eviction.max_failed_workloads
     more = f" and {len(failed) - _NAMED} more" if len(failed) > _NAMED else ""
     who = f"namespace {namespace} is" if namespace else "all namespaces are"
     message = (
@@ -320,7 +325,8 @@ def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> Evictio
 
 def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
     """Return the nodes where a replacement from a pod's controller has lately failed, and none has run since."""
-    view, ref = context.view, context.cluster.workload_of.get(pod.uid)
+    view = context.view
+    ref = context.cluster.workload_of.get(pod.uid)
     failed = view.memo(_failed_on_a_node, lambda: _failed_on_a_node(context))
     found = []
     for record in failed.get((pod.namespace, pod.owner.name), ()) if failed and pod.owner else ():
@@ -331,7 +337,8 @@ def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
 
 
 def _failed_on_a_node(context: EvictionContext) -> dict[tuple[str, str], list[EvictionRecord]]:
-    found, times = dict[tuple[str, str], list[EvictionRecord]](), LandingTimes.of(context.policy)
+    found = dict[tuple[str, str], list[EvictionRecord]]()
+    times = LandingTimes.of(context.policy)
     for one in context.view.records.after(context.now - _AVOID_NODE_FOR, among=_may_have_failed):
         failed = one.surge is not None or is_overdue(one, context.now, times, context.cluster)
         if failed and one.verification.node and one.controller:

@@ -46,8 +46,10 @@ class _NewPods(NamedTuple):
 
 def find_outages(failed_at: Mapping[WorkloadRef, float], context: EvictionContext) -> FailureScope:
     """Return what is stopped, given when the failed moves of more than `maxFailedWorkloads` workloads began."""
-    most, timeout = context.policy.eviction.max_failed_workloads, context.policy.eviction.landing_timeout
-    failed, new = sorted(failed_at, key=lambda ref: (-failed_at[ref], ref)), _new_pods(context, besides=failed_at)
+    most = context.policy.eviction.max_failed_workloads
+    timeout = context.policy.eviction.landing_timeout
+    failed = sorted(failed_at, key=lambda ref: (-failed_at[ref], ref))
+    new = _new_pods(context, besides=failed_at)
     stopped: dict[str, Sequence[WorkloadRef]] = {}
     # If other pods have started since a failure, it is specific to its workload. Only later failures count.
     for namespace, own in _by_namespace(failed).items():
@@ -69,7 +71,8 @@ def _shared_since(
     failed: Sequence[WorkloadRef], failed_at: Mapping[WorkloadRef, float], new: _NewPods, *, most: int
 ) -> float | None:
     """Return the latest time since which too many have failed and a second namespace has had trouble, or None."""
-    first, began = failed[0].namespace, failed_at[failed[most]]
+    first = failed[0].namespace
+    began = failed_at[failed[most]]
     started, stuck = new.count_since(began)
     if stuck.total() - stuck[first] > started.total() - started[first]:  # no need to try a move there
         return began
@@ -84,8 +87,10 @@ def _by_namespace(refs: Iterable[WorkloadRef]) -> dict[str, list[WorkloadRef]]:
 
 
 def _new_pods(context: EvictionContext, *, besides: Mapping[WorkloadRef, float]) -> _NewPods:
-    eviction, now = context.policy.eviction, context.now
-    found, since = _NewPods({}, {}), min(besides.values())
+    eviction = context.policy.eviction
+    now = context.now
+    found = _NewPods({}, {})
+    since = min(besides.values())
     for pod in context.cluster.pods.values():
         if pod.created_at < since or pod.bound_at is None or pod.ended or pod.terminating:
             continue

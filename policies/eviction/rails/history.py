@@ -378,7 +378,8 @@ def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusa
     most = context.policy.eviction.rest_after
     if not most:
         return None
-    in_vain, judged_at = 0, 0.0
+    in_vain = 0
+    judged_at = 0.0
     for record in _since_last_help(rule, context, namespace):
         if (benefit := record.verification.benefit) is None:
             continue
@@ -397,7 +398,8 @@ def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusa
 
 def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
     """Yield the evictions of a pod's predecessors, newest first."""
-    seen, uid = set[str](), candidate.pod.uid
+    seen = set[str]()
+    uid = candidate.pod.uid
     while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
         if record.counts:
             yield record

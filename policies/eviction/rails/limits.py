@@ -148,7 +148,8 @@ def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> b
     for one in _records(begun, limit, context):
         if one.rule in _URGENT_PLANS or not context.uses_limits(one):
             continue
-        other, surge = context.policy.urgency_of(one.rule), one.surge
+        other = context.policy.urgency_of(one.rule)
+        surge = one.surge
         evicts = surge is None or surge.phase in {SurgePhase.EVICTING, SurgePhase.DONE}
         if other < urgency and (evicts or not one.is_backup or one.node != begun.node):
             return True
@@ -264,7 +265,8 @@ def _first_exhausted(among: Iterable[Allowance], candidate: Candidate, context: 
 
 def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allowance]:
     """Yield each limit on a candidate. The rail and the solver's budgets both come from here."""
-    policy, section = context.policy, context.policy.own_limits_of(candidate.rule) or context.section
+    policy = context.policy
+    section = context.policy.own_limits_of(candidate.rule) or context.section
     if (settings := policy.rules.get(candidate.rule)) is not None and settings.has_own_limits:
         for limit in (sized_limit(one, candidate, context) for one in tightened(policy.eviction.limits)):
             yield Allowance(limit, context.section, kept=urgent_part(limit.max))
@@ -295,7 +297,8 @@ def urgent_part(most: int) -> int:
 
 def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> int:
     """Return how many places of a shared limit of `most` a candidate leaves to more urgent moves."""
-    policy, urgency = context.policy, context.urgency(candidate)
+    policy = context.policy
+    urgency = context.urgency(candidate)
     # Urgent moves need the extender, and share no limit with clean-ups or moves that have limits of their own.
     apart = policy.own_limits_of(context.purpose or candidate.rule)
     if not policy.needs_steering or apart or candidate.action is Action.CLEAN_UP:

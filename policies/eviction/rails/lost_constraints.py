@@ -20,7 +20,8 @@ def find_lost_constraint(old: Pod, new: Pod) -> str | None:
         return None
     # `matchLabelKeys` puts a pod's own values into its selectors, and detaching takes the hash off.
     own_keys = {*HASH_LABELS, *(key for key, _ in old.labels.items() ^ new.labels.items())}
-    had, has = old.constraints, new.constraints
+    had = old.constraints
+    has = new.constraints
     return next(_lost_of_nodes(had, has), None) or next(_lost_of_pods(had, has, own_keys), None)
 
 

@@ -33,7 +33,8 @@ def _rolling_update(candidate: Candidate, context: EvictionContext) -> Strategy 
 
 def most_at_once(candidate: Candidate, context: EvictionContext) -> int:
     """Return how many pods of a workload may be moving by the candidate's method. For a surge, this may ask the API."""
-    strategy, workload = _rolling_update(candidate, context), context.workload(candidate)
+    strategy = _rolling_update(candidate, context)
+    workload = context.workload(candidate)
     # Only a Deployment's generation proves that no rollout has begun, and a gateway counts the attached pods.
     if strategy is None or workload is None or workload.gateway or not traits_of(workload.ref).native:
         return 1
@@ -60,7 +61,8 @@ def spare_pods(candidate: Candidate, context: EvictionContext) -> int:
 
     That is only for paced moves that have to be surges. For others it is 0.
     """
-    strategy, workload = _rolling_update(candidate, context), context.workload(candidate)
+    strategy = _rolling_update(candidate, context)
+    workload = context.workload(candidate)
     if strategy is None or workload is None or (context.purpose and not context.unheld):
         return 0
     wanted = workload.wanted or 0
@@ -97,7 +99,8 @@ def open_surges(candidate: Candidate, context: EvictionContext) -> Sequence[Evic
 
 def may_join(candidate: Candidate, context: EvictionContext, flying: Sequence[EvictionRecord]) -> bool:
     """Return whether a paced move may begin beside its workload's records in flight and this cycle's victims."""
-    workload, strategy = context.workload(candidate), _rolling_update(candidate, context)
+    workload = context.workload(candidate)
+    strategy = _rolling_update(candidate, context)
     if workload is None or strategy is None:
         return False
     chosen = [one.candidate for one in context.chosen.of_workload(workload.ref) if not context.is_recorded(one)]

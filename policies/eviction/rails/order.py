@@ -132,8 +132,10 @@ def _has_too_few_replicas(candidate: Candidate, context: EvictionContext) -> boo
     return owner is None or (owner.wanted or 0) <= context.policy.eviction.min_ready_replicas
 
 
-_BRIEF, _PACE = RefusalDuration.BRIEF, RefusalDuration.PACE
-_NO_CLEAN_UP, _AT_START = Trait.NOT_FOR_CLEAN_UPS, Trait.ONLY_AT_START
+_BRIEF = RefusalDuration.BRIEF
+_PACE = RefusalDuration.PACE
+_NO_CLEAN_UP = Trait.NOT_FOR_CLEAN_UPS
+_AT_START = Trait.ONLY_AT_START
 _ONLY_MOVES: Final = Trait.NOT_FOR_RESTARTS | _NO_CLEAN_UP
 _AWAITS_RECOVERY: Final = Trait.NOT_FOR_UNREADY_RESTARTS | _NO_CLEAN_UP | _AT_START
 _WAITED_FOR: Final = Trait.SURGE_WAITS | Trait.PLAN_WAITS
@@ -476,7 +478,8 @@ def longest_grace(context: EvictionContext) -> tuple[str, float]:
 
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
-    grace, (setting, most) = candidate.pod.grace_seconds, longest_grace(context)
+    grace = candidate.pod.grace_seconds
+    (setting, most) = longest_grace(context)
     if grace <= most or moves_as_job(candidate.pod, context):
         return None
     message = (

@@ -158,7 +158,8 @@ def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     settings = context.policy.rules.get(candidate.rule)
     if candidate.action is Action.CLEAN_UP and settings and _JOB_KINDS & {*settings.scope.owner_kinds.include}:
         return None
-    ref, owner = context.ref(candidate), candidate.pod.owner
+    ref = context.ref(candidate)
+    owner = candidate.pod.owner
     if not _JOB_KINDS & {ref.kind if ref else "", owner.kind if owner else ""}:
         return None
     pod = candidate.pod
@@ -233,8 +234,10 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 def find_vetoes(candidate: Candidate, context: EvictionContext, *, pod_as: str = "the pod") -> Iterator[Refusal]:
     """Yield a refusal for each annotation that vetoes an eviction: on the pod, then its workload, then its node."""
-    workload, node = context.workload(candidate), context.cluster.nodes.get(candidate.node)
-    pod, started = candidate.pod, candidate.pod.started_at
+    workload = context.workload(candidate)
+    node = context.cluster.nodes.get(candidate.node)
+    pod = candidate.pod
+    started = candidate.pod.started_at
     mandatory = context.policy.eviction.descheduler_annotations.no_eviction_policy == "Mandatory"
     keys = VETO_KEYS if mandatory else _WITHOUT_PREFERENCE
     if pod.annotations:

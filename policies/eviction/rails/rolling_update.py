@@ -91,7 +91,8 @@ def unreleased_volumes(pod: Pod, owner_kind: str, context: EvictionContext) -> I
     """Yield the emptyDirs and host paths that neither an annotation nor another setting marks as disposable."""
     if not pod.node_volumes or pod.annotations.get(SAFE_TO_EVICT) == "true":
         return
-    eviction, named = context.policy.eviction, volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
+    eviction = context.policy.eviction
+    named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
     if eviction.discard_empty_dirs.injected:
         named += injected_empty_dirs(pod, context.cluster)
     for volume in pod.node_volumes:

@@ -46,8 +46,10 @@ def kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, li
 
     The result maps each volume's name to the mount paths that `eviction.discardEmptyDirs` does not match.
     """
-    pod, ref = candidate.pod, context.ref(candidate)
-    discarded, kind = context.policy.eviction.discard_empty_dirs, ref.kind if ref else ""
+    pod = candidate.pod
+    ref = context.ref(candidate)
+    discarded = context.policy.eviction.discard_empty_dirs
+    kind = ref.kind if ref else ""
     unreleased = [*unreleased_volumes(pod, kind, context)]
     if unreleased and is_stateless(pod, context.workload(candidate), context):
         return {}
@@ -89,7 +91,8 @@ def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | No
     `eviction.protectedStorageClasses` does the same for some classes. Otherwise the pod's volumes must be attachable at
     the destination, given zone, node affinity, access mode and CSINode attach limit.
     """
-    pod, eviction = candidate.pod, context.policy.eviction
+    pod = candidate.pod
+    eviction = context.policy.eviction
     if not pod.claims or eviction.descheduler_annotations.release(pod.annotations):
         return None
     if not eviction.evict_pods_with_claims:
@@ -172,7 +175,8 @@ def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refu
     That takes `devices` in `plan.alsoFor`. This covers ResourceClaims and extended resources served by DRA, but not
     those of device plugins.
     """
-    pod, policy = candidate.pod, _context.policy
+    pod = candidate.pod
+    policy = _context.policy
     if not pod.devices:
         return None
     uses = f"uses DRA devices: {', '.join(pod.devices)}"

@@ -44,7 +44,8 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
 
 def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return what keeps a pod from surging that only the API shows. No optional move is worth a replica."""
-    why, optional = context.surge_obstacle(candidate.pod), context.urgency(candidate) is Urgency.OPTIONAL
+    why = context.surge_obstacle(candidate.pod)
+    optional = context.urgency(candidate) is Urgency.OPTIONAL
     return why_replica_is_added(candidate, context) if why is None and optional else why
 
 

@@ -183,7 +183,8 @@ def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
 
 def is_only_busy_with(wave: Sequence[EvictionRecord], workload: Workload, view: ClusterIndex) -> bool:
     """Return whether these open surges explain all of a workload's detached and unavailable pods."""
-    own, began = {one.pod_uid for one in wave}, min(one.surge.started_at for one in wave if one.surge)
+    own = {one.pod_uid for one in wave}
+    began = min(one.surge.started_at for one in wave if one.surge)
     others = (pod for pod in view.pods_in(workload.ref) if not pod.terminating and pod.uid not in own)
     if any(pod.detached or (not pod.ready and pod.created_at < began - CLOCKS_APART) for pod in others):
         return False

@@ -73,7 +73,8 @@ def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | 
     workload = context.workload(candidate)
     if workload is None or not traits_of(workload.ref).ordered:
         return None
-    runs, next_one = candidate.pod.labels.get(_REVISION_LABEL), workload.update_revision
+    runs = candidate.pod.labels.get(_REVISION_LABEL)
+    next_one = workload.update_revision
     if runs is not None and runs == next_one:
         return None
     return Refusal(
@@ -152,7 +153,8 @@ def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | N
     Warm-up usage is not representative, and acting on it can cause eviction loops. To be restarted, an unready pod
     must have been on its node for that long.
     """
-    pod, least = candidate.pod, context.policy.eviction.min_pod_age
+    pod = candidate.pod
+    least = context.policy.eviction.min_pod_age
     stuck = candidate.action is Action.RESTART and not pod.ready
     times = (pod.created_at, pod.bound_at) if stuck else (pod.started_at, pod.ready_since)
     known = [at for at in times if at is not None]
@@ -177,12 +179,14 @@ def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | 
     Bayplan could not steer such a replacement. When `scope.podSelector` is matched, a label that the template lacks
     counts only if all of the workload's pods have it.
     """
-    pod, scope = candidate.pod, context.policy.scope
+    pod = candidate.pod
+    scope = context.policy.scope
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
     if pod.owner is None or template is None:
         return None
     enrolled = scheduler_by_enrolment(pod, context.cluster) is not None  # then the rail `scope` judges the scheduler
-    scheduler, why = pod.scheduler_name if enrolled else replacement_scheduler(pod, template), None
+    scheduler = pod.scheduler_name if enrolled else replacement_scheduler(pod, template)
+    why = None
     steered = not context.policy.serves_every_scheduler(candidate.rule)
     if template.node is not None:
         why = f"sets nodeName, so the replacement can only run on {template.node}"

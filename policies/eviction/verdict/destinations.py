@@ -68,7 +68,9 @@ class _ManyDestinations(Sequence[Destination]):
     """Makes each destination when it is asked for: of thousands, mostly the first few are."""
 
     def __init__(self, nodes: Sequence[Node], headroom: Floats, order: NDArray[np.intp]) -> None:
-        self._nodes, self._headroom, self._order = nodes, headroom, order
+        self._nodes = nodes
+        self._headroom = headroom
+        self._order = order
 
     def __len__(self) -> int:
         return len(self._order)
@@ -147,7 +149,8 @@ def search_destinations(
 
     If no destination is found, the search is repeated as if the placeholder pods had been preempted.
     """
-    found, pod = _search(candidate, forecast, forecast.occupancy, only=only), candidate.pod
+    found = _search(candidate, forecast, forecast.occupancy, only=only)
+    pod = candidate.pod
     if found.ranked or not pod.preempts or not forecast.placeholders:
         return found
     highest = max(each.priority for each in forecast.placeholders)
@@ -167,7 +170,8 @@ def _search(
         beside = run_predicates(beside_original(replacement), occupancy, among=can_take.open)
         can_take.open = beside.open
         can_take.reasons.update({f"{why} while the old pod runs": count for why, count in beside.reasons.items()})
-    useful, intent = RemainingNodes.over(can_take.open), intent_of(candidate, forecast.context.policy)
+    useful = RemainingNodes.over(can_take.open)
+    intent = intent_of(candidate, forecast.context.policy)
     gains = None if intent.for_load else _keep_gainful(candidate, forecast, useful)
     for rejected in _unsuitable(candidate, intent, forecast):
         useful.close(rejected.rows, rejected.reason)
@@ -206,7 +210,8 @@ def _keep_gainful(candidate: Candidate, forecast: ClusterForecast, useful: Remai
 
 
 def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    everywhere, source = ~forecast.occupancy.rows.named(()), forecast.standing_of(candidate.node)
+    everywhere = ~forecast.occupancy.rows.named(())
+    source = forecast.standing_of(candidate.node)
     if intent.for_load and source is None:
         yield RejectedNodes("source not fully measured", everywhere)
     if intent.yields_to_relief and source is not None and _awaits_relief(candidate.node, source, forecast):
@@ -231,10 +236,12 @@ def _keep_with_headroom(
 
     Return each node's headroom with the pod.
     """
-    policy, buoyancy = forecast.context.policy, forecast.context.policy.buoyancy
+    policy = forecast.context.policy
+    buoyancy = forecast.context.policy.buoyancy
     if not useful.open.any():
         return np.full(len(useful.open), np.nan)
-    keep, headroom = buoyancy.filter_below, forecast.headroom_with(candidate)
+    keep = buoyancy.filter_below
+    headroom = forecast.headroom_with(candidate)
     lacking = lacks_headroom(forecast.scores, forecast.load_of(candidate), policy)
     if intent.may_congest:
         source = forecast.standing_of(candidate.node)
@@ -242,7 +249,8 @@ def _keep_with_headroom(
             headroom, min(buoyancy.deschedule_below, 1.0 - max(source.scores.values()) if source else 1.0)
         )
     if buoyancy.include_slack == "filter":
-        headroom, lacking = np.minimum(headroom, forecast.slack), lacking | below(forecast.slack, keep)
+        headroom = np.minimum(headroom, forecast.slack)
+        lacking = lacking | below(forecast.slack, keep)
     useful.close(lacking | forecast.congested, f"less than {format_share(keep)} headroom left")
     if intent.for_load and useful.open.any():
         moves = forecast.moves(candidate)
@@ -261,7 +269,8 @@ def _costs(
 
     A reservation overrides kube-scheduler, so it must weigh what kube-scheduler would. An optional move's gain does.
     """
-    context, occupancy = forecast.context, forecast.occupancy
+    context = forecast.context
+    occupancy = forecast.occupancy
     yield below(headroom, context.policy.buoyancy.filter_below)
     if context.tolerances.services:
         if _may_slow(candidate, intent, forecast):
@@ -337,7 +346,8 @@ def promising_destinations(
     An earlier move is ignored once it is older than `eviction.coolDown.max`, as the load will have changed by then. It
     is also ignored if its record does not list the destinations considered; only the cool-down then delays a retry.
     """
-    now, longest = context.now, context.policy.eviction.cool_down.max
+    now = context.now
+    longest = context.policy.eviction.cool_down.max
     vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
     needs_new_destination = context.policy.eviction.destination != "off" and not candidate.is_second_try
     if not vain or not needs_new_destination or _reshaped(candidate, vain[0]):
@@ -388,7 +398,8 @@ def _was_in_vain(record: EvictionRecord) -> bool:
 
 def _reshaped(candidate: Candidate, last: EvictionRecord) -> bool:
     """Return whether the pod's requests or controller differ from those of the pod evicted last."""
-    owner, before = candidate.pod.owner, last.controller
+    owner = candidate.pod.owner
+    before = last.controller
     another = owner is not None and before is not None and (owner.kind, owner.name) != (before.kind, before.name)
     return another or last.requests != {**candidate.pod.requests.amounts}
 
@@ -408,7 +419,8 @@ def _best_headroom(vain: Sequence[EvictionRecord]) -> float:
 
 
 def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
-    last, known = vain[0], dict.fromkeys(node for record in vain for node in record.alternatives)
+    last = vain[0]
+    known = dict.fromkeys(node for record in vain for node in record.alternatives)
     names = ", ".join([*known][:_NAMED]) + (f" and {len(known) - _NAMED} more" if len(known) > _NAMED else "")
     came = (
         "came back" if last.verification.landing is Landing.RETURNED else f"fared no better on {last.verification.node}"

@@ -96,7 +96,9 @@ def check_move(
 
     `shift` is how the destination's scores change before the pod arrives, and `freed` the load that leaves after that.
     """
-    candidate, node, policy = victim.candidate, victim.destination or "", forecast.context.policy
+    candidate = victim.candidate
+    node = victim.destination or ""
+    policy = forecast.context.policy
     if (row := forecast.occupancy.rows.row.get(node)) is None:
         return Refusal(NO_DESTINATION, f"{node}, the target of {candidate.pod}, is gone", Scope.NODE)
     if (why := why_closed(candidate.pod, node, intent, forecast)) is not None:
@@ -122,13 +124,16 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
 
 def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse to replace a working pod if kube-scheduler chooses the node, and may choose one where it cannot run."""
-    candidate, context, policy = victim.candidate, forecast.context, forecast.context.policy
+    candidate = victim.candidate
+    context = forecast.context
+    policy = forecast.context.policy
     if not (context.view.has_mixed_platforms and candidate.pod.ready) or policy.eviction.destination == "off":
         return None
     others = [*closed_nodes(candidate.pod, _ONLY_PLATFORM, forecast)]
     if not any(one.rows.any() for one in others) or _is_sent_to_destination(victim, forecast):
         return None
-    scores, rows = predict_scores(candidate, forecast), forecast.occupancy.rows
+    scores = predict_scores(candidate, forecast)
+    rows = forecast.occupancy.rows
     by_extender = context.is_steered(candidate.pod) and not policy.steers_by_webhook
     if by_extender and policy.steering.avoid_source:
         scores = np.where(rows.named(context.view.left_out), -1, scores)
@@ -141,14 +146,16 @@ def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None
 
 
 def _is_sent_to_destination(victim: Victim, forecast: ClusterForecast) -> bool:
-    candidate, context = victim.candidate, forecast.context
+    candidate = victim.candidate
+    context = forecast.context
     reserves = context.policy.steering.reserve_destination and intent_of(candidate, context.policy).reserves
     steered = (candidate.needs_extender or context.is_steered(candidate.pod)) and not candidate.unsteered
     return reserves and steered and victim.destination is not None and check_steering(victim, forecast) is None
 
 
 def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
-    candidate, context = victim.candidate, forecast.context
+    candidate = victim.candidate
+    context = forecast.context
     if context.policy.eviction.destination == "off" and not candidate.surge:
         return None
     if victim.destination is None and _waits_for_new_node(candidate, context):
@@ -206,10 +213,12 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     if found.preempts_up_to is not None:
         reason = f"{candidate.reason}; its replacement will preempt a placeholder"
         candidate = replace(candidate, reason=reason).noting(preempts_up_to=found.preempts_up_to)
-    kept, alternatives = nodes_with_kept_room(candidate.pod, forecast), found.ranked
+    kept = nodes_with_kept_room(candidate.pod, forecast)
+    alternatives = found.ranked
     if ranked and all(each.node in kept for each in ranked):
         # The extender grants any of these.
-        candidate, alternatives = candidate.noting(takes_kept_room=True), ranked
+        candidate = candidate.noting(takes_kept_room=True)
+        alternatives = ranked
     names = tuple(each.node for each in alternatives[:MAX_ALTERNATIVES])
     victim = Victim(candidate=candidate, destination=None, alternatives=names)
     return _with_best_reachable(victim, ranked, forecast) if ranked else victim
@@ -251,7 +260,8 @@ def _beside_plan(
 
 def _check_own_node(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
     """Refuse if the candidate's node could not take the replacement, even once the pod is gone."""
-    replacement, vacated = forecast.replacements.of(candidate.pod), forecast.occupancy.vacated_by([candidate.pod])
+    replacement = forecast.replacements.of(candidate.pod)
+    vacated = forecast.occupancy.vacated_by([candidate.pod])
     why = why_infeasible(replacement, candidate.node, vacated)
     return None if why is None else Refusal(NO_DESTINATION, f"its own node cannot take the replacement: {why.message}")
 

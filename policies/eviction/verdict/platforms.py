@@ -30,7 +30,9 @@ def other_platforms(names: Iterable[str], nodes: Mapping[str, Node], *, checked:
 
 
 def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
-    cluster, owner, names = view.cluster, pod.owner, list[str | None]()
+    cluster = view.cluster
+    owner = pod.owner
+    names = list[str | None]()
     if owner is not None and (ref := cluster.workload_of.get(pod.uid)) is not None:
         # Another revision may have another image.
         names += (one.node for one in view.pods_in(ref) if one.owner == owner and _runs_well(one, cluster.now))

@@ -37,7 +37,8 @@ def _cured_by(candidate: Candidate, forecast: ClusterForecast) -> int:
     source = forecast.occupancy.rows.row.get(candidate.node)
     if source is None or not forecast.context.policy.protects_services or candidate.gain is None:
         return 0
-    residents, use = residents_of(forecast), expected_cpu_use(forecast)[source]
+    residents = residents_of(forecast)
+    use = expected_cpu_use(forecast)[source]
     over = np.flatnonzero((residents.rows == source) & (residents.limits < use + MARGIN))
     relieved = residents.limits[over] > use - candidate.scores.get(CPU, 0.0)
     return int(np.count_nonzero(relieved | (residents.uids[over] == candidate.pod.uid)))
@@ -49,7 +50,8 @@ def check_tolerated(
     """Judge one node for a plan or a swap. `shift` and `freed` are CPU use, as in `check_move`."""
     if (added := forecast.load_of(candidate).get(CPU)) is None:
         return None
-    residents, row = residents_of(forecast), forecast.occupancy.rows.row[node]
+    residents = residents_of(forecast)
+    row = forecast.occupancy.rows.row[node]
     after = expected_cpu_use(forecast) + shift + added - freed
     hurt = [*residents.workloads[_hurt_residents(after, added - freed, intent, forecast) & (residents.rows == row)]]
     if after[row] > _own_limit(candidate, forecast):

@@ -49,7 +49,8 @@ class DeviceCounter:
     def __init__(self) -> None:
         self._supply: tuple[object, DeviceSupply] | None = None
         self._counts: tuple[tuple[object, ...], Mapping[str, _Count], Mapping[str, _Count]] | None = None
-        self._pods, self._nodes = _Overlay[Pod](), _Overlay[Node]()
+        self._pods = _Overlay[Pod]()
+        self._nodes = _Overlay[Node]()
 
     def add_to(self, cluster: Cluster, objects: DeviceObjects) -> Cluster:
         """Return the cluster with its devices counted, or as it is if no pod asks for any."""
@@ -60,7 +61,8 @@ class DeviceCounter:
             return cluster
         templates = [cluster.templates.get(pod.owner.uid) if pod.owner else None for pod in pods]
         inputs = (cluster.nodes, objects.classes, objects.slices, objects.taints, objects.claims, objects.templates)
-        state, known = (*inputs, *pods, *templates, *_stuck_claims(objects, cluster.now)), self._counts
+        state = (*inputs, *pods, *templates, *_stuck_claims(objects, cluster.now))
+        known = self._counts
         if known is None or len(known[0]) != len(state) or not all(map(is_, known[0], state)):
             demands = {
                 pod.uid: read_demand(pod, objects, template=template, extended=extended)
@@ -75,7 +77,8 @@ class DeviceCounter:
 
     def _supply_for(self, objects: DeviceObjects, demands: Iterable[DeviceDemand]) -> DeviceSupply:
         selections = {selection for demand in demands for selection, _ in demand.requests}
-        state, known = (selections, objects.classes, objects.slices, objects.taints), self._supply
+        state = (selections, objects.classes, objects.slices, objects.taints)
+        known = self._supply
         if known is None or known[0] != state:
             known = self._supply = state, DeviceSupply(objects, selections)
         return known[1]
@@ -122,7 +125,9 @@ class _Tally:
     """Counts the pods of one snapshot, and then its nodes."""
 
     def __init__(self, cluster: Cluster, supply: DeviceSupply, extended: Mapping[str, Selection]) -> None:
-        self._cluster, self._supply, self._extended = cluster, supply, extended
+        self._cluster = cluster
+        self._supply = supply
+        self._extended = extended
         self._further: dict[str, Mapping[str, int]] = {}  # the resources that only say where a pod may go, by node
         self._requests: dict[object, Resources] = {}
 
@@ -162,11 +167,13 @@ class _Tally:
 
     def _why_not_as_asked(self, node: str, demand: DeviceDemand, requests: Resources) -> str | None:
         """Return why a running pod would not free exactly what its replacement takes."""
-        supply, held = self._supply, demand.held
+        supply = self._supply
+        held = demand.held
         for device in held or ():
             if device in supply.unusable:
                 return f"its device {device.name} has {supply.unusable[device]}"
-        places, wanted = [*map(supply.places.get, held or ())], 0
+        places = [*map(supply.places.get, held or ())]
+        wanted = 0
         for name, amount in requests.amounts.items():
             if name not in self._further:
                 wanted += amount
@@ -182,7 +189,8 @@ class _Tally:
     def count_nodes(
         self, objects: DeviceObjects, demands: Mapping[str, DeviceDemand], counts: Mapping[str, _Count]
     ) -> dict[str, Resources]:
-        supply, pods = self._supply, self._cluster.pods
+        supply = self._supply
+        pods = self._cluster.pods
         uncounted = {uid for uid, count in counts.items() if isinstance(count, str)}
         # Any other claim is in its pod's requests, or is about to follow a pod that has ended.
         staying = [one for one in objects.claims.values() if not one.owner or one.owner in uncounted]

@@ -91,10 +91,12 @@ def _version(text: str) -> bytes:
 
 
 def _compare(first: bytes, second: bytes) -> int:
-    (kind, *mine), (other, *theirs) = first.decode().split(), second.decode().split()
+    (kind, *mine) = first.decode().split()
+    (other, *theirs) = second.decode().split()
     if kind != other:
         raise ValueError(f"expected a {kind}, got a {other}")
-    left, right = [*map(Fraction, mine)], [*map(Fraction, theirs)]
+    left = [*map(Fraction, mine)]
+    right = [*map(Fraction, theirs)]
     return (left > right) - (left < right)
 
 
@@ -106,7 +108,9 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
     except ImportError as error:
         raise UncountableError("selectors need the package cel-expr-python; install bayplan[optimiser]") from error
     kinds = cel.Type
-    text, one, pair = [kinds.STRING], [kinds.BYTES], [kinds.BYTES, kinds.BYTES]
+    text = [kinds.STRING]
+    one = [kinds.BYTES]
+    pair = [kinds.BYTES, kinds.BYTES]
     functions: dict[str, tuple[Any, list[Any], Callable[..., object]]] = {
         "quantity": (kinds.BYTES, text, _quantity),
         "semver": (kinds.BYTES, text, _version),

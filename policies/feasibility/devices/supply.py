@@ -114,7 +114,9 @@ def _overlapping(
     """Group the selections that share devices, directly or through others, with all their devices."""
     groups: list[tuple[list[Selection], dict[DeviceId, str]]] = []
     for selection, own in found.items():
-        members, devices, apart = [selection], dict(own), []
+        members = [selection]
+        devices = dict(own)
+        apart = []
         for others, theirs in groups:
             if theirs.keys().isdisjoint(own):
                 apart.append((others, theirs))

@@ -68,7 +68,8 @@ def _alone(pods: Sequence[Pod], occupancy: Occupancy) -> Iterator[tuple[Pod, str
 
 
 def _are_changing(terms: Sequence[PodTerm], partners: Sequence[Pod], occupancy: Occupancy) -> bool:
-    cluster, view = occupancy.cluster, occupancy.view
+    cluster = occupancy.cluster
+    view = occupancy.view
     refs = {cluster.workload_of.get(partner.uid) for partner in partners}
     if any(cluster.workloads[ref].rollout is not None for ref in refs if ref and ref in cluster.workloads):
         return True

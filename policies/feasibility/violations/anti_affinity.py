@@ -27,7 +27,8 @@ class _Conflict:
 
     def moves(self) -> int:
         """Return the fewest moves that end the conflict. Only one side can stay, or one pod that is on both."""
-        owners, matched = self.owners.keys(), self.matched.keys()
+        owners = self.owners.keys()
+        matched = self.matched.keys()
         return len(owners | matched) - max(len(owners - matched), len(matched - owners), 1)
 
     def describe(self, pod: Pod) -> str:
@@ -51,7 +52,8 @@ class AntiAffinityCheck(EnforcedByScheduler):
         the term goes before one that is only matched by it.
         """
         conflicts = [one for term, pods in _terms(occupancy).items() for one in _conflicts(term, pods, occupancy)]
-        ended, owners = Counter[str](), {uid for conflict in conflicts for uid in conflict.owners}
+        ended = Counter[str]()
+        owners = {uid for conflict in conflicts for uid in conflict.owners}
         for conflict in conflicts:
             for side, others in ((conflict.owners, conflict.matched), (conflict.matched, conflict.owners)):
                 ended.update({uid: len(others) - (uid in others) for uid in side})

@@ -79,7 +79,8 @@ def broken_groups(
     One that has passed is not tested again until a node changes, or the placement of its pods or of those that its
     terms may match. `is_broken` must depend on nothing else.
     """
-    view, cluster = occupancy.view, occupancy.cluster
+    view = occupancy.view
+    cluster = occupancy.cluster
     shared = occupancy.rows.memo((broken_groups, frozenset(view.left_out)), object)
     for group in view.by_constraints.groups.values():
         if not (terms := terms_of(group.example)):

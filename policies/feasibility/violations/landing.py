@@ -67,7 +67,8 @@ def _with_room(pod: Pod, occupancy: Occupancy) -> Mask:
 
 def _near_partners(replacement: Pod, occupancy: Occupancy) -> Mask:
     """Return the nodes that pass required affinity, for which kube-scheduler counts terminating pods too."""
-    terms, near = replacement.constraints.affinity, ~occupancy.rows.named(())
+    terms = replacement.constraints.affinity
+    near = ~occupancy.rows.named(())
     # A StatefulSet reuses the name, so it makes the replacement only once the pod is gone.
     waits = traits_of(replacement.owner).ordered
     partners = partners_of(terms, occupancy) if terms else ()

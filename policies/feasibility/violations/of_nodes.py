@@ -30,7 +30,8 @@ class _NodeCheck(EnforcedByScheduler, ABC):
 
         Static pods are never scheduled, so no node is wrong for them.
         """
-        view, now = occupancy.view, occupancy.cluster.now
+        view = occupancy.view
+        now = occupancy.cluster.now
         found = [
             (pod, reason)
             for node in self._suspects(occupancy)

@@ -81,14 +81,17 @@ class _Skew:
 
         The sequence moves pods from the fullest domain that has one of `pods` to the emptiest domain.
         """
-        counts, supply = self.as_array(), np.zeros(self.domains.size, np.int64)
+        counts = self.as_array()
+        supply = np.zeros(self.domains.size, np.int64)
         np.add.at(supply, [self.domain_of[pod.uid] for pod in pods if pod.uid in self.domain_of], 1)
-        moves, level = 0, np.inf
+        moves = 0
+        level = np.inf
         while supply.any():
             fullest = np.argmax(np.where(supply > 0, counts, -1))
             if counts[fullest] - self._least(counts) <= self.constraint.max_skew:
                 break
-            moves, level = moves + 1, counts[fullest]
+            moves = moves + 1
+            level = counts[fullest]
             supply[fullest] -= 1
             counts[fullest] -= 1
             if self.enough_domains:  # otherwise the pod may need a domain that does not exist yet
@@ -105,13 +108,15 @@ class _Skew:
             counts[self.domain_of[pod.uid]] -= 1
         raises = np.full(self.domains.size + 1, self._excess(counts) > before)  # the last is for nodes in no domain
         for count in np.unique(counts) if counts_replacement else ():
-            alike, after = np.flatnonzero(counts == count), counts.copy()
+            alike = np.flatnonzero(counts == count)
+            after = counts.copy()
             after[alike[0]] += 1
             raises[alike] = self._excess(after) > before
         return raises[self.domains.codes]
 
     def describe(self, pod: Pod, occupancy: Occupancy) -> str:
-        constraint, count = self.constraint, self.above_least(pod) + self.least
+        constraint = self.constraint
+        count = self.above_least(pod) + self.least
         key = constraint.topology_key
         against = (
             f"the emptiest domain has {self.least}"
@@ -164,7 +169,8 @@ def _violation(group: Sequence[Pod], occupancy: Occupancy) -> Violation | None:
         return None
     reasons = {pod.uid: why for pod in outside if is_movable(pod, occupancy) and (why := _missing_key(pod, occupancy))}
     movable = [pod for pod in group if is_movable(pod, occupancy)]
-    mended, moves = Counter(reasons.keys()), len(reasons)
+    mended = Counter(reasons.keys())
+    moves = len(reasons)
     for skew in exceeded:
         donors, needed = skew.donors(movable)
         mended.update(pod.uid for pod in donors)

@@ -81,7 +81,8 @@ def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None
     """
     cluster = context.cluster
     outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
-    state, names = end_state(plan, cluster), set(map(str, outstanding))
+    state = end_state(plan, cluster)
+    names = set(map(str, outstanding))
     replacements = [pod for pod in state.coming if str(pod) not in names]
     if {pod.node for pod in replacements} & {entry.source for entry in outstanding}:
         return None

@@ -88,7 +88,8 @@ class SwapPods(PlanPurpose):
         """Spare the partner once the pod that it makes way for has found room on a third node."""
         if (swap := self._swaps.get(plan.entries[0].uid)) is None:
             return None
-        partner, counted = cluster.pods.get(swap.partner.pod.uid), tallies(plan, cluster)
+        partner = cluster.pods.get(swap.partner.pod.uid)
+        counted = tallies(plan, cluster)
         own = (
             counted.get(one.controller) for one in plan.entries if one.uid == swap.leaving.pod.uid and one.controller
         )
@@ -101,7 +102,8 @@ class SwapPods(PlanPurpose):
             return "the measurements behind the swap are not known"
         if (age := context.now - self._found_at) > context.policy.signals.stale_after:
             return f"the measurements behind the swap are {format_duration(age)} old"
-        hot, cool = swap.leaving.node, swap.partner.node
+        hot = swap.leaving.node
+        cool = swap.partner.node
         if not self._measured_pods[hot] <= _running(hot, context):
             return f"a pod has left {hot} since it was measured"
         if not _running(cool, context) <= self._measured_pods[cool]:

@@ -49,7 +49,8 @@ class MendViolations(PlanPurpose):
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Give a misplaced pod's step the name of its rule, whose scope, limits and windows then apply."""
-        candidate, misplaced = super().candidate(step, pod), self.misplaced.get(step.uid)
+        candidate = super().candidate(step, pod)
+        misplaced = self.misplaced.get(step.uid)
         return candidate if misplaced is None else replace(candidate, rule=misplaced.candidate.rule)
 
     def check_solution(self, plan: Plan, context: EvictionContext) -> Refusal | None:
@@ -76,7 +77,8 @@ class MendViolations(PlanPurpose):
         Once a misplaced pod has left, the plan goes on: that pod may need the room, or another may have to follow it.
         The same holds while any evicted pod waits for a node that the remaining moves clear.
         """
-        cluster, occupancy = context.cluster, context.new_occupancy()
+        cluster = context.cluster
+        occupancy = context.new_occupancy()
         outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
         sources = {entry.source for entry in outstanding}
         for entry in plan.entries:

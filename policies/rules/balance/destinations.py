@@ -45,7 +45,8 @@ def may_propose(pod: Pod, given: RuleInput) -> bool:
     """
     if not is_evictable_kind(pod) or not is_movable(pod, given.occupancy) or pod.node in given.occupancy.view.closed:
         return False
-    policy, scheduler = given.policy, next_scheduler(pod, given.cluster)
+    policy = given.policy
+    scheduler = next_scheduler(pod, given.cluster)
     known = scheduler in (DEFAULT_SCHEDULER, SECOND_SCHEDULER, *policy.scope.scheduler_names)
     return (known or any(one.scheduler_name == scheduler for one in policy.scheduler.profiles)) and given.covers(pod)
 
@@ -98,7 +99,8 @@ def _worse_for(aim: Aim, candidate: Candidate, forecast: ClusterForecast) -> Rej
 
 
 def _harmful(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    pod, occupancy = candidate.pod, forecast.occupancy
+    pod = candidate.pod
+    occupancy = forecast.occupancy
     replacement = forecast.replacements.of(pod)
     yield RejectedNodes("without room unless a pod is preempted", ~preferences.with_room(replacement, occupancy))
     yield from nodes_that_break_affinity(pod, replacement, occupancy)
@@ -109,7 +111,8 @@ def _harmful(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Reject
 
 def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse a move unless the extender will steer it, or kube-scheduler would choose a useful node by itself."""
-    candidate, rows = victim.candidate, forecast.occupancy.rows
+    candidate = victim.candidate
+    rows = forecast.occupancy.rows
     if victim.destination is None:  # `eviction.destination: off` does not apply
         return search_destinations(candidate, forecast).refusal()
     if forecast.context.is_reserved(candidate.pod):
@@ -165,11 +168,10 @@ def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Float
 
 def worse_to_scheduler(candidate: Candidate, forecast: ClusterForecast) -> RejectedNodes:
     """Return the nodes that kube-scheduler would not score above the pod's own, if the pod were scheduled anew."""
-    placing, occupancy = replacement_to_place(candidate.pod, forecast), forecast.occupancy
-    possible, source = (
-        possible_nodes(candidate.pod, placing.pod, occupancy, surge=False),
-        occupancy.row_of(candidate.pod),
-    )
+    placing = replacement_to_place(candidate.pod, forecast)
+    occupancy = forecast.occupancy
+    possible = possible_nodes(candidate.pod, placing.pod, occupancy, surge=False)
+    source = occupancy.row_of(candidate.pod)
     possible[source] = True
     scores = score_nodes(placing, occupancy, possible)
     return RejectedNodes("no better in kube-scheduler's scores", scores <= scores[source])

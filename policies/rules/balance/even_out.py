@@ -147,7 +147,9 @@ def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes
 
 def _unwanted(pod: Pod, skew: ReplicaSkew, given: RuleInput) -> Iterator[RejectedNodes]:
     """Yield the nodes that a pod has good reason to avoid, so that there is nothing to report."""
-    view, occupancy, replacement = given.context.view, given.occupancy, given.context.replacements.of(pod)
+    view = given.context.view
+    occupancy = given.occupancy
+    replacement = given.context.replacements.of(pod)
     if given.analysis is not None and (own := given.analysis.contention.headroom_of(pod.node or "")) is not None:
         seen = given.analysis.contention
         places = view.memo((_unwanted, id(seen)), lambda: (seen, occupancy.rows.places_in(seen.saturation.row)))[1]
@@ -205,7 +207,8 @@ def _has_open_wave(candidate: Candidate, context: EvictionContext) -> bool:
 
 
 def _pile_of(candidate: Candidate, forecast: ClusterForecast) -> ReplicaSkew | None:
-    context, workload = forecast.context, forecast.context.workload(candidate)
+    context = forecast.context
+    workload = forecast.context.workload(candidate)
     if workload is None:
         return None
     return forecast.memo(

@@ -26,7 +26,8 @@ _REST_AFTER_LOSS: Final = 6 * _REST  # arbitrary: a node that keeps failing is f
 
 def nodes_kept_empty(pod: Pod, context: EvictionContext, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Yield the nodes that take none of a workload's pods, however few they have."""
-    rows, view = occupancy.rows, context.view
+    rows = occupancy.rows
+    view = context.view
     yield from view.memo(
         (_for_all, id(context.policy), context.observing),
         lambda: [RejectedNodes(why, rows.named(names)) for why, names in _for_all(context).items()],
@@ -57,7 +58,8 @@ def nodes_passed_over_again(skew: ReplicaSkew, source: str, context: EvictionCon
 
 
 def _for_all(context: EvictionContext) -> Mapping[str, frozenset[str]]:
-    nodes, rules = context.cluster.nodes, context.policy.rules
+    nodes = context.cluster.nodes
+    rules = context.policy.rules
     grouped, grown_at = derive(nodes, _in_groups)
     by_rule = context.view.records_by_rule
     planned = (record for rule in by_rule if rule not in rules for record in by_rule[rule] if record.counts)
@@ -90,7 +92,8 @@ def _in_groups(nodes: Mapping[str, Node]) -> tuple[frozenset[str], float]:
 
 def _was_lost(record: EvictionRecord, pod: Pod, context: EvictionContext) -> bool:
     """Return whether the replacement of a recent move is gone, other than by a rollout."""
-    uid, controller = record.verification.replacement_uid, record.controller
+    uid = record.verification.replacement_uid
+    controller = record.controller
     if uid is None or not record.counts or record.surging or context.now >= record.at + _REST_AFTER_LOSS:
         return False
     return uid not in context.cluster.pods and bool(controller and pod.owner and controller.name == pod.owner.name)

@@ -54,7 +54,8 @@ class _Levels:
         if settings.use_deviation_thresholds:
             # Weighted by capacity, unlike a mean of the nodes' shares, which would change with every move.
             average = (requested[:, usable].sum(axis=1) / np.maximum(allocatable[:, usable].sum(axis=1), 1))[:, None]
-            low, high = np.maximum(average - low, 0.0), np.minimum(average + high, 1.0)
+            low = np.maximum(average - low, 0.0)
+            high = np.minimum(average + high, 1.0)
         target = np.floor(high * allocatable + _ROUNDING).astype(np.int64)
         return _Levels(
             resources=names,
@@ -81,10 +82,12 @@ class _Levels:
 
     def is_needed(self, candidate: Candidate, forecast: ClusterForecast) -> bool:
         """Return whether the pod requests a resource that is still above its target after the other moves."""
-        occupancy, pod = forecast.occupancy, candidate.pod
+        occupancy = forecast.occupancy
+        pod = candidate.pod
         if candidate.node not in forecast.giving and not forecast.departing:
             return True  # nothing leaves the node, so the proposal stands
-        staying, row = [*filter(forecast.stays, occupancy.on(candidate.node))], occupancy.row_of(pod)
+        staying = [*filter(forecast.stays, occupancy.on(candidate.node))]
+        row = occupancy.row_of(pod)
         return any(
             pod.requests[name] and sum(one.requests[name] for one in staying) > self.target[at, row]
             for at, name in enumerate(self.resources)
@@ -114,7 +117,8 @@ def _propose(settings: LowNodeUtilizationRule, given: RuleInput) -> Iterator[Pro
     underused = int(np.count_nonzero(levels.underused))
     if underused <= settings.number_of_nodes:
         return
-    rows, known = np.flatnonzero(levels.overused), dict[object, bool]()
+    rows = np.flatnonzero(levels.overused)
+    known = dict[object, bool]()
     excess = ((levels.requested - levels.target) / np.maximum(levels.allocatable, 1)).max(axis=0)
 
     def has_taker(pod: Pod) -> bool:
@@ -150,9 +154,11 @@ def _moves_off(row: int, pods: Sequence[Pod], levels: _Levels, given: RuleInput)
     """
     if not pods:
         return
-    node, whole = given.occupancy.rows.nodes[row].name, np.maximum(levels.allocatable[:, row], 1)
+    node = given.occupancy.rows.nodes[row].name
+    whole = np.maximum(levels.allocatable[:, row], 1)
     excess = (levels.requested - levels.target)[:, row]
-    reason, gain = f"pods on {node} request {levels.describe(row)}", gain_in_evenness(levels.useless, levels.is_needed)
+    reason = f"pods on {node} request {levels.describe(row)}"
+    gain = gain_in_evenness(levels.useless, levels.is_needed)
     sizes = np.array([[pod.requests[name] for name in levels.resources] for pod in pods])
     shares = (sizes / whole).sum(axis=1).tolist()
     ties = [(pod.priority, move_cost(pod, given.policy), shares[at], pod.name) for at, pod in enumerate(pods)]

@@ -46,10 +46,12 @@ def maybe_piled(
 
     The order changes at each turn. Until then it holds whatever other heaps do, so that the first outlast their wait.
     """
-    cluster, counts = context.cluster, count_heaps(context.cluster)
+    cluster = context.cluster
+    counts = count_heaps(context.cluster)
     if not counts.heaps:
         return
-    residents, largest = _residents(context, occupancy), dict[str, tuple[int, int, str]]()
+    residents = _residents(context, occupancy)
+    largest = dict[str, tuple[int, int, str]]()
     fewest = int(residents.min(initial=len(cluster.pods)))
     for (node, controller), count in counts.heaps.items():
         if 2 * fewest <= (neighbours := len(counts.arrivals[node])) or count >= _GROSS_PILE:
@@ -104,7 +106,8 @@ def _residents(context: EvictionContext, occupancy: Occupancy) -> Counts:
     """Count each node's pods besides its own. A node that is being filled is still empty to the next workload."""
 
     def count() -> Counts:
-        arrivals, rows = count_heaps(context.cluster).arrivals, occupancy.rows
+        arrivals = count_heaps(context.cluster).arrivals
+        rows = occupancy.rows
         counts = np.array([len(arrivals.get(node, ())) for node in rows.row], np.int64)
         return np.where(rows.named(_targets(recent_evenings(context))), 0, counts)
 
@@ -123,7 +126,8 @@ def _fullness(occupancy: Occupancy, *, adding: Pod | None = None) -> Floats:
 
 def _in_service_since(occupancy: Occupancy) -> Floats:
     """Return when each node got its oldest pod or became Ready, whichever is later; infinity for an empty one."""
-    arrivals, rows = count_heaps(occupancy.cluster).arrivals, occupancy.rows
+    arrivals = count_heaps(occupancy.cluster).arrivals
+    rows = occupancy.rows
     oldest = [arrivals[node][0] if node in arrivals else math.inf for node in rows.row]
     return np.asarray(np.maximum(oldest, [node.ready_since or 0.0 for node in rows.nodes]))
 
@@ -139,8 +143,12 @@ class ReplicaSkew:
     """
 
     def __init__(self, workload: Workload, pod: Pod, *, context: EvictionContext, occupancy: Occupancy) -> None:
-        self.workload, self.pod, self._context, self._occupancy = workload, pod, context, occupancy
-        rows, leaving = occupancy.rows.row, self._leaving()
+        self.workload = workload
+        self.pod = pod
+        self._context = context
+        self._occupancy = occupancy
+        rows = occupancy.rows.row
+        leaving = self._leaving()
         self.staying: dict[str, list[Pod]] = {}
         self.counts = np.zeros(len(rows), np.int64)
         for one in context.view.pods_in(workload.ref):
@@ -158,7 +166,8 @@ class ReplicaSkew:
 
     def _leaving(self) -> Mapping[str, str]:
         """Return the destination of each moving pod by its UID, with those that have surely arrived first."""
-        context, ref = self._context, self.workload.ref
+        context = self._context
+        ref = self.workload.ref
         records = (one for one in context.view.workload_records(ref) if one.pod_uid in context.cluster.pods)
         counted = sorted(filter(context.counts, records), key=lambda one: one.verification.node is None)
         chosen = {one.candidate.pod.uid: one.destination or "" for one in context.chosen.of_workload(ref)}

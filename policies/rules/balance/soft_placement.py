@@ -79,7 +79,8 @@ def _preferring(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
 
 
 def _on_tainted_nodes(given: RuleInput) -> Iterator[_Finding]:
-    settings, occupancy = given.settings, given.occupancy
+    settings = given.settings
+    occupancy = given.occupancy
     assert isinstance(settings, PreferNoScheduleRule)  # noqa: S101  # narrows the type
     for taint, rows in occupancy.rows.tainted.items():
         selected = is_selected(taint, included=settings.included_taints, excluded=settings.excluded_taints)
@@ -97,7 +98,8 @@ def _on_tainted_nodes(given: RuleInput) -> Iterator[_Finding]:
 
 
 def _off_preferred_nodes(given: RuleInput) -> Iterator[_Finding]:
-    occupancy, known = given.occupancy, dict[object, tuple[Counts, int]]()
+    occupancy = given.occupancy
+    known = dict[object, tuple[Counts, int]]()
     for pods in _preferring(occupancy):
         terms = preferences.preferences_of(pods[0]).nodes
         if not terms:
@@ -144,7 +146,8 @@ def _against_pod_affinity(given: RuleInput) -> Iterator[_Finding]:
 
 
 def _beside_avoided(pods: Sequence[Pod], term: PodTerm, weight: int, occupancy: Occupancy) -> Iterator[_Finding]:
-    matches, key = _Matches.of(term, occupancy), term.topology_key
+    matches = _Matches.of(term, occupancy)
+    key = term.topology_key
     itself = term_matches_pod(term, pods[0], occupancy.cluster, unknown=False)
     if matches.most - itself <= matches.least:
         return
@@ -161,7 +164,8 @@ def _beside_avoided(pods: Sequence[Pod], term: PodTerm, weight: int, occupancy: 
 
 def _without_partner(pods: Sequence[Pod], term: PodTerm, weight: int, occupancy: Occupancy) -> Iterator[_Finding]:
     """Find the pods that have no partner at all. kube-scheduler also counts further ones, but they merit no move."""
-    matches, key = _Matches.of(term, occupancy), term.topology_key
+    matches = _Matches.of(term, occupancy)
+    key = term.topology_key
     itself = term_matches_pod(term, pods[0], occupancy.cluster, unknown=False)
     alone = [pod for pod in pods if matches.counts[domain_of(pod, key, occupancy)] <= itself]
     if not alone or not matches.pods:
@@ -181,14 +185,16 @@ def _beyond_soft_skew(given: RuleInput) -> Iterator[_Finding]:
 
 
 def _in_full_domains(pods: Sequence[Pod], constraint: SpreadConstraint, occupancy: Occupancy) -> Iterator[_Finding]:
-    first, key = pods[0], constraint.topology_key
+    first = pods[0]
+    key = constraint.topology_key
     term = preferences.spread_term(constraint, first.namespace)
     matches = _Matches.of(term, occupancy)
     if matches.most - matches.least <= constraint.max_skew:
         return
     eligible = preferences.spread_nodes(first, constraint, occupancy, together=preferences.preferences_of(first).spread)
     counts = preferences.count_by_domain(matches.pods, key, occupancy, on=eligible)
-    least, emptiest_open = _lowest(counts, eligible), _lowest(counts, eligible & _open_nodes(first, occupancy))
+    least = _lowest(counts, eligible)
+    emptiest_open = _lowest(counts, eligible & _open_nodes(first, occupancy))
     for pod in pods:
         count = counts[occupancy.row_of(pod)]
         helps = count - 1 > emptiest_open and term_matches_pod(term, pod, occupancy.cluster, unknown=False)

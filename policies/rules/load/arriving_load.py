@@ -42,7 +42,8 @@ def find_arrivals(records: Iterable[EvictionRecord], seen: SignalAnalysis) -> li
 
 def load_to_come(records: Iterable[EvictionRecord], measured: Mapping[str, Candidate], seen: SignalAnalysis) -> Floats:
     """Return by how much the `measured` replacements fall short of their predecessors, by resource and node."""
-    saturation, nodes = seen.saturation, seen.cluster.nodes
+    saturation = seen.saturation
+    nodes = seen.cluster.nodes
     loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
     origins = as_records(records).grouped(replacement_uid)
     moves = ((record, new) for uid, new in measured.items() for record in origins.get(uid, ()) if record.counts)
@@ -64,7 +65,8 @@ def overloading_surges(
     That is so if the pod's load matters, and its destination would both need relief and be clearly busier than its
     healthy source is now.
     """
-    since, pods = _sampled_since(seen), seen.cluster.pods
+    since = _sampled_since(seen)
+    pods = seen.cluster.pods
     giving = {one.node for one in records if one.counts and one.left_by > since}  # their samples overstate
     open_surges = as_records(records).where(is_surging)
     surges = (record for record in open_surges if not record.is_swap and record.verification.node not in giving)
@@ -77,18 +79,22 @@ def overloading_surges(
 
 def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen: SignalAnalysis) -> str | None:
     """Compare the two nodes, with the old pod's load in place of the replacement's `own`."""
-    saturation, nodes, policy = seen.saturation, seen.cluster.nodes, seen.policy
+    saturation = seen.saturation
+    nodes = seen.cluster.nodes
+    policy = seen.policy
     if new.node is None or not saturation.resources or not {new.node, record.node} <= saturation.row.keys():
         return None
     if sick_nodes({record.node: nodes[record.node]}, policy):
         return None
     at_source = saturation.scores[:, saturation.row[record.node], -1]
-    source, known = np.fmax.reduce(at_source), {*compress(saturation.resources, np.isfinite(at_source).tolist())}
+    source = np.fmax.reduce(at_source)
+    known = {*compress(saturation.resources, np.isfinite(at_source).tolist())}
     # A lack of CPU only slows a pod, whereas a lack of memory ends it.
     names = (MEMORY,) if policy.urgency_of(record.rule) is Urgency.MEMORY else own or saturation.resources
     for name, had in load_moved_to(nodes[new.node], record, nodes).items():
         if name in names and name in known and policy.signals.resources[name].additive:
-            at, has = (saturation.resources.index(name), saturation.row[new.node], -1), own.get(name, 0.0)
+            at = (saturation.resources.index(name), saturation.row[new.node], -1)
+            has = own.get(name, 0.0)
             starting_up = has > had + _CLEARLY  # which may be what causes the pressure
             score = saturation.scores[at] - starting_up * saturation.pressure[at] - has + had
             if had > _CLEARLY and score > 1.0 - policy.buoyancy.deschedule_below and score > source + _CLEARLY:

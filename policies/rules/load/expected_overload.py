@@ -30,7 +30,8 @@ def build(settings: ExpectedOverloadRule) -> Rule:
 
 def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Proposal]:
     """Yield a proposal for each node that is oversubscribed in an additive resource, the busiest node first."""
-    analysis, contention = given.signals, given.signals.contention
+    analysis = given.signals
+    contention = given.signals.contention
     model = replace(risk_model(given.policy.buoyancy), price=settings.price)
     proposals = overloaded_nodes.propose_for(analysis, lambda resource: resource.additive, cheapest_first=False)
     by_resource: dict[str, OverloadGain | Refusal] = {}
@@ -60,10 +61,12 @@ def pressure_by_node(analysis: SignalAnalysis, resource: str) -> dict[str, float
 
 def _check_capacity(given: RuleInput, resource: str, model: RiskModel) -> Refusal | None:
     """Refuse if the nodes together use more than the limit, because moves would then only spread the overload."""
-    analysis, saturation = given.signals, given.signals.contention.saturation
+    analysis = given.signals
+    saturation = given.signals.contention.saturation
     if len(analysis.cluster.nodes) < len(given.cluster.nodes):
         return None  # `explain` measures only a few nodes
-    nodes, index = [analysis.cluster.nodes[name] for name in saturation.nodes], saturation.resources.index(resource)
+    nodes = [analysis.cluster.nodes[name] for name in saturation.nodes]
+    index = saturation.resources.index(resource)
     load = saturation.scores[index, :, -1] - saturation.pressure[index, :, -1]
     usable = np.isfinite(load) & np.array([node.ready and not node.cordoned for node in nodes])
     capacity = capacities(nodes, resource, given.policy.signals)[usable]

@@ -119,7 +119,8 @@ def _measured(analysis: SignalAnalysis, node: str) -> list[tuple[Pod, PodMemory]
 
 def _refilled(analysis: SignalAnalysis, node: str) -> Refusal | None:
     """Refuse if a node's own pods have brought it back to where it was before its last move, as page cache would."""
-    since, rules = analysis.cluster.now - _REFILLS_WITHIN, memory_rules(analysis.policy)
+    since = analysis.cluster.now - _REFILLS_WITHIN
+    rules = memory_rules(analysis.policy)
     moves = (one for one in analysis.evictions.origins.values() if one.node == node and one.rule in rules)
     last = max(moves, key=lambda one: one.at, default=None)
     if last is None or last.at <= since or not has_left(last, analysis.cluster):

@@ -64,7 +64,8 @@ def propose_for(
     analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool], *, cheapest_first: bool
 ) -> tuple[Proposal, ...]:
     """Return the proposals for the nodes whose most contended resource is `wanted`, with the largest pods first."""
-    contention, resources = analysis.contention, analysis.policy.signals.resources
+    contention = analysis.contention
+    resources = analysis.policy.signals.resources
     hot = contention.oversubscribed if contention.remembers else contention.hot
     left_out = MEMORY if memory_rules(analysis.policy) else None  # it has a rule of its own
     contested = {node: contention.contested_on(node) or "" for node in hot if node not in analysis.passed_over}
@@ -102,11 +103,14 @@ def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Re
 
 def _thin_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
-    nodes, signals, judged = analysis.cluster.nodes, analysis.policy.signals, analysis.saturation.row
+    nodes = analysis.cluster.nodes
+    signals = analysis.policy.signals
+    judged = analysis.saturation.row
     excluded = excluded_nodes(nodes, analysis.policy)
     counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else judged
     names = [name for name in counted if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
-    share, wanted = coverage(analysis.saturation, among=names), signals.min_coverage
+    share = coverage(analysis.saturation, among=names)
+    wanted = signals.min_coverage
     if not below(share, wanted):
         return None
     message = (
@@ -121,7 +125,8 @@ def _thin_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> R
 def _proposal(
     analysis: SignalAnalysis, trouble: _Trouble, slack: Mapping[str, float], *, cheapest_first: bool
 ) -> Proposal:
-    node, resource = trouble.node, trouble.resource
+    node = trouble.node
+    resource = trouble.resource
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
     refusal = (
@@ -175,7 +180,8 @@ def _soonest_first(
 
 def without_slow_followers(analysis: SignalAnalysis, proposal: Proposal, resource: str) -> Iterator[Proposal]:
     """Refuse pods with a long grace period while an evicted one runs on, or they would all go without any relief."""
-    record, patience = analysis.evictions.terminating.get(proposal.node or ""), patience_for(resource)
+    record = analysis.evictions.terminating.get(proposal.node or "")
+    patience = patience_for(resource)
     soon = tuple(one for one in proposal.candidates if one.pod.grace_seconds <= patience)
     if (
         record is None
@@ -236,9 +242,12 @@ def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candida
     pod scores only show which pods stand out. A victim's score must then also be at least `share` of the highest pod
     score.
     """
-    node, resource = trouble.node, trouble.resource
-    policy, scores = analysis.policy, analysis.pod_scores[resource]
-    additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
+    node = trouble.node
+    resource = trouble.resource
+    policy = analysis.policy
+    scores = analysis.pod_scores[resource]
+    additive = policy.signals.resources[resource].additive
+    score = analysis.contention.scores_on(node)[resource]
     score += trouble.rise
     over_limit = score - (1.0 - policy.buoyancy.deschedule_below)
     gap = max(over_limit, score - 1.0)  # a limit above 100% must not let smaller pods qualify
@@ -267,7 +276,8 @@ def _trouble(analysis: SignalAnalysis, node: str, resource: str) -> str:
     threshold = analysis.policy.buoyancy.deschedule_below
     signal = analysis.policy.signals.resources[resource]
     if signal.node_per == "allocatable" and not signal.zero:  # the share that `kubectl top` shows, not the score
-        used, limit = format_share(score * signal.full), format_share((1 - threshold) * signal.full)
+        used = format_share(score * signal.full)
+        limit = format_share((1 - threshold) * signal.full)
         return f"{node} is at {used} of its allocatable {resource} (limit {limit})"
     pressure, _ = analysis.contention.pressure_on(node, resource)
     kind = "pressure estimated from use" if node in analysis.saturation.by_use else "pressure"
@@ -282,7 +292,8 @@ def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal, resource: st
 
 def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:
     """Refuse until the node has a sample newer than its last eviction, so that the effect is measured first."""
-    evicted, sampled = analysis.evictions.last_by_node.get(node), analysis.contention.sampled_at(node, resource)
+    evicted = analysis.evictions.last_by_node.get(node)
+    sampled = analysis.contention.sampled_at(node, resource)
     if evicted is None or (sampled is not None and sampled > evicted):
         return None
     lag = "of unknown age" if sampled is None else f"{format_duration(evicted - sampled)} older than the last eviction"

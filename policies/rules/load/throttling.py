@@ -63,10 +63,13 @@ def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[
     The kernel's pressure is a mean over the CPUs, weighted by their busy time. So one CPU adds about 1 / busy cores,
     and a pod, however many threads it has, no more than its own pressure.
     """
-    saturation, signal = analysis.contention.saturation, analysis.policy.signals.resources[CPU]
-    anchors, trigger = Anchors(signal.zero, signal.full), buoyancy_trigger(analysis.policy, step=saturation.step)
+    saturation = analysis.contention.saturation
+    signal = analysis.policy.signals.resources[CPU]
+    anchors = Anchors(signal.zero, signal.full)
+    trigger = buoyancy_trigger(analysis.policy, step=saturation.step)
     at = saturation.resources.index(CPU), saturation.row[node]
-    scores, pressure = saturation.scores[at][-trigger.needed :], saturation.pressure[at][-trigger.needed :]
+    scores = saturation.scores[at][-trigger.needed :]
+    pressure = saturation.pressure[at][-trigger.needed :]
     use = scores - pressure
     busy = np.fmax(1.0, use * full_capacity(analysis.cluster.nodes.get(node), CPU, anchors))
 

@@ -107,7 +107,8 @@ def _rule(test: _Test, *, trouble: str, otherwise: str, among: _Among = lambda p
 
 
 def _propose(given: RuleInput, *, test: _Test, trouble: str, among: _Among) -> Iterator[Proposal]:
-    now, found = given.cluster.now, list[tuple[Pod, _Finding]]()
+    now = given.cluster.now
+    found = list[tuple[Pod, _Finding]]()
     for pod in among(given.cluster.pods):
         if (finding := test(pod, now)) and pod.node is not None and not pod.terminating and given.covers(pod):
             found.append((pod, finding))

@@ -80,7 +80,8 @@ def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast",
     The emptiest spread domains come first, since any other can cost a second move. The scores of kube-scheduler and
     the extender break ties.
     """
-    occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
+    occupancy = _afterwards(forecast)
+    replacement = forecast.replacements.of(candidate.pod)
     for rejected in harmful_nodes(candidate.pod, replacement, occupancy, check):
         fits = fits & ~rejected.rows
     counts = spread_counts(replacement, occupancy)
@@ -100,8 +101,10 @@ def _advise_plan(candidate: Candidate, forecast: "ClusterForecast") -> str:
 
 def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") -> Refusal | None:
     """Refuse a move if nothing keeps kube-scheduler from choosing a node on which it would fail or do harm."""
-    candidate, context = victim.candidate, forecast.context
-    occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
+    candidate = victim.candidate
+    context = forecast.context
+    occupancy = _afterwards(forecast)
+    replacement = forecast.replacements.of(candidate.pod)
     steered = context.is_steered(candidate.pod) and victim.destination is not None
     missing = check_steering(victim, forecast) if steered else None
     steered = steered and missing is None and not candidate.unsteered
@@ -119,7 +122,8 @@ def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") ->
         left.close(rejected.rows, rejected.reason)
     if not left.reasons:
         return None
-    first, more = occupancy.rows.nodes[np.argmax(possible & ~left.open)].name, left.reasons.total() - 1
+    first = occupancy.rows.nodes[np.argmax(possible & ~left.open)].name
+    more = left.reasons.total() - 1
     nodes = f"{first} or {format_count(more, 'other node')}" if more else first
     return missing or Refusal(
         UNSAFE_LANDING,

@@ -54,7 +54,8 @@ def _declared_by_slo(
     objective: Objective, seen: SignalAnalysis, known: Tolerances
 ) -> Iterator[tuple[str, DeclaredObjective]]:
     """Yield an SLO's workloads. An empty selector leaves it to the query to say which are meant."""
-    slo, text = objective.slo, objective.text
+    slo = objective.slo
+    text = objective.text
     name_of = service_namer(seen)
     measured = dict.fromkeys(name_of(subject.pods[0]) for subject in objective.subjects)
     declared = DeclaredObjective(
@@ -67,7 +68,8 @@ def _declared_by_slo(
         if name not in measured and one.curve and text in one.objective.split(", ")
     }
     if (selects := slo.selector.compiled().requirements) or lost:
-        reached, lacking = slo_matcher(slo, seen.policy), replace(declared, problem=f"{slo.name} has no series for it")
+        reached = slo_matcher(slo, seen.policy)
+        lacking = replace(declared, problem=f"{slo.name} has no series for it")
         for name, (_, newest) in replicas_by_workload(seen.cluster).items():
             if name not in measured and (selects or name in lost) and reached(newest):
                 yield name, lacking

@@ -39,7 +39,8 @@ class CureGain(OverloadGain):
             return refusal
         if candidate.node not in forecast.occupancy.rows.row:
             return None
-        net, price = self.at_most([candidate], forecast)[0], self.price(candidate, forecast)
+        net = self.at_most([candidate], forecast)[0]
+        price = self.price(candidate, forecast)
         message = (
             f"by the last day's load of {candidate.node}, the move gains {max(0.0, net + price):.3f}, "
             f"but after that day's moves it must gain {price:.3f}"
@@ -59,7 +60,8 @@ class CureGain(OverloadGain):
 
     def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
         """Give a neighbour that is too small its share of the cure."""
-        alone, costs = super()._relief(candidates, uses, forecast), self._miss_costs(forecast)
+        alone = super()._relief(candidates, uses, forecast)
+        costs = self._miss_costs(forecast)
         counts = np.ceil([(one.excess_use / one.scores[CPU]) if one.excess_use else 1.0 for one in candidates])
         if costs is None or counts.max() == 1:
             return alone

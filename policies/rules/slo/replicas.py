@@ -160,10 +160,12 @@ def _shows_end_of_warm_up(sibling: Replica, replica: Replica) -> bool:
 
 def unexplained_misses(replicas: Sequence[Replica], curve: Sequence[CurvePoint]) -> dict[str, str]:
     """Return, by UID, why a replica's miss is not due to its node's CPU use."""
-    missing, well = [one for one in replicas if one.misses], [one for one in replicas if not one.misses]
+    missing = [one for one in replicas if one.misses]
+    well = [one for one in replicas if not one.misses]
     if not missing:
         return {}
-    best, sound = _fastest_by_use(well), {*map(_release, well)}
+    best = _fastest_by_use(well)
+    sound = {*map(_release, well)}
     found = {
         one.pod.uid: why for one in missing if (why := _why_not_load(one, best, curve, is_sound=_release(one) in sound))
     }
@@ -177,7 +179,8 @@ def odd_node(replicas: Sequence[Replica], service: Service) -> str | None:
     """Return the only node on which a service keeps missing for another reason than load, if it is fast elsewhere."""
     if not (lasting := [one for one in replicas if one.lasting]):
         return None
-    unexplained, well = unexplained_misses(replicas, service.curve), [one for one in replicas if not one.misses]
+    unexplained = unexplained_misses(replicas, service.curve)
+    well = [one for one in replicas if not one.misses]
     nodes = {one.node for one in replicas if one.pod.uid in unexplained}
     if len(nodes) != 1 or not well or any(one.node in nodes for one in well):
         return None
@@ -208,7 +211,8 @@ def _why_not_load(
     replica: Replica, well: Sequence[Replica], curve: Sequence[CurvePoint], *, is_sound: bool
 ) -> str | None:
     """`is_sound` says that a sibling of the same release is well, which rules out a bad one."""
-    faster, quiet = replica.latency - _CLEARLY_SLOWER, replica.use < SHARED_UP_TO
+    faster = replica.latency - _CLEARLY_SLOWER
+    quiet = replica.use < SHARED_UP_TO
     if replica.use < _SATURATED:
         for sibling in well:
             if sibling.use >= replica.use - MARGIN and sibling.latency < faster:
@@ -221,7 +225,8 @@ def _why_not_load(
 
 def lacks_another_resource(seen: SignalAnalysis, node: str) -> bool:
     """Return whether a node is short of something that is neither CPU nor the size of its memory."""
-    name, room = seen.contention.contested_on(node), seen.contention.headroom_of(node)
+    name = seen.contention.contested_on(node)
+    room = seen.contention.headroom_of(node)
     if name is None or room is None or name == CPU:
         return False
     limit = seen.policy.eviction.only_if_node_below

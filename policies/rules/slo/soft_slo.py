@@ -165,7 +165,8 @@ def _listed(texts: Iterable[str]) -> str:
 
 
 def _no_history(analysis: SignalAnalysis, slo: Slo) -> Refusal:
-    seen, consecutive = len(analysis.saturation.times), analysis.policy.eviction.consecutive
+    seen = len(analysis.saturation.times)
+    consecutive = analysis.policy.eviction.consecutive
     message = (
         f"not enough history: need {format_count(consecutive, 'evaluation')} in a row, "
         f"each averaged over {format_duration(slo.window)}, have {format_count(seen, 'evaluation')} in total"

@@ -72,7 +72,8 @@ def decode_template(
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, template = controller["metadata"], (controller.get("spec") or _EMPTY).get("template") or _EMPTY
+    metadata = controller["metadata"]
+    template = (controller.get("spec") or _EMPTY).get("template") or _EMPTY
     spec = template.get("spec")
     if not spec or not spec.get("containers"):
         return None
@@ -200,7 +201,8 @@ def decode_rollout(raw: _Raw) -> PodController:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    spec, canary = raw["spec"], (raw["spec"].get("strategy") or {}).get("canary")
+    spec = raw["spec"]
+    canary = (raw["spec"].get("strategy") or {}).get("canary")
     plain = (
         canary is not None and not spec.get("workloadRef") and all(canary.get(key) in (None, "") for key in _BY_HASH)
     )
@@ -210,7 +212,8 @@ def decode_rollout(raw: _Raw) -> PodController:
 
 def _progressing(raw: _Raw) -> str | None:
     """Describe what a Rollout is doing that its ReplicaSets may not show."""
-    status, restart = raw.get("status") or {}, raw["spec"].get("restartAt")
+    status = raw.get("status") or {}
+    restart = raw["spec"].get("restartAt")
     if str(status.get("observedGeneration")) != str(raw["metadata"].get("generation")):
         return "its controller has not yet observed its last change"
     if status.get("currentPodHash") != status.get("stableRS"):
@@ -357,14 +360,16 @@ def _stale(raw: _Raw) -> str | None:
 
 def _replacing(raw: _Raw) -> str | None:
     status = raw.get("status") or {}
-    updated, existing = int(status.get("updatedReplicas") or 0), int(status.get("replicas") or 0)
+    updated = int(status.get("updatedReplicas") or 0)
+    existing = int(status.get("replicas") or 0)
     if existing > updated:
         return f"{existing - updated} of {existing} pods use an older template"
     return None
 
 
 def _scaling(raw: _Raw) -> str | None:
-    wanted, existing = _wanted(raw), int((raw.get("status") or {}).get("replicas") or 0)
+    wanted = _wanted(raw)
+    existing = int((raw.get("status") or {}).get("replicas") or 0)
     return None if wanted == existing else f"being scaled: {existing} of {wanted} pods exist"
 
 
@@ -373,9 +378,11 @@ def _rolling_stateful_set(raw: _Raw) -> str | None:
 
     Old pods below the partition or under the OnDelete strategy do not count: the controller will not replace them.
     """
-    strategy, status = raw["spec"].get("updateStrategy") or {}, raw.get("status") or {}
+    strategy = raw["spec"].get("updateStrategy") or {}
+    status = raw.get("status") or {}
     if strategy.get("type") == "OnDelete" or status.get("currentRevision") == status.get("updateRevision"):
         return None
     partition = int((strategy.get("rollingUpdate") or {}).get("partition") or 0)
-    due, updated = max(0, _wanted(raw) - partition), int(status.get("updatedReplicas") or 0)
+    due = max(0, _wanted(raw) - partition)
+    updated = int(status.get("updatedReplicas") or 0)
     return None if updated >= due else f"{updated} of {due} pods are at the new revision"

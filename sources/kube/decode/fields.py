@@ -121,15 +121,20 @@ class ListDecoder(Generic[T]):
 
     def __call__(self, items: Iterable[Mapping[str, Any]]) -> tuple[list[T], list[MalformedObject]]:
         """Return the decoded objects, and an error for each malformed one. Thread-safe."""
-        before, known = self._known, dict[str, tuple[str, T]]()
-        values, errors = [], []
+        before = self._known
+        known = dict[str, tuple[str, T]]()
+        values = []
+        errors = []
         for raw in items:
             try:
                 metadata = raw["metadata"]
-                uid, version = metadata["uid"], metadata["resourceVersion"]
+                uid = metadata["uid"]
+                version = metadata["resourceVersion"]
                 entry = before.get(uid)
             except _MALFORMED:
-                uid, version, entry = "", "", None
+                uid = ""
+                version = ""
+                entry = None
             if entry is None or entry[0] != version or not version:
                 try:
                     entry = version, decode_checked(self._decode, raw)
@@ -351,7 +356,8 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: a part is malformed.
     """
-    anti, ports = (spec.get("affinity") or {}).get("podAntiAffinity"), _host_ports(spec)
+    anti = (spec.get("affinity") or {}).get("podAntiAffinity")
+    ports = _host_ports(spec)
     terms = anti and anti.get(_REQUIRED)
     if not ports and not terms:
         return UNCONSTRAINED
@@ -394,7 +400,8 @@ def _decode_constraints(
     ports: list[_Raw],
     features: list[str],
 ) -> Constraints:
-    affinity, namespace = affinity_in[0] or {}, affinity_in[1]
+    affinity = affinity_in[0] or {}
+    namespace = affinity_in[1]
     return Constraints(
         node_selector=tuple((intern_text(key), intern_text(value)) for key, value in (node_selector or {}).items()),
         node_terms=node_terms((affinity.get("nodeAffinity") or {}).get(_REQUIRED)),
@@ -446,7 +453,8 @@ def _pod_terms(raw: _Raw | None, namespace: str) -> tuple[PodTerm, ...]:
 
 
 def _pod_term(raw: _Raw, namespace: str) -> PodTerm:
-    named, selected = raw.get("namespaces") or (), raw.get("namespaceSelector")
+    named = raw.get("namespaces") or ()
+    selected = raw.get("namespaceSelector")
     own = (namespace,) if not named and selected is None else ()
     return PodTerm(
         topology_key=raw["topologyKey"],

@@ -18,9 +18,13 @@ def decode_job_state(raw: _Raw) -> JobState:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    meta, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
-    succeeded, per_index = _count(status, "succeeded"), spec.get("backoffLimitPerIndex")
-    phase, wanted = _phase(raw, succeeded), int(spec.get("parallelism", 1))
+    meta = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or {}
+    succeeded = _count(status, "succeeded")
+    per_index = spec.get("backoffLimitPerIndex")
+    phase = _phase(raw, succeeded)
+    wanted = int(spec.get("parallelism", 1))
     rules = (spec.get("podFailurePolicy") or {}).get("rules") or ()
     if phase in {JobPhase.ENDING, JobPhase.DRAINING}:
         wanted = int(status.get("active") or 0)
@@ -49,7 +53,8 @@ def _count(status: _Raw, outcome: str) -> int:
 
 
 def _phase(raw: _Raw, succeeded: int) -> JobPhase:
-    spec, conditions = raw["spec"], (raw.get("status") or {}).get("conditions") or ()
+    spec = raw["spec"]
+    conditions = (raw.get("status") or {}).get("conditions") or ()
     decided = any(one.get("type") in _DECIDED and one.get("status") == "True" for one in conditions)
     if decided or spec.get("suspend") or raw["metadata"].get("deletionTimestamp"):
         return JobPhase.ENDING

@@ -43,7 +43,9 @@ def decode_node(raw: _Raw) -> Node:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, spec, status = raw["metadata"], raw.get("spec") or {}, raw.get("status") or {}
+    metadata = raw["metadata"]
+    spec = raw.get("spec") or {}
+    status = raw.get("status") or {}
     conditions = status.get("conditions") or ()
     ready = next((one for one in conditions if one.get("type") == "Ready" and one.get("status") == "True"), None)
     allocatable = resources(status.get("allocatable"))
@@ -81,7 +83,8 @@ def decode_cordoner(raw: _Raw) -> str:
 
 
 def _is_notable(condition: _Raw) -> bool:
-    kind, status = condition.get("type"), condition.get("status")
+    kind = condition.get("type")
+    status = condition.get("status")
     return bool(kind and status) and kind != "Ready" and not (status == "False" and kind in _KUBELET_CONDITIONS)
 
 
@@ -109,7 +112,9 @@ def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, spec, status = raw["metadata"], raw.get("spec") or {}, raw.get("status") or {}
+    metadata = raw["metadata"]
+    spec = raw.get("spec") or {}
+    status = raw.get("status") or {}
     current = status.get("observedGeneration", -1) >= metadata.get("generation", 0)
     failure = _pdb_sync_failure(status)
     allowed = status.get("disruptionsAllowed") if current and not failure else None
@@ -158,7 +163,8 @@ def decode_claim(raw: _Raw) -> Claim:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, spec = raw["metadata"], raw.get("spec") or {}
+    metadata = raw["metadata"]
+    spec = raw.get("spec") or {}
     return Claim(
         namespace=intern_text(metadata["namespace"]),
         name=metadata["name"],
@@ -341,7 +347,8 @@ def groups_of(
 
 def _native_group_name(spec: _Raw) -> str | None:
     """Return the name of the pod's native Kubernetes group, which in 1.35 is part of a Workload."""
-    group, workload = spec.get("schedulingGroup"), spec.get("workloadRef")
+    group = spec.get("schedulingGroup")
+    workload = spec.get("workloadRef")
     if group and group.get("podGroupName"):
         return str(group["podGroupName"])
     if workload:
@@ -352,7 +359,8 @@ def _native_group_name(spec: _Raw) -> str | None:
 def _labelled_groups(texts: Mapping[str, str], namespace: str, owner: Owner | None) -> Iterator[Group]:
     """Yield the groups named by labels and annotations. Losing one member disrupts such a group as a whole."""
     for key in sorted(_GROUP_LABELS.keys() & texts.keys()):
-        mark, name = _GROUP_LABELS[key], texts[key]
+        mark = _GROUP_LABELS[key]
+        name = texts[key]
         count = texts.get(mark.needs, "")
         minimum = int(count) if count.isdecimal() else None
         if minimum == 1 or _replaces_singly(key, texts, owner):
@@ -385,7 +393,8 @@ def decode_pod_group(raw: _Raw) -> Group:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
-    mode, policy = spec.get("disruptionMode"), spec["schedulingPolicy"]
+    mode = spec.get("disruptionMode")
+    policy = spec["schedulingPolicy"]
     above = spec.get("parentCompositePodGroupName")
     bound = above or (spec.get("schedulingConstraints") or {}).get("topology")
     minimum = int(policy["gang"]["minCount"]) if policy.get("gang") is not None else 1
@@ -404,7 +413,8 @@ def decode_coscheduled(raw: _Raw) -> Group:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, minimum = raw["metadata"], (raw.get("spec") or {}).get("minMember")
+    metadata = raw["metadata"]
+    minimum = (raw.get("spec") or {}).get("minMember")
     return Group(
         kind=COSCHEDULED,
         namespace=metadata["namespace"],

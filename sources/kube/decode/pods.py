@@ -150,14 +150,17 @@ def _total_requests(
     rest: list[Any],
     whole: list[Any],
 ) -> tuple[Resources, RequestParts]:
-    overhead, infeasible, extra = resources(rest[0]), rest[1], resources(rest[2])
+    overhead = resources(rest[0])
+    infeasible = rest[1]
+    extra = resources(rest[2])
     statuses = {name: (actuated, allocated) for name, actuated, allocated in (*init_granted, *granted)}
     stages = [_stages(one, statuses, infeasible=infeasible) for one in (*containers, *init)]
     # Summed stage by stage before the largest is taken: what one container gives up in a resize, another may take.
     requests = NOTHING
     # Actuated requests are read from the cgroups, which already have what DRA hands out.
     for stage, added in zip(zip(*stages, strict=True), (extra, extra, NOTHING), strict=False):
-        running, starting = stage[: len(containers)], stage[len(containers) :]
+        running = stage[: len(containers)]
+        starting = stage[len(containers) :]
         peak = _with_init_containers(total(running), zip(init, starting, strict=True))
         requests = requests.largest_with(peak + added)
     pod_level = _pod_level(whole, overhead, infeasible=infeasible)
@@ -179,7 +182,8 @@ def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Re
 
     Init containers run one at a time before the main containers start, whereas sidecars keep running.
     """
-    sidecars, peak = NOTHING, NOTHING
+    sidecars = NOTHING
+    peak = NOTHING
     for container, requests in init:
         peak = peak.largest_with(requests + sidecars)
         if container[2] == "Always":
@@ -220,7 +224,9 @@ def decode_pod(raw: _Raw) -> Pod:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    metadata = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or _EMPTY
     pod = _draft(metadata, spec, status)
     _read_protections(pod, metadata, spec)
     pod.gated = bool(spec.get("schedulingGates"))
@@ -289,7 +295,8 @@ def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
 
 
 def _total_limits(containers: list[_Raw | None], whole: _Raw | None, extra: _Raw | None) -> Resources:
-    each, amounts = [*map(resources, containers)], {}
+    each = [*map(resources, containers)]
+    amounts = {}
     together = total(each) + resources(extra)
     for name in (CPU, MEMORY):
         amounts[name] = resources(whole)[name] or (together[name] if all(one[name] for one in each) else 0)
@@ -379,7 +386,9 @@ def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    metadata = raw["metadata"]
+    spec = raw["spec"]
+    status = raw.get("status") or _EMPTY
     pod = _draft(metadata, spec, status)
     if pod.priority < 0:
         return decode_pod(raw)  # it may be a placeholder
@@ -391,7 +400,8 @@ def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
 def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
     """Return a mutable pod with the fields that `decode_pod` and `decode_lean_pod` both need."""
     conditions = {one["type"]: one for one in status.get("conditions") or ()}
-    scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
+    scheduled = conditions.get("PodScheduled")
+    ready = conditions.get("Ready")
     pod = _PodDraft(
         namespace=sys.intern(metadata["namespace"]),
         name=metadata["name"],
@@ -446,7 +456,8 @@ def _adopter(labels: Mapping[str, str], metadata: _Raw) -> Owner | None:
 
 def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  # a `_PodDraft`
     """Restore a detached pod's template hash and owner, so that it still counts as part of its workload."""
-    labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
+    labels = dict(pod.labels)
+    annotations = metadata.get("annotations") or _EMPTY
     controlled = mark != DETACHED
     template_hash = labels.pop(mark)
     try:
@@ -627,7 +638,8 @@ def _has_restarted(status: _Raw) -> bool:
 
 
 def _container_state(role: Role, raw: _Raw) -> list[Any] | None:
-    state, restarts = raw.get("state") or {}, int(raw.get("restartCount") or 0)
+    state = raw.get("state") or {}
+    restarts = int(raw.get("restartCount") or 0)
     if (ended := state.get("terminated")) is not None:
         reason = ended.get("reason") or ""
         return [role, restarts, reason, int(ended.get("exitCode") or 0), reason == OOM_KILLED]

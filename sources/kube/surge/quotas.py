@@ -17,7 +17,8 @@ def quota_shortfall(quota: _Raw, pod: _Raw, *, copies: int = 1) -> str | None:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    spec, status = quota.get("spec") or {}, quota.get("status") or {}
+    spec = quota.get("spec") or {}
+    status = quota.get("status") or {}
     needs = {side: _sum_of(pod["spec"], side, pod.get("status") or {}) for side in ("requests", "limits")}
     scopes = [{"scopeName": name, "operator": "Exists"} for name in spec.get("scopes") or ()]
     scopes += (spec.get("scopeSelector") or {}).get("matchExpressions") or ()
@@ -25,7 +26,8 @@ def quota_shortfall(quota: _Raw, pod: _Raw, *, copies: int = 1) -> str | None:
         return None
     for key, hard in (status.get("hard") or spec.get("hard") or {}).items():
         prefix = next((one for one in _PREFIXES if key.startswith(one)), "")
-        name, used = key.removeprefix(prefix), (status.get("used") or {}).get(key, "0")
+        name = key.removeprefix(prefix)
+        used = (status.get("used") or {}).get(key, "0")
         needed = copies * needs[_PREFIXES.get(prefix, "requests")][name]
         if needed and resources({name: used})[name] + needed > resources({name: hard})[name]:
             return (

@@ -81,7 +81,8 @@ def find_scaled_budget(api: KubeApi, pod: Pod) -> str | None:
     """
 
     def name_if_scaled(raw: _Raw) -> str | None:
-        spec, selector = raw["spec"], label_selector(raw["spec"].get("selector"))
+        spec = raw["spec"]
+        selector = label_selector(raw["spec"].get("selector"))
         scaled = not isinstance(spec.get("minAvailable"), int)
         return raw["metadata"]["name"] if scaled and selector is not None and selector.matches(pod.labels) else None
 
@@ -96,7 +97,8 @@ def _service_selector(raw: _Raw) -> dict[str, LabelSelector]:
 
 def _network_selectors(raw: _Raw) -> Iterator[tuple[str, LabelSelector]]:
     """Yield a NetworkPolicy's pod selectors: its own, then the selector of each ingress and egress peer."""
-    spec, name = raw.get("spec") or {}, f"NetworkPolicy {raw['metadata']['name']}"
+    spec = raw.get("spec") or {}
+    name = f"NetworkPolicy {raw['metadata']['name']}"
     sides = (("ingress", "from"), ("egress", "to"))
     peers = [peer for rules, side in sides for rule in spec.get(rules) or () for peer in rule.get(side) or ()]
     for number, part in enumerate((spec, *peers)):
@@ -152,7 +154,8 @@ class MoveReader:
             yield ObjectQuery(listing.PODS, record.namespace, labels=selector_query(replica_set.selector))
         yield named(listing.PODS, record.pod, record.namespace)
         since = math.inf if record.surge is None else record.surge.started_at - CLOCKS_APART
-        known, pods = record.verification.replacement_uid, stores[PODS].values()
+        known = record.verification.replacement_uid
+        pods = stores[PODS].values()
         new = (pod.node or pod.nominated_node for pod in pods if pod.uid == known or pod.created_at >= since)
         yield from (named(listing.NODES, name) for name in sorted({record.node, *filter(None, new)}))
 

@@ -26,7 +26,8 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
         ApiError, MalformedObject: something could not be read.
     """
     old = decode_checked(_decode_replica, detached)
-    pod, kind = old.pod, listing.REPLICA_SETS
+    pod = old.pod
+    kind = listing.REPLICA_SETS
     name = _replica_set_name(pod, detached)
     if name is None:
         return ReplicaSetState(old=old, related=(), wanted=None, now=now)
@@ -54,7 +55,8 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
 
 def _read_size(api: KubeApi, pod: Pod, replica_set: str) -> tuple[int | None, int]:
     """Return a workload's replicas, and how many of them a rollout keeps Ready."""
-    path, name = kind_by_hash(pod.labels).path(pod.namespace), replica_set.rpartition("-")[0]
+    path = kind_by_hash(pod.labels).path(pod.namespace)
+    name = replica_set.rpartition("-")[0]
     with suppress(ApiError, MalformedObject):  # an undo must work while the workload cannot be read
         for raw in listing.list_raw(api, path, select={"fieldSelector": f"metadata.name={name}"}).items:
             return decode_checked(_decode_size, raw)
@@ -62,7 +64,8 @@ def _read_size(api: KubeApi, pod: Pod, replica_set: str) -> tuple[int | None, in
 
 
 def _decode_size(raw: _Raw) -> tuple[int, int]:
-    size, strategy = int(raw["spec"].get("replicas", 1)), raw["spec"].get("strategy") or {}
+    size = int(raw["spec"].get("replicas", 1))
+    strategy = raw["spec"].get("strategy") or {}
     if strategy.get("type") == "Recreate":
         return size, 0
     down = (strategy.get("rollingUpdate") or strategy.get("canary") or {}).get("maxUnavailable", "25%")

@@ -87,7 +87,8 @@ class ScreeningReader(PrometheusReader):
     def _read_latest(self, texts: dict[str, str], at: float) -> QueryRound:
         if not self._policy.signals.calm_step:
             return super()._read_latest(texts, at)
-        kept, of_workloads = self._kept.workloads, [name for name in texts if name.endswith(".workload")]
+        kept = self._kept.workloads
+        of_workloads = [name for name in texts if name.endswith(".workload")]
         recent = {
             name: one
             for name in of_workloads
@@ -96,14 +97,16 @@ class ScreeningReader(PrometheusReader):
         found = self._read_newest({name: text for name, text in texts.items() if name not in recent}, at)
         for name in of_workloads:
             if one := recent.get(name):
-                found.texts[name], found.tables[name] = texts[name], one.tables[name]
+                found.texts[name] = texts[name]
+                found.tables[name] = one.tables[name]
                 found.carried[name] = at - one.times.item(0), ()
             elif name not in found.errors:
                 kept[name] = found
         return found
 
     def _read_span(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
-        scope, times = self._inventory().history, self._times(at, span)
+        scope = self._inventory().history
+        times = self._times(at, span)
         of_nodes = queries.resource_queries(self._policy, NODE_FIELDS)
         if not (self._policy.signals.calm_step and scope and of_nodes and len(times) > 1):
             return super()._read_span(texts, at, span)
@@ -129,7 +132,9 @@ class ScreeningReader(PrometheusReader):
         self, texts: dict[str, str], at: float, *, also: Mapping[str, Collection[str]] | None = None
     ) -> QueryRound:
         """Return one column of every query. `also` names, by resource, more nodes to watch."""
-        signals, nodes, surveys = self._policy.signals, self._inventory().nodes, self._kept.surveys
+        signals = self._policy.signals
+        nodes = self._inventory().nodes
+        surveys = self._kept.surveys
         own = {
             resource: queries.resource_queries(self._policy, NODE_FIELDS, resource=resource)
             for resource in signals.resources
@@ -177,7 +182,9 @@ class ScreeningReader(PrometheusReader):
         self, texts: dict[str, str], at: float, *, paced: Mapping[str, Collection[str]], screens: Mapping[Screen, str]
     ) -> QueryRound:
         """Ask what concerns all nodes. A `paced` resource gets its last survey if it is screened, or else a new one."""
-        nodes, surveys, ask = self._inventory().nodes, self._kept.surveys, self._at(at)
+        nodes = self._inventory().nodes
+        surveys = self._kept.surveys
+        ask = self._at(at)
         skipped = {name for resource in screens.values() for name in paced[resource]}
         lighter = {
             age_as_timestamp(name, texts[name]): age_as_timestamp(name, lighter_form(texts[name]))
@@ -205,7 +212,8 @@ class ScreeningReader(PrometheusReader):
         found = replace(self._round(asked, np.array([at]), run), texts=dict(texts))
         found.tables.update({name: surveys[_resource(name)].tables[name] for name in skipped})
         for (name, text), (screen, resource) in zip(of_screens.items(), screens.items(), strict=True):
-            table, error = found.tables.pop(name, None), found.errors.pop(name, "")
+            table = found.tables.pop(name, None)
+            error = found.errors.pop(name, "")
             if table is None:
                 found.fail(paced[resource], error)
             elif text in refused:
@@ -217,7 +225,9 @@ class ScreeningReader(PrometheusReader):
 
     def _not_calm(self, found: QueryRound, resource: str) -> set[str]:
         """Return the nodes that are near a threshold, or lack a value that a survey or a screen needs."""
-        signals, buoyancy, nodes = self._policy.signals, self._policy.buoyancy, tuple(self._inventory().nodes)
+        signals = self._policy.signals
+        buoyancy = self._policy.buoyancy
+        nodes = tuple(self._inventory().nodes)
         history = self._history(found, workloads=False)
         saturation = compute_saturation(history, signals, nodes=nodes)
         scores = saturation.scores[saturation.resources.index(resource), :, -1]
@@ -229,7 +239,8 @@ class ScreeningReader(PrometheusReader):
 
     def _add_watched(self, found: QueryRound, names: Iterable[str]) -> None:
         """Replace the surveys' values of the watched nodes by exact ones."""
-        nodes, at = self._inventory().nodes, found.times.item(0)
+        nodes = self._inventory().nodes
+        at = found.times.item(0)
         surveys = {name: self._kept.surveys[_resource(name)] for name in names}
         wanted = {name: one.watched & nodes.keys() for name, one in surveys.items()}
         exact = self._ask_for(found.texts, wanted, found.times)
@@ -249,10 +260,14 @@ class ScreeningReader(PrometheusReader):
     def _with_past(self, newest: QueryRound, undecided: Mapping[str, frozenset[str]], times: Floats) -> QueryRound:
         """Add the past of the undecided nodes. It is continued while a node is watched and its samples are on time."""
         signals = self._policy.signals
-        pasts, known, fresh = self._kept.pasts, dict[str, frozenset[str]](), dict[str, frozenset[str]]()
+        pasts = self._kept.pasts
+        known = dict[str, frozenset[str]]()
+        fresh = dict[str, frozenset[str]]()
         for name, last in newest.tables.items():
-            past, survey = pasts.get(name), self._kept.surveys[_resource(name)]
-            needed, known[name] = undecided.get(_resource(name), frozenset()), frozenset()
+            past = pasts.get(name)
+            survey = self._kept.surveys[_resource(name)]
+            needed = undecided.get(_resource(name), frozenset())
+            known[name] = frozenset()
             if past and past.text == newest.texts[name] and past.times[0] <= times[0] <= past.times[-1] <= times[-1]:
                 exact = newest.carried[name][1] if name in newest.carried else needed | survey.watched
                 back = past.late.intersection(last.objects) - _older_than(signals.stale_after, newest, _resource(name))
@@ -263,7 +278,8 @@ class ScreeningReader(PrometheusReader):
         skipped = times[:-1][times[:-1] > read_until]
         between = self._ask_for(newest.texts, known if len(skipped) else {}, skipped)
         whole = self._ask_for(newest.texts, fresh, times)
-        found, behind = replace(newest, tables={}, times=times), set[str]()
+        found = replace(newest, tables={}, times=times)
+        behind = set[str]()
         for resource, signal in signals.resources.items():  # `available` comes from another exporter than its age
             behind |= _older_than(_LATE * signal.rate_window, newest, resource)
         for name, last in newest.tables.items():

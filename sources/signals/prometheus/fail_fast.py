@@ -15,9 +15,11 @@ class FailFastSource:
     """After a query without an answer, others fail at once until a trivial one in the background gets an answer."""
 
     def __init__(self, source: QuerySource) -> None:
-        self._source, self._lock = source, threading.Lock()
+        self._source = source
+        self._lock = threading.Lock()
         self._outage: str | None = None
-        self._probe, self._waits_until = threading.Thread(), 0.0
+        self._probe = threading.Thread()
+        self._waits_until = 0.0
 
     @property
     def dated(self) -> DateHeader | None:

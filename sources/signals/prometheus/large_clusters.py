@@ -34,10 +34,12 @@ class SparingSource:
     """Rewrites and splits costly queries. A server that refuses or misreads those forms gets them as written."""
 
     def __init__(self, source: QuerySource, signals: Signals, inventory: InventoryProvider) -> None:
-        self._source, self._inventory = source, inventory
+        self._source = source
+        self._inventory = inventory
         self._fallbacks = Fallbacks() if signals.calm_step else None
         self._splitter = Splitter(signals, self._ask_now)
-        self._trial, self._namespaced = signals.asked(_TRIAL), False
+        self._trial = signals.asked(_TRIAL)
+        self._namespaced = False
         self._now = -math.inf  # the latest time that was asked about
         self._rests_until = self._checked_until = -math.inf
 
@@ -92,7 +94,8 @@ class SparingSource:
             found = {one.labels.get("pod") for one in self._source.instant(self._trial, self._now)}
             if found - {"bare"} != {"kept"}:
                 raise _OtherDialectError
-            self._namespaced, self._checked_until = "bare" not in found, self._now + _TRIES_AGAIN_AFTER
+            self._namespaced = "bare" not in found
+            self._checked_until = self._now + _TRIES_AGAIN_AFTER
 
     def _ask_now(self, query: str) -> Sequence[Series]:
         self._check_server()

@@ -99,7 +99,8 @@ def _batches(
 
     Returns an empty list if that would take too many queries.
     """
-    ordered, count = sorted(names), 1
+    ordered = sorted(names)
+    count = 1
     most = _MOST_BATCHES if _preserved(query, frozenset(labels)) else 1  # else each batch evaluates the whole query
     while count <= min(most, len(ordered)):
         texts = [narrow(query, labels, pattern(ordered[first::count])) for first in range(count)]
@@ -124,7 +125,8 @@ class NarrowingReader(ScreeningReader):
         return len(nodes) > MOST_OBJECTS or super()._are_many(nodes)
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
-        scope, times = self._inventory().history, self._times(at, span)
+        scope = self._inventory().history
+        times = self._times(at, span)
         if (
             scope is not None
             and self._large
@@ -142,10 +144,8 @@ class NarrowingReader(ScreeningReader):
         Returns None if the two disagree: samples arrived in between, or the answer depends on range or narrowing.
         """
         texts = {name: age_as_timestamp(name, query) for name, query in query_texts.items()}
-        of_slos, last = (
-            {text for name, text in texts.items() if name.startswith("slo/")},
-            times[-scope.slo_evaluations :],
-        )
+        of_slos = {text for name, text in texts.items() if name.startswith("slo/")}
+        last = times[-scope.slo_evaluations :]
         needed = {name: query for name, query in query_texts.items() if not is_optional(name)}
         recent = self._round(needed, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
@@ -200,7 +200,8 @@ class NarrowingReader(ScreeningReader):
         return self._only("newest.node", nodes, ask)
 
     def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
-        pods, most = self._inventory().pods, _most_pods(self._inventory())
+        pods = self._inventory().pods
+        most = _most_pods(self._inventory())
         if not (self._large and texts and isinstance(pods, Collection) and len(pods) <= most):
             return super()._read_pods(texts, at)
         whole = self._at(at)
@@ -212,7 +213,8 @@ class NarrowingReader(ScreeningReader):
 
     def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
         """Read past usage only for the pods in the inventory's `TraceScope`, rather than for the whole cluster."""
-        scope, times = self._inventory().traces, self._times(at, span)
+        scope = self._inventory().traces
+        times = self._times(at, span)
         if scope is None or not self._large or len(times) == 1:
             return super()._read_traces(name, query, at, span)
         # `_pod_nodes` ignores the series that name no pod.
@@ -250,7 +252,9 @@ class _Selection:
 
     def __init__(self, policy: Policy, inventory: Inventory, name: str, objects: Collection[str]) -> None:
         resolver = NameResolvers(policy, inventory).of(name)
-        self._kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
+        self._kind = resolver.what
+        self._nodes = inventory.nodes
+        self._objects = objects
         self._most = MOST_OBJECTS if self._kind == "node" else _most_pods(inventory)
         self._labels = [
             one for one in resolver.labels if one not in (*policy.signals.namespace_label, CADVISOR_NAMESPACE)
@@ -340,14 +344,17 @@ def _extended(recent: SampleTable, older: SampleTable | None, objects: Collectio
     """
     taken = {} if older is None else {name: row for row, name in enumerate(older.objects) if name in objects}
     names = tuple(dict.fromkeys((*recent.objects, *taken)))
-    values, present = np.full((len(names), columns), np.nan), np.zeros((len(names), columns), np.bool_)
+    values = np.full((len(names), columns), np.nan)
+    present = np.zeros((len(names), columns), np.bool_)
     corner = np.s_[: len(recent.objects), columns - recent.values.shape[1] :]
-    values[corner], present[corner] = recent.values, recent.present
+    values[corner] = recent.values
+    present[corner] = recent.present
     if older is None:
         return replace(recent, values=values, present=present)
     ours = [row for row, name in enumerate(names) if name in taken]
     theirs = [taken[names[row]] for row in ours]
-    values[ours], present[ours] = older.values[theirs], older.present[theirs]
+    values[ours] = older.values[theirs]
+    present[ours] = older.present[theirs]
     return SampleTable(objects=names, values=values, present=present, trouble=recent.trouble or older.trouble)
 
 
@@ -362,8 +369,10 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
         self, policy: Policy, inventory: Inventory, *, residents: Collection[str], replicas: Collection[str]
     ) -> None:
         super().__init__(timeout=policy.signals.prometheus.timeout, clock=SystemClock())
-        self._policy, self._inventory = policy, inventory
-        self._residents, self._replicas = residents, replicas
+        self._policy = policy
+        self._inventory = inventory
+        self._residents = residents
+        self._replicas = replicas
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
         """Run each query in its narrowed form, or in smaller parts if the server refuses that."""

@@ -173,7 +173,8 @@ class PrometheusReader:
     def latest(self, at: float) -> SignalHistory:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
         self._adapt_windows(at, provisional=True)
-        signals, beside = self._policy.signals, self._background
+        signals = self._policy.signals
+        beside = self._background
         if beside is None or not signals.calm_step or len(self._inventory().nodes) < background.FEWEST_NODES:
             return self._latest((*NODE_FIELDS, "workload"), at)
         # Queries over every pod may take so long that the nodes' values would go stale meanwhile.
@@ -188,7 +189,8 @@ class PrometheusReader:
     def _latest(self, fields: Iterable[str], at: float) -> SignalHistory:
         texts = queries.resource_queries(self._policy, fields)
         latest = self._history(self._reported(self._read_latest(texts, at)), workloads=True)
-        resources, failures = dict(latest.resources), dict(latest.failures)
+        resources = dict(latest.resources)
+        failures = dict(latest.failures)
         for name, readings in latest.resources.items():
             query = f"{name}.history"
             if readings.workload and readings.workload.objects and self._policy.signals.resources[name].history:
@@ -213,7 +215,8 @@ class PrometheusReader:
         goals = in_force(self._inventory().goals)
         readings = self._read_goals(goals, found) if goals else {}
         if (skew := self._clock_skew(at=at, began=began)) is not None:
-            found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
+            found = self._discard_results(found, skew)
+            readings = dict.fromkeys(goals, Reading(lack=skew))
         history = self._history(found, workloads=False)
         return with_readings(history, goals, readings) if goals else history
 
@@ -244,7 +247,8 @@ class PrometheusReader:
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
         """Return some nodes' rates between successive samples."""
-        texts, times = queries.newest_queries(self._policy, resource), self._times(at, span)
+        texts = queries.newest_queries(self._policy, resource)
+        times = self._times(at, span)
         history = SignalHistory(times=np.append(times[:-1], at), step=self._policy.signals.step)
         if not texts:
             return history
@@ -286,7 +290,8 @@ class PrometheusReader:
         """Return pods' past CPU pressure, which kubelets export from Kubernetes 1.34 on."""
         if (query := queries.pod_pressure_query(self._policy)) is None:
             return Traces()
-        name, times = _POD_PRESSURE, self._times(at, span)
+        name = _POD_PRESSURE
+        times = self._times(at, span)
         found = self._round({name: query}, times, self._for_traced_pods(self._over(times)))
         self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
         return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
@@ -341,8 +346,10 @@ class PrometheusReader:
 
         Returns {} if Prometheus rejects the query as invalid, and None if the query fails for another reason.
         """
-        namings, name = self._resolvers(), "traces.node"
-        pods, nodes = namings.of("traces.pod"), namings.of(name)
+        namings = self._resolvers()
+        name = "traces.node"
+        pods = namings.of("traces.pod")
+        nodes = namings.of(name)
         text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)
         answer = self._asker.ask({name: text}, ask)[name]
         self._troubles.tell(name, answer.words if isinstance(answer, QueryFailure) else None)
@@ -350,14 +357,16 @@ class PrometheusReader:
             return {} if answer.misread else None
         found: dict[str, set[str]] = {}
         for series in answer:
-            pod, node = pods.known(series.labels), nodes.known(series.labels)
+            pod = pods.known(series.labels)
+            node = nodes.known(series.labels)
             if pod and node:
                 found.setdefault(pod, set()).add(node)
         return {pod: frozenset(places) for pod, places in found.items()}
 
     def clusters(self, resources: Iterable[str], at: float, *, only_pods: bool = False) -> str | None:
         """Describe the first node or pod that has series from several clusters, or return None if there is none."""
-        namings, fields = self._resolvers(), ("pod",) if only_pods else _SUMMED
+        namings = self._resolvers()
+        fields = ("pod",) if only_pods else _SUMMED
         checks = {
             f"{name} {one}": (name, one)
             for resource in resources
@@ -401,8 +410,10 @@ class PrometheusReader:
 
     def _read_use_history(self, resource: str, at: float, *, patience: float) -> UseHistory:
         """Query unread moments, newest first, and start no further query after `patience` seconds."""
-        name, texts = f"{resource}.history", queries.resource_queries(self._policy, ("history",), resource=resource)
-        key, cache = origin_key(self._policy, texts.get(name, "")), self._caches.get(resource)
+        name = f"{resource}.history"
+        texts = queries.resource_queries(self._policy, ("history",), resource=resource)
+        key = origin_key(self._policy, texts.get(name, ""))
+        cache = self._caches.get(resource)
         if cache is None or cache.key != key:  # a window that was too short may have found nothing
             cache = self._caches[resource] = HistoryCache(name=name, key=key, store=self._store)
         cache.advance(at)
@@ -431,7 +442,8 @@ class PrometheusReader:
 
     def _resolvers(self) -> NameResolvers:
         """Return name resolvers for the current `Inventory`, reindexing node addresses if the nodes have changed."""
-        inventory, nodes = self._inventory(), self._node_names
+        inventory = self._inventory()
+        nodes = self._node_names
         if nodes.nodes != inventory.nodes:
             nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
         return NameResolvers(self._policy, inventory, nodes=nodes)
@@ -580,7 +592,8 @@ def _carried(grid: Grid, seconds: float, exempt: Collection[str]) -> Grid:
 
 def _ending_with(past: SampleTable, last: SampleTable) -> SampleTable:
     """Return a table whose last column is that of another."""
-    newest, values = dict(zip(last.objects, last.values[:, -1].tolist(), strict=True)), past.values.copy()
+    newest = dict(zip(last.objects, last.values[:, -1].tolist(), strict=True))
+    values = past.values.copy()
     values[:, -1] = [newest.get(name, np.nan) for name in past.objects]
     return replace(past, values=values, present=np.isfinite(values))
 

@@ -59,13 +59,18 @@ class ScrapeIntervals:
         beside: bool = False,
     ) -> None:
         self.store: SignalStore | None = None
-        self._policy, self._source, self._clock = policy, source, clock
-        self._sample, self._beside = sample, BackgroundTask() if beside else None
+        self._policy = policy
+        self._source = source
+        self._clock = clock
+        self._sample = sample
+        self._beside = BackgroundTask() if beside else None
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
         self._due = {one: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for one in some}
         self._known = dict.fromkeys(self._due, _Known())
         self._answered_at = dict(self._due)  # in this process
-        self._begun, self._closed, self._lock = False, threading.Event(), threading.Lock()
+        self._begun = False
+        self._closed = threading.Event()
+        self._lock = threading.Lock()
 
     def windows(self, at: float, *, provisional: bool = False) -> Mapping[str, float]:
         """Return the rate window for each query whose window follows the scrape interval, if that interval is known.

@@ -126,13 +126,16 @@ class IntervalMeasurement:
 
 
 def _grouped(texts: Mapping[str, str]) -> Iterator[dict[str, str]]:
-    group, length = dict[str, str](), 0
+    group = dict[str, str]()
+    length = 0
     for selector, text in texts.items():
         more = len(quote_plus(f"{_numbered(len(group), text)} or "))
         if group and length + more > _LONGEST_QUERY:
             yield group
-            group, length = {}, 0
-        group[selector], length = text, length + more
+            group = {}
+            length = 0
+        group[selector] = text
+        length = length + more
     if group:
         yield group
 

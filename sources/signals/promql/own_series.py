@@ -55,7 +55,8 @@ def _find(source: SampleSource, cluster: Cluster, resolver: NodeNameResolver) ->
     if not any(len(_values(seen, label)) > 1 for label in CLUSTER_LABELS):
         return OwnSeries()
     seen += _pod_sightings(source, cluster)
-    matchers, doubt = [], None
+    matchers = []
+    doubt = None
     for label in CLUSTER_LABELS:
         own, rival = _own_values(seen, label)
         if own and own != _values(seen, label):

@@ -59,7 +59,8 @@ class Screen:
 
     def query(self, nodes: Mapping[str, Node]) -> str:
         """Return the query, which leaves out the changes that count on no node."""
-        now, before = f"(\n{self.now}\n)", f"(\n{self.before}\n)"
+        now = f"(\n{self.now}\n)"
+        before = f"(\n{self.before}\n)"
         if self.resource is None:
             return f"{_TITLE}{self.signal}\n{now} - {before} > {self.change:g}"
         least = min((one for one in map(self.limit, nodes.values()) if one > 0), default=0.0)
@@ -70,7 +71,8 @@ class Screen:
 
 def screens_of(signals: Signals, resource: str, *, survey_age: float | None = None) -> tuple[Screen, ...]:
     """Return a resource's screens; none if no cheap signal would show a rise."""
-    signal, found = signals.resources[resource], []
+    signal = signals.resources[resource]
+    found = []
     # Memory is compared with the survey's moment, since it may have been high before that. It is also compared with
     # a time before the survey's oldest fresh sample, since samples that arrive late rewrite that moment.
     offsets = {"free": signals.calm_step + signals.stale_after}
@@ -79,13 +81,15 @@ def screens_of(signals: Signals, resource: str, *, survey_age: float | None = No
     for field, now in _cheap_signals(signals, resource) if signal.full > signal.zero else ():
         if (before := with_offset(now, window_text(offsets.get(field, signals.calm_step)))) is None:
             return ()
-        change, of = _RISE * (signal.full - signal.zero), resource if signal.node_per else None
+        change = _RISE * (signal.full - signal.zero)
+        of = resource if signal.node_per else None
         found.append(Screen(signal=f"{resource}.{field}", now=now, before=before, change=change, resource=of))
     return tuple(found)
 
 
 def _cheap_signals(signals: Signals, resource: str) -> Iterator[tuple[str, str]]:
-    signal, texts = signals.resources[resource], signals.queries(resource)
+    signal = signals.resources[resource]
+    texts = signals.queries(resource)
     if signal.node_per is None:
         if signal.pressure is not None:
             yield "pressure", _SLOPE.sub("", texts["pressure"])

@@ -49,7 +49,8 @@ class _FairSemaphore:
     """A plain one lets a thread take back the place it has just left, so a query in many parts would starve others."""
 
     def __init__(self, places: int) -> None:
-        self._places, self._next = threading.Semaphore(places), threading.Lock()
+        self._places = threading.Semaphore(places)
+        self._next = threading.Lock()
 
     def __enter__(self) -> None:
         with self._next:
@@ -63,13 +64,16 @@ class Splitter:
     """Runs queries in parts, of which only a few are open at a time: more would make each other time out."""
 
     def __init__(self, signals: Signals, ask_now: RunQuery) -> None:
-        self._selector, self._ask_now = signals.prometheus.selector or "", ask_now
+        self._selector = signals.prometheus.selector or ""
+        self._ask_now = ask_now
         self._pod_labels = (*signals.pod_label, "container_label_io_kubernetes_pod_name")
         labels = "|".join(map(re.escape, {"instance", *signals.node_label, *self._pod_labels}))
         self._narrowed = re.compile(rf'[{{,]"?({labels})"?=~?"([^"]+)"')
-        self._lock, self._open = threading.Lock(), _FairSemaphore(_OPEN_PARTS)
+        self._lock = threading.Lock()
+        self._open = _FairSemaphore(_OPEN_PARTS)
         self._known: dict[str, Sequence[Mapping[str, str]]] = {}
-        self._part, self._until = _PART, -math.inf
+        self._part = _PART
+        self._until = -math.inf
 
     def answer(self, query: str, ask: RunQuery, *, nodes: int, steps: int, now: float) -> Sequence[Series]:
         """Return what `ask` would for the whole query. If a part fails, so does the query.

@@ -60,7 +60,8 @@ class LatencyReader:
         recent = times[-samples_wanted(AVERAGED_OVER, self._policy.signals.step) :]
         if whole or len(recent) == len(times):
             return self._read(goals, times)
-        found, missing = self._read(goals, recent), {}
+        found = self._read(goals, recent)
+        missing = {}
         for name, one in found.items():
             if one.cells is not None:
                 unread = np.full((len(one.cells), len(times) - len(recent), 3), np.nan)
@@ -194,7 +195,8 @@ class LatencyReader:
 
     def _add_ages(self, cells: Floats, sampled: Floats, times: Floats) -> None:
         """Fill in the ages, and blank what is older than both `staleAfter` and two of the pod's scrape intervals."""
-        signals, gaps = self._policy.signals, np.diff(sampled, axis=1)
+        signals = self._policy.signals
+        gaps = np.diff(sampled, axis=1)
         interval = np.fmin.reduce(np.where(gaps > 0, gaps, np.nan), axis=1, initial=np.nan, keepdims=True)
         oldest = np.fmax(signals.stale_after, interval * (0 if "staleAfter" in signals.pinned else 2))
         cells[..., AGE] = times - sampled[:, -len(times) :]
@@ -227,7 +229,8 @@ def _cells(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Flo
         if some := by_range[f"{span:g}"]:
             values = _table(some, metric, goals, times)
             known = np.isfinite(values) & (values >= 0)
-            cells[known, VALUE], cells[known, RANGE] = values[known] * metric.unit, span
+            cells[known, VALUE] = values[known] * metric.unit
+            cells[known, RANGE] = span
     return cells
 
 

@@ -33,7 +33,8 @@ class PacedGoalReader:
 
     def __init__(self, reader: GoalReader, signals: Signals) -> None:
         self.nodes_with_misses = set[str]()
-        self._reader, self._signals = reader, signals
+        self._reader = reader
+        self._signals = signals
         self._averaged = samples_wanted(AVERAGED_OVER, signals.step)
         self._known: dict[str, _Known] = {}
         self._surveyed_at = -math.inf
@@ -69,7 +70,9 @@ class PacedGoalReader:
         """Add the new moments to whole readings. One with another histogram, or a gap that ends, is left out."""
         if not known:
             return {}
-        now, step, found = times.item(-1), self._signals.step, {}
+        now = times.item(-1)
+        step = self._signals.step
+        found = {}
         settled = min(_settled_until(one, step) for one in known.values())
         new = min(len(times), max(1, round((now - settled) / step)))
         for name, reading in self._reader.read({name: goals[name] for name in known}, times[-new:], whole=True).items():

@@ -286,7 +286,8 @@ def cgroup_counters(policy: Policy) -> list[PodMetric]:
         "cpu.throttled": "container_cpu_cfs_throttled_periods_total",
         "cpu.use": "container_cpu_usage_seconds_total",
     }
-    labels, selector = (signals.namespace_label[0], signals.pod_label[0]), signals.prometheus.selector or ""
+    labels = (signals.namespace_label[0], signals.pod_label[0])
+    selector = signals.prometheus.selector or ""
     return [PodMetric(name=name, metric=one, labels=labels, selector=selector) for name, one in metrics.items()]
 
 

@@ -81,7 +81,8 @@ def pressure_reading(workload: WorkloadGoal, cells: Floats, *, cores: Floats, th
     `throttled` is the most time that a pod can have been throttled for, as a share. Where that is NaN, a pod with a
     limit must be known to use well less.
     """
-    waits, most = cells[..., VALUE], goal_of(workload).limit
+    waits = cells[..., VALUE]
+    most = goal_of(workload).limit
     limits = np.array([[pod.limits[CPU] / 1000] for pod in workload.pods.values()])
     free = np.where(np.isnan(throttled), (limits == 0) | (cores < NEAR_LIMIT * limits), waits - throttled > most)
     doubtful = (waits > most) & ~free
@@ -92,8 +93,11 @@ def pressure_reading(workload: WorkloadGoal, cells: Floats, *, cores: Floats, th
 
 def with_readings(history: SignalHistory, goals: Goals, readings: Mapping[str, Reading]) -> SignalHistory:
     """Return a history with a grid for each indicator, and with why workloads are not measured."""
-    slos, ranges, lacks = dict(history.slos), dict(history.slo_ranges), dict(history.unmeasured)
-    pods, blocks = defaultdict[str, list[str]](list), defaultdict[str, list[Floats]](list)
+    slos = dict(history.slos)
+    ranges = dict(history.slo_ranges)
+    lacks = dict(history.unmeasured)
+    pods = defaultdict[str, list[str]](list)
+    blocks = defaultdict[str, list[Floats]](list)
     bounds = dict(history.latency_bounds)
     partly_measured = dict(history.partly_measured)
     for name, reading in readings.items():
@@ -109,7 +113,8 @@ def with_readings(history: SignalHistory, goals: Goals, readings: Mapping[str, R
             lacks[name] = reading.lack
     for indicator, names in pods.items():
         cells = np.concatenate(blocks[indicator])
-        slos[indicator], ranges[indicator] = timed_grid(tuple(names), cells, stale_after=np.inf), cells[..., RANGE]
+        slos[indicator] = timed_grid(tuple(names), cells, stale_after=np.inf)
+        ranges[indicator] = cells[..., RANGE]
     return replace(
         history, slos=slos, slo_ranges=ranges, unmeasured=lacks, partly_measured=partly_measured, latency_bounds=bounds
     )

@@ -53,7 +53,9 @@ class SharedQueryRunner:
     """Asks for hundreds of pods in one query. One that is too heavy is halved by namespace."""
 
     def __init__(self, source: SampleSource, runner: QueryRunner, *, step: float) -> None:
-        self._source, self._runner, self._step = source, runner, step
+        self._source = source
+        self._runner = runner
+        self._step = step
         self._errors = QueryErrorLog()
         self._cuts: dict[str, list[str]] = {}  # by title, the namespaces at which a new part begins
         self._open = threading.Semaphore(_OPEN_PORTIONS)
@@ -72,7 +74,8 @@ class SharedQueryRunner:
         found = {title: Answer() for title in queries}
         parts = [part for title, query in queries.items() for part in self._split(title, query)]
         while parts:
-            results, parts = self._run_all(parts), []
+            results = self._run_all(parts)
+            parts = []
             self._has_answered |= any(not isinstance(result, QueryFailure) for _, result, _ in results)
             for part, result, error in results:
                 answer = found[part.title]
@@ -89,7 +92,8 @@ class SharedQueryRunner:
         return found
 
     def _split(self, title: str, query: SharedQuery) -> Iterator[_Part]:
-        groups, cuts = defaultdict[int, dict[str, WorkloadGoal]](dict), self._cuts.get(title, [])
+        groups = defaultdict[int, dict[str, WorkloadGoal]](dict)
+        cuts = self._cuts.get(title, [])
         for name, one in query.goals.items():
             groups[bisect_right(cuts, name.partition("/")[0])][name] = one
         parts = groups.values() if JOINED in title else chain.from_iterable(map(_in_portions, groups.values()))
@@ -146,11 +150,13 @@ class SharedQueryRunner:
 
 def _in_portions(goals: Goals) -> Iterator[Goals]:
     """Yield the workloads in groups of up to `_MOST_PODS` pods. A larger one is a group of its own."""
-    some, pods = dict[str, WorkloadGoal](), 0
+    some = dict[str, WorkloadGoal]()
+    pods = 0
     for name in sorted(goals):
         if some and pods + len(goals[name].pods) > _MOST_PODS:
             yield some
-            some, pods = {}, 0
+            some = {}
+            pods = 0
         some[name], pods = goals[name], pods + len(goals[name].pods)
     yield some
 
