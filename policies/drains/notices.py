@@ -45,6 +45,8 @@ _SHORTEST_HOLD: Final = 20.0  # seconds; arbitrary: hardly a replacement would b
 
 def is_draining(node: Node) -> bool:
     """Return whether a node is cordoned or marked for removal."""
+    # `why_unusable` in values/cluster.py looks similar, but asks whether a move may use the node. A node that is only
+    # not Ready is unusable, although nobody drains it. The taints of a spot notice count only here.
     for taint in node.taints:  # a generator is slower, and a prioritize call asks about each sibling's node
         if taint.key in CLOSING_TAINTS or taint.key.startswith(_HANDLER_TAINTS):
             return True

@@ -130,6 +130,8 @@ def is_closed(node: Node) -> bool:
 
 def why_unusable(node: Node) -> str | None:
     """Return why a node can be neither source nor destination of a move, or None if it is usable."""
+    # `is_draining` in drains/notices.py looks similar, but asks whether the node's pods are about to be evicted. It
+    # therefore ignores readiness, and also counts the taints of a spot notice.
     keys = {taint.key for taint in node.taints}
     if node.terminating:
         return "terminating"
