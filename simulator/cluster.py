@@ -256,7 +256,7 @@ class SimulatedCluster:
         self.kill_extender()
         if self._by_webhook:
             names = ("steering-0", "steering-1")
-            self.steering = [SimulatedWebhook(self.server, self._policy, route=STEERING, name=one) for one in names]
+            self.steering = [SimulatedWebhook(self.server, self._policy, route=STEERING, name=name) for name in names]
             return
         self.extender = SimulatedExtender(self.server, self.scraper, self._policy, monitoring=self.monitoring)
         webhooks = self._installed()

@@ -14,8 +14,8 @@ CURVES: Final = {
     "redis-low-requests": {11: 6.0, 29: 14.9, 47: 29.4, 66: 55.1, 75: 59.8, 85: 130.2, 91: 438.4},
 }
 # Not measured: beyond the last point, latency doubles with each such step of demand, up to a time-out.
-_DOUBLES_EVERY = 5.0
-_MOST_DOUBLINGS = 6.0
+_DOUBLES_EVERY: Final = 5.0
+_MOST_DOUBLINGS: Final = 6.0
 
 
 def slowdown(curve: str, demand: float) -> float:

@@ -48,11 +48,13 @@ class SimulatedDrain:
         if (node := self.server.find("nodes", self.node)) is None:
             return
         if self.taint:
-            others = [one for one in node.get("spec", {}).get("taints") or () if one["key"] != self.taint]
-            patch: Raw = {"spec": {"taints": others + [{"key": self.taint, "effect": "NoSchedule"}] * closed}}
+            taints = [taint for taint in node.get("spec", {}).get("taints") or () if taint["key"] != self.taint]
+            if closed:
+                taints.append({"key": self.taint, "effect": "NoSchedule"})
+            patch: Raw = {"spec": {"taints": taints}}
         else:
             entry = {"manager": self.manager, "fieldsV1": {"f:spec": {"f:unschedulable": {}}}}
-            patch = {"metadata": {"managedFields": [entry] * closed}, "spec": {"unschedulable": closed}}
+            patch = {"metadata": {"managedFields": [entry] if closed else []}, "spec": {"unschedulable": closed}}
         with self.server.writing() as writer:
             writer.patch(kind_named("nodes"), ("", self.node), patch)
 

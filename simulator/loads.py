@@ -25,11 +25,11 @@ _TAIL: Final = 1.5
 # Cap on contention in the queueing formula, to keep latency finite under overload.
 _BUSIEST: Final = 0.97
 # Tasks begin to wait for a CPU before all are busy.
-_WAITING_FROM = 0.85
-_WAITING_SLOPE = 2.0
+_WAITING_FROM: Final = 0.85
+_WAITING_SLOPE: Final = 2.0
 # The miss ratio of a program with the cache to itself, and the increase that a full cache causes.
-_MISSES = 0.1
-_CROWDED = 0.5
+_MISSES: Final = 0.1
+_CROWDED: Final = 0.5
 _SWAY: Final = 0.04
 
 
@@ -114,12 +114,12 @@ class DemandModel:
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
         """Return each pod's demand and latency, assuming that all the given (pod, app) pairs run on one node."""
         demands = [self.of(pod, app, moment) for pod, app in pods]
-        if all(one.latency is None for one in demands):
+        if all(demand.latency is None for demand in demands):
             return demands
         node = contention(demands, machine)
         return [
-            one if one.latency is None else replace(one, latency=node.latency(one.latency, one.curve))
-            for one in demands
+            demand if demand.latency is None else replace(demand, latency=node.latency(demand.latency, demand.curve))
+            for demand in demands
         ]
 
 
@@ -148,7 +148,7 @@ def _period_and_phase(pod: str) -> tuple[float, float]:
 def contention(demands: list[Profile], machine: Machine) -> NodeDemand:
     """Return the contention of a node whose pods have these demands."""
     return NodeDemand(
-        cpu=sum(one.cores for one in demands) / machine.cores,
-        cache=sum(one.cache for one in demands) / machine.cache,
-        bandwidth=sum(one.bandwidth for one in demands) / machine.bandwidth,
+        cpu=sum(demand.cores for demand in demands) / machine.cores,
+        cache=sum(demand.cache for demand in demands) / machine.cache,
+        bandwidth=sum(demand.bandwidth for demand in demands) / machine.bandwidth,
     )

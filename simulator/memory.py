@@ -70,9 +70,9 @@ class MemoryModel:
         """Return a pod's memory in bytes, without cache. A pod counts as started when it is first measured."""
         started = self.started.setdefault(pod.name, now)
         usual = self.profiles.get(pod.app, _NO_MEMORY)
-        growth = self.growth.get(pod.name, ())
-        size = usual.size + sum(one.size * _progress(now - one.since, one.over) for one in growth)
-        leaked = sum(one.leak * (now - max(started, one.since)) for one in growth)
+        growths = self.growth.get(pod.name, ())
+        size = usual.size + sum(growth.size * _progress(now - growth.since, growth.over) for growth in growths)
+        leaked = sum(growth.leak * (now - max(started, growth.since)) for growth in growths)
         return size * (_AT_START + (1 - _AT_START) * _progress(now - started, usual.warm_up)) + leaked
 
     def samples(self, targets: ScrapeTargets, nodes: Iterable[Raw], now: float) -> dict[str, Samples]:
@@ -106,9 +106,15 @@ def _allocatable(node: Raw) -> int:
     return _bytes(((node.get("status") or {}).get("allocatable") or {}).get("memory", 0))
 
 
+def _eviction_rank(candidate: tuple[Raw, float]) -> tuple[bool, int, float]:
+    """Order pods as the kubelet does: those above their request first, then by priority, then by the excess."""
+    pod, above_request = candidate
+    return above_request <= 0, pod["spec"].get("priority", 0), -above_request
+
+
 def _requested(pod: Raw) -> int:
-    requests = ((one.get("resources") or {}).get("requests") or {} for one in pod["spec"]["containers"])
-    return sum(_bytes(one.get("memory", 0)) for one in requests)
+    requests = ((container.get("resources") or {}).get("requests") or {} for container in pod["spec"]["containers"])
+    return sum(_bytes(quantities.get("memory", 0)) for quantities in requests)
 
 
 class MemoryEnforcer:
@@ -145,9 +151,10 @@ class MemoryEnforcer:
         above_request = [(pod, size - _requested(pod)) for pod, size in pods] if missing > 0 else []
         if missing > _HARD_THRESHOLD:
             # The kubelet lowers a container's OOM score by its request, and ignores its priority.
-            self._kill(max(above_request, key=lambda one: one[1])[0], writer)
+            victim, _ = max(above_request, key=lambda candidate: candidate[1])
+            self._kill(victim, writer)
         elif missing > 0:
-            victim, _ = min(above_request, key=lambda one: (one[1] <= 0, one[0]["spec"].get("priority", 0), -one[1]))
+            victim, _ = min(above_request, key=_eviction_rank)
             self._evict(victim, writer)
 
     def _evict(self, pod: Raw, writer: Writer) -> None:

@@ -39,9 +39,9 @@ class _MetricsApi:
         namespace = path.partition("/namespaces/")[2].partition("/")[0]
         name = (query or {}).get("fieldSelector", "").partition("=")[2]
         items = [
-            one | {"timestamp": timestamp(scrape.at), "window": f"{self.scraper.interval:g}s"}
+            measured | {"timestamp": timestamp(scrape.at), "window": f"{self.scraper.interval:g}s"}
             for scrape in self.scraper.seen()[-1:]
-            for one in (self._nodes(scrape) if path.endswith("/nodes") else self._pods(scrape, namespace, name))
+            for measured in (self._nodes(scrape) if path.endswith("/nodes") else self._pods(scrape, namespace, name))
         ]
         return ApiResponse(200, {"metadata": {}, "items": items})
 

@@ -66,8 +66,9 @@ class PageRecorder:
             key = f"event/{len(self._decisions)}"
             self._decisions[key] = {"id": key, "kind": "event", "at": began, "reason": _encodable(text)}
         self._decisions |= {decision["id"]: decision for decision in frame.pop("decisions")}
-        evictions = (one for one in self._decisions.values() if "outcome" in one)
-        self._outcomes.update({one["id"]: {key: one[key] for key in _OUTCOME_KEYS} for one in evictions}, now)
+        evictions = (decision for decision in self._decisions.values() if "outcome" in decision)
+        outcomes = {eviction["id"]: {key: eviction[key] for key in _OUTCOME_KEYS} for eviction in evictions}
+        self._outcomes.update(outcomes, now)
         self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
         finding = frame["consolidation"].pop("finding")
         self._findings.update({"": finding} if finding else {}, now)
@@ -108,7 +109,7 @@ class PageRecorder:
         limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, rows)))
         while sum(number % self._stride == 0 for number in self._frames) >= limit:
             self._stride *= 2
-        self._frames = {number: one for number, one in self._frames.items() if number % self._stride == 0}
+        self._frames = {number: frame for number, frame in self._frames.items() if number % self._stride == 0}
         self._frames[len(self._summaries)] = frame
         self._summaries.append(frame["summary"])
 

@@ -157,7 +157,7 @@ class Scraper:
         columns: dict[str, int] = {}
         blocks = []
         # Consecutive scrapes mostly have the same objects, whose columns are then looked up once.
-        for names, vectors in groupby((one.vector(metric) for one in scrapes), key=itemgetter(0)):
+        for names, vectors in groupby((scrape.vector(metric) for scrape in scrapes), key=itemgetter(0)):
             where = np.array([columns.setdefault(name, len(columns)) for name in names], np.intp)
             blocks.append((where, [samples for _, samples in vectors]))
         values = np.full((len(scrapes), len(columns)), np.nan)
@@ -165,7 +165,7 @@ class Scraper:
         for where, rows in blocks:
             values[first : first + len(rows), where] = rows
             first += len(rows)
-        return np.array([one.at for one in scrapes]), [*columns], values
+        return np.array([scrape.at for scrape in scrapes]), [*columns], values
 
     def silence(self, node: str, seconds: float) -> None:
         """Drop a node's samples for `seconds`."""
@@ -184,19 +184,19 @@ class Scraper:
         """Keep a scrape's history samples if it is the last one up to a moment of the history."""
         if -scrape.at % HISTORY_STEP < self.interval:
             values = {metric: row for metric, row in scrape.values.items() if is_history(metric)}
-            self.archive = [one for one in self.archive if one.at >= scrape.at - HISTORY_SPAN]
+            self.archive = [archived for archived in self.archive if archived.at >= scrape.at - HISTORY_SPAN]
             self.archive.append(SimulatedScrape(at=scrape.at, values=values, places={}))
 
     def measure(self, now: float) -> SimulatedScrape:
         """Sample every node and pod at `now`. No task ever waits for IO or for memory."""
         targets = self._targets_at(now)
         machine = self.machine
-        by_node = [one for here in targets.neighbours if here for one in self.loads.together(here, machine, now)]
+        by_node = [demand for here in targets.neighbours if here for demand in self.loads.together(here, machine, now)]
         demands = [by_node[at] for at in targets.positions]
-        cores = np.array([one.cores for one in demands], np.float64)
-        cache = np.array([one.cache for one in demands], np.float64)
-        bandwidth = np.array([one.bandwidth for one in demands], np.float64)
-        services = [at for at, one in enumerate(demands) if one.latency is not None]
+        cores = np.array([demand.cores for demand in demands], np.float64)
+        cache = np.array([demand.cache for demand in demands], np.float64)
+        bandwidth = np.array([demand.bandwidth for demand in demands], np.float64)
+        services = [at for at, demand in enumerate(demands) if demand.latency is not None]
         nodes = targets.nodes
         pods = targets.names
         cpu = targets.by_node(cores) / machine.cores
@@ -260,7 +260,9 @@ class SimulatedPrometheus:
     def __post_init__(self) -> None:
         """Map each query's text to its name; if two queries have the same text, the first wins."""
         asked = reversed(all_queries(self.policy).items())
-        self._names = {age_as_timestamp(name, one): name for name, text in asked for one in (text, lighter_form(text))}
+        self._names = {
+            age_as_timestamp(name, form): name for name, text in asked for form in (text, lighter_form(text))
+        }
         newest = (newest_queries(self.policy, resource) for resource in self.policy.signals.resources)
         self._newest = {text: name for some in newest for name, text in some.items() if text not in self._names}
 
@@ -326,9 +328,13 @@ class SimulatedPrometheus:
         times = np.array([at - offset, at])
         sign = -1 if measured == "available" else 1
         return [
-            Series(one.labels, [at], [sign * (one.values[1] - one.values[0]) if len(one.values) > 1 else np.inf])
-            for one in self._evaluate(query, times)
-            if len(one.values) > 1 or (len(one.values) and sign < 0)
+            Series(
+                series.labels,
+                [at],
+                [sign * (series.values[1] - series.values[0]) if len(series.values) > 1 else np.inf],
+            )
+            for series in self._evaluate(query, times)
+            if len(series.values) > 1 or (len(series.values) and sign < 0)
         ]
 
     def _for_objectives(self, source: str, what: str, *, times: Floats) -> Sequence[Series]:
@@ -353,7 +359,7 @@ class SimulatedPrometheus:
     def _places(self, at: float, window: float) -> Sequence[Series]:
         """Return one series for each (pod, node) pair that was scraped within the window."""
         signals = self.policy.signals
-        recent = {id(one.places): one.places for one in self.scraper.seen() if at - window < one.at <= at}
+        recent = {id(scrape.places): scrape.places for scrape in self.scraper.seen() if at - window < scrape.at <= at}
         where = {place: None for places in recent.values() for place in places.items()}
         if self.scraper.replayed is not None:
             where = dict.fromkeys(self.scraper.replayed.pod_nodes().items())

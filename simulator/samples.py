@@ -93,7 +93,8 @@ class ScrapeTargets:
         workloads: dict[str, int] = {}
         keys = (f"{pod.name.partition('/')[0]}/{pod.app or 'unlabelled'}" for pod in self.pods)
         self._workload_of = np.array([workloads.setdefault(key, len(workloads)) for key in keys], np.intp)
-        self._workloads, self._replicas = [*workloads], np.bincount(self._workload_of)
+        self._workloads = [*workloads]
+        self._replicas = np.bincount(self._workload_of)
         self.neighbours: list[list[tuple[str, str]]] = [[] for _ in nodes]  # each node's (pod, app) pairs
         for pod, row in zip(self.pods, self._node_of.tolist(), strict=True):
             self.neighbours[row].append((pod.name, pod.app))

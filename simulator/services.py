@@ -92,7 +92,8 @@ class WatchPollTrigger:
     def any(self) -> bool:
         """Return whether a poll is due, and if so mark it as done."""
         if (newest := self._server.version) != self._newest:
-            self._newest, self._urgent = newest, max(map(self._server.changed, _URGENT))
+            self._newest = newest
+            self._urgent = max(map(self._server.changed, _URGENT))
         version = self._urgent
         now = self._server.monotonic()
         if version == self._seen and now - self._at < _IDLE_POLL_INTERVAL:

@@ -51,7 +51,8 @@ class Shards:
         workload = f"{metadata['namespace']}/{(metadata.get('labels') or {}).get('app')}"
         if active:
             shard = self._shards.get(name) or next(reversed(self._vacant[workload]), None) or Shard(name)
-            self._shards[name], shard.copies[name] = shard, controller_of(pod) is not None
+            self._shards[name] = shard
+            shard.copies[name] = controller_of(pod) is not None
         elif name in self._shards:
             shard = self._shards.pop(name)
             del shard.copies[name]

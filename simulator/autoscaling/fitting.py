@@ -109,11 +109,11 @@ def blocks_drain(pod: Raw, writer: Writer) -> bool:
     """Return whether a pod keeps Cluster Autoscaler from draining its node."""
     budgets = matching_pdbs(writer, pod)
     annotations = pod["metadata"].get("annotations") or {}
-    if any((one.get("status") or {}).get("disruptionsAllowed", 0) < 1 for one in budgets):
+    if any((budget.get("status") or {}).get("disruptionsAllowed", 0) < 1 for budget in budgets):
         return True
     if annotations.get(SAFE_TO_EVICT) in {"true", "false"}:
         return bool(annotations[SAFE_TO_EVICT] == "false")
-    local = {one["name"] for one in pod["spec"].get("volumes") or () if _is_on_local_disk(one)}
+    local = {volume["name"] for volume in pod["spec"].get("volumes") or () if _is_on_local_disk(volume)}
     return (
         (controller_of(pod) or {}).get("kind") not in _DRAINABLE_OWNERS
         or (pod["metadata"]["namespace"] == "kube-system" and not budgets)

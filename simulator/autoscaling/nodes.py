@@ -74,7 +74,7 @@ class ScalingLog:
             while order < deleted:
                 order = next(orders, math.inf)
             if order <= deleted + within:
-                count = count + 1
+                count += 1
                 order = next(orders, math.inf)
         return count
 
@@ -131,7 +131,7 @@ class ClusterAutoscaler:
         with self._server.writing() as writer:
             fits = FitSimulation(self._cache, writer.store.listed(DAEMON_SETS))
             waiting = self._fit_pending_pods(fits)
-            too_new = all(writer.clock.now() - _created(one.raw) < _NEW_POD_AGE for one in waiting)
+            too_new = all(writer.clock.now() - _created(info.raw) < _NEW_POD_AGE for info in waiting)
             if not too_new:
                 self._scale_up(waiting, fits, writer)
             self._announcer.write_status(writer, buying=bool(self._booting))
@@ -161,15 +161,16 @@ class ClusterAutoscaler:
     def _fit_pending_pods(self, fits: FitSimulation) -> list[PodInfo]:
         """Place the unschedulable pods on existing and booting nodes, and return those that fit on none."""
         pods = [read_pod(raw) for raw in self._pending.values() if _is_unschedulable(raw)]
-        for name in self._booting if pods else ():
-            fits.add_node(self.group.template(name))
+        if pods:
+            for name in self._booting:
+                fits.add_node(self.group.template(name))
         nodes = [*self._nodes_in_service(), *self._booting]
         return [info for info in pods if not info.pod.nominated_node and not fits.place(info, nodes)]
 
     def _scale_up(self, pods: Sequence[PodInfo], fits: FitSimulation, writer: Writer) -> None:
         """Order as many nodes as the pods need when the largest are packed first."""
         new: list[str] = []
-        for info in sorted(pods, key=lambda one: (-one.pod.requests[CPU], -one.pod.requests[MEMORY])):
+        for info in sorted(pods, key=lambda info: (-info.pod.requests[CPU], -info.pod.requests[MEMORY])):
             placed = bool(fits.place(info, new))
             if not placed and self.size < self.group.max_size:
                 name = f"node-{self._last_number + 1}"
@@ -218,7 +219,7 @@ class ClusterAutoscaler:
         for name, since in self._unneeded.items():
             occupied = bool(fits.pods_to_move(name))
             if left > 0 and self._now - since >= self.group.unneeded_time and (may_drain or not occupied):
-                left = left - 1
+                left -= 1
                 may_drain = may_drain and not occupied
                 yield name
 
@@ -250,16 +251,17 @@ class ClusterAutoscaler:
 def _set_taint(name: str, key: str, writer: Writer, *, present: bool) -> None:
     """Add or remove one of the autoscaler's two taints. The hard one comes with a cordon."""
     taints = (writer.require(NODES, ("", name)).get("spec") or {}).get("taints") or []
-    if present == any(one["key"] == key for one in taints):
+    if present == any(taint["key"] == key for taint in taints):
         return
     hard = key == TO_BE_DELETED
     taint = {"key": key, "value": str(int(writer.clock.now())), "effect": "NoSchedule" if hard else "PreferNoSchedule"}
-    spec: Raw = {"taints": [*taints, taint] if present else [one for one in taints if one["key"] != key]}
+    spec: Raw = {"taints": [*taints, taint] if present else [other for other in taints if other["key"] != key]}
     writer.patch(NODES, ("", name), {"spec": spec | ({"unschedulable": present or None} if hard else {})})
 
 
 def _is_unschedulable(pod: Raw) -> bool:
-    return any(one.get("reason") == "Unschedulable" for one in (pod.get("status") or {}).get("conditions") or ())
+    conditions = (pod.get("status") or {}).get("conditions") or ()
+    return any(condition.get("reason") == "Unschedulable" for condition in conditions)
 
 
 def _created(pod: Raw) -> float:

@@ -69,9 +69,10 @@ class _Budget:
 
     def labels(self, namespace: str) -> set[Label]:
         """Return labels of which every selected pod has one."""
-        for requirement in self.selector.requirements if self.selector else ():
-            if requirement.operator is Operator.IN:
-                return {(namespace, requirement.key, value) for value in requirement.values}
+        if self.selector:
+            for requirement in self.selector.requirements:
+                if requirement.operator is Operator.IN:
+                    return {(namespace, requirement.key, value) for value in requirement.values}
         return {(namespace, "", "")}
 
 

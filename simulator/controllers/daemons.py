@@ -50,7 +50,9 @@ class ScheduledDaemonSets(DaemonSets):
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Also delete the outdated pods that are not Ready or, if all are Ready, one of them."""
         super().react(change, writer)
-        for daemon_set in writer.store.listed(DAEMON_SETS) if change.kind in {PODS, DAEMON_SETS} else ():
+        if change.kind not in {PODS, DAEMON_SETS}:
+            return
+        for daemon_set in writer.store.listed(DAEMON_SETS):
             pods = [*owned(writer.store, PODS, daemon_set)]
             spec = daemon_set["spec"]["template"]["spec"]
             old = [pod for pod in active(pods) if pod["spec"]["containers"] != spec["containers"]]

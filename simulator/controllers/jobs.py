@@ -51,7 +51,7 @@ class Jobs:
         lost = change.type == "DELETED" or ("deletionTimestamp" in meta and not _awaits_exit(job))
         if status.get("phase") == "Succeeded":
             tally.counted.add(meta["uid"])
-            tally.succeeded = tally.succeeded + 1
+            tally.succeeded += 1
             tally.back_off = 0.0
         elif lost or status.get("phase") == "Failed":
             tally.counted.add(meta["uid"])
@@ -92,8 +92,9 @@ def _awaits_exit(job: Raw) -> bool:
 
 
 def _action_for(status: Raw, job: Raw) -> str:
-    conditions = {(one["type"], one["status"]) for one in status.get("conditions") or ()}
+    conditions = {(condition["type"], condition["status"]) for condition in status.get("conditions") or ()}
     for rule in (job["spec"].get("podFailurePolicy") or {}).get("rules") or ():
-        if any((one["type"], one.get("status", "True")) in conditions for one in rule.get("onPodConditions") or ()):
+        patterns = rule.get("onPodConditions") or ()
+        if any((pattern["type"], pattern.get("status", "True")) in conditions for pattern in patterns):
             return str(rule["action"])
     return "Count"

@@ -55,4 +55,4 @@ def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float
 
 def _restarts(pod: Raw) -> int:
     containers = (pod.get("status") or {}).get("containerStatuses") or ()
-    return max((int(one.get("restartCount", 0)) for one in containers), default=0)
+    return max((int(container.get("restartCount", 0)) for container in containers), default=0)

@@ -45,7 +45,7 @@ class DeferredResizes:
 
 def _answer(pod: Raw) -> str | None:
     status = pod.get("status") or {}
-    reasons = (one.get("reason") for one in status.get("conditions") or () if one["type"] == _PENDING)
+    reasons = (condition.get("reason") for condition in status.get("conditions") or () if condition["type"] == _PENDING)
     answer: str | None = next(reasons, status.get("resize"))
     return answer
 
@@ -64,18 +64,22 @@ def _why_not_granted(pod: Raw, writer: Writer) -> str | None:
     room = resources(node["status"]["allocatable"] if node else None)
     if wanted.lacking(room):
         return "Infeasible"
-    there = (one for one in writer.store.all(PODS) if one["spec"].get("nodeName") == name)
-    others = [other for one in there if key_of(one) != key_of(pod) and not (other := decode_pod(one)).ended]
-    held = total(one.requests for one in others) - total(one.deferred for one in others if one.deferred is not None)
+    there = (resident for resident in writer.store.all(PODS) if resident["spec"].get("nodeName") == name)
+    decoded = (decode_pod(resident) for resident in there if key_of(resident) != key_of(pod))
+    others = [other for other in decoded if not other.ended]
+    requested = total(other.requests for other in others)
+    deferred = total(other.deferred for other in others if other.deferred is not None)
+    held = requested - deferred
     return "Deferred" if wanted.lacking(room - held) else None
 
 
 def _granting(pod: Raw) -> Raw:
     """Return a pod's status with the requests of its spec granted."""
-    known = {one["name"]: one for one in pod["status"].get("containerStatuses") or ()}
-    for one in pod["spec"]["containers"]:
-        requests = (one.get("resources") or {}).get("requests") or {}
-        known[one["name"]] = known.get(one["name"], {"name": one["name"]}) | {"allocatedResources": requests}
-    conditions = [one for one in pod["status"].get("conditions") or () if one["type"] != _PENDING]
+    known = {status["name"]: status for status in pod["status"].get("containerStatuses") or ()}
+    for container in pod["spec"]["containers"]:
+        requests = (container.get("resources") or {}).get("requests") or {}
+        name = container["name"]
+        known[name] = known.get(name, {"name": name}) | {"allocatedResources": requests}
+    conditions = [condition for condition in pod["status"].get("conditions") or () if condition["type"] != _PENDING]
     status = {name: value for name, value in pod["status"].items() if name != "resize"}
     return status | {"conditions": conditions, "containerStatuses": [*known.values()]}

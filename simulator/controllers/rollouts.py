@@ -37,7 +37,7 @@ def shrunk_sizes(deployment: Raw, new: Raw, old: Sequence[Raw]) -> list[int]:
     Unavailable replicas are removed first.
     """
     sizes = [*map(size_of, old)]
-    available = [min(count_of(one, "availableReplicas"), size_of(one)) for one in old]
+    available = [min(count_of(replica_set, "availableReplicas"), size_of(replica_set)) for replica_set in old]
     spare = count_of(new, "availableReplicas") - (size_of(deployment) - _limits(deployment)[1])
     for floors, excess in ((available, spare + sum(sizes)), ([0] * len(old), spare + sum(available))):
         left = max(excess, 0)

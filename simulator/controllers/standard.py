@@ -70,7 +70,7 @@ class Kubelets:
             return
         at = writer.clock.now()
         status = (pod.get("status") or {}) | {"phase": "Running", "startTime": timestamp(at)}
-        probes = (one.get("readinessProbe") or {} for one in pod["spec"].get("containers") or ())
+        probes = (container.get("readinessProbe") or {} for container in pod["spec"].get("containers") or ())
         delay = max((probe.get("initialDelaySeconds", 0) for probe in probes), default=0)
         ready = "True" if not delay and self._gets_ready(pod) else "False"
         writer.store.replace(PODS, pod | {"status": with_condition(status, "Ready", ready, at=at)})
@@ -138,7 +138,8 @@ def _mark_unreachable(name: str, writer: Writer) -> None:
     if node is None:
         return
     spec = node.get("spec") or {}
-    added = [{"key": _UNREACHABLE, "effect": one, "timeAdded": timestamp(at)} for one in ("NoSchedule", "NoExecute")]
+    effects = ("NoSchedule", "NoExecute")
+    added = [{"key": _UNREACHABLE, "effect": effect, "timeAdded": timestamp(at)} for effect in effects]
     tainted = spec | {"taints": [*(spec.get("taints") or ()), *added]}
     status = with_condition(node.get("status") or {}, "Ready", "Unknown", at=at, reason="NodeStatusUnknown")
     writer.store.replace(NODES, node | {"spec": tainted, "status": status})

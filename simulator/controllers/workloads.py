@@ -78,7 +78,7 @@ class GarbageCollectorController:
         uid = change.now["metadata"]["uid"]
         for kind, key in writer.store.dependents(uid):
             if _has_owner(raw := writer.require(kind, key), writer.store):
-                left = [one for one in raw["metadata"]["ownerReferences"] if one["uid"] != uid]
+                left = [owner for owner in raw["metadata"]["ownerReferences"] if owner["uid"] != uid]
                 writer.patch(kind, key, {"metadata": {"ownerReferences": left}})
             else:
                 writer.delete(kind, key, DeleteOptions())
@@ -174,7 +174,8 @@ class ReplicaSets:
 
 
 def _failures(replica_set: Raw) -> list[Raw]:
-    return [one for one in (replica_set.get("status") or {}).get("conditions") or () if one["type"] == _FAILURE]
+    conditions = (replica_set.get("status") or {}).get("conditions") or ()
+    return [condition for condition in conditions if condition["type"] == _FAILURE]
 
 
 def _hash_selected(replica_set: Raw) -> str | None:
@@ -187,7 +188,9 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
     if pod is None or controller_of(pod) is not None or not active([pod]):
         return None
     labels = pod["metadata"].get("labels") or {}
-    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if template_hash(labels) else ():
+    if not template_hash(labels):
+        return None
+    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]):
         selector = selector_of(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
         if selector is not None and selector.matches(labels):
             _set_reference(pod, replica_set, writer, controls=True)
@@ -205,7 +208,8 @@ def _release_strays(replica_set: Raw, writer: Writer) -> None:
 
 
 def _set_reference(pod: Raw, owner: Raw, writer: Writer, *, controls: bool) -> None:
-    others = [one for one in pod["metadata"].get("ownerReferences") or () if one["uid"] != owner["metadata"]["uid"]]
+    existing = pod["metadata"].get("ownerReferences") or ()
+    others = [reference for reference in existing if reference["uid"] != owner["metadata"]["uid"]]
     references = [*others, reference_to(owner)] if controls else others
     writer.patch(PODS, key_of(pod), {"metadata": {"ownerReferences": references or None}})
 
@@ -213,7 +217,7 @@ def _set_reference(pod: Raw, owner: Raw, writer: Writer, *, controls: bool) -> N
 def _related_pods(replica_set: Raw, store: Store) -> list[Raw]:
     deployment = owner_in(store, DEPLOYMENTS, replica_set)
     sets = [] if deployment is None else owned(store, REPLICA_SETS, deployment)
-    return active(pod for one in sets for pod in owned(store, PODS, one))
+    return active(pod for replica_set in sets for pod in owned(store, PODS, replica_set))
 
 
 class Deployments:
@@ -238,16 +242,21 @@ class Deployments:
 
     def _reconcile(self, deployment: Raw, writer: Writer) -> None:
         sets = owned(writer.store, REPLICA_SETS, deployment)
-        sets.sort(key=lambda one: one["metadata"]["creationTimestamp"])
+        sets.sort(key=lambda replica_set: replica_set["metadata"]["creationTimestamp"])
         template = _without_hash_label(deployment["spec"]["template"])
-        new = next((one for one in sets if _without_hash_label(one["spec"]["template"]) == template), None)
-        old = [one for one in sets if one is not new]
+        matching = (
+            replica_set for replica_set in sets if _without_hash_label(replica_set["spec"]["template"]) == template
+        )
+        new = next(matching, None)
+        old = [replica_set for replica_set in sets if replica_set is not new]
         if deployment["spec"].get("paused"):
             if len(scaled := [*filter(size_of, sets)] or sets[-1:]) == 1:
                 _resize(scaled[0], size_of(deployment), writer)
-        elif recreates(deployment) and any(size_of(one) or counts_of(writer.store, one).total for one in old):
-            for one in old:
-                _resize(one, 0, writer)
+        elif recreates(deployment) and any(
+            size_of(replica_set) or counts_of(writer.store, replica_set).total for replica_set in old
+        ):
+            for replica_set in old:
+                _resize(replica_set, 0, writer)
         else:
             new = self._roll(deployment, new, old, writer)
         self._update_status(deployment, new, writer)
@@ -257,12 +266,12 @@ class Deployments:
         new = self._create(deployment, size, writer) if new is None else _resize(new, size, writer)
         if (least := deployment["spec"].get("minReadySeconds")) != new["spec"].get("minReadySeconds"):
             new = writer.patch(REPLICA_SETS, key_of(new), {"spec": {"minReadySeconds": least}})
-        for one, size in zip(old, shrunk_sizes(deployment, new, old), strict=True):
-            _resize(one, size, writer)
+        for replica_set, size in zip(old, shrunk_sizes(deployment, new, old), strict=True):
+            _resize(replica_set, size, writer)
         complete = count_of(new, "availableReplicas") == size_of(deployment)
-        if complete and not any(size_of(one) or count_of(one, "replicas") for one in old):
-            for one in old[: max(len(old) - deployment["spec"].get("revisionHistoryLimit", 10), 0)]:
-                writer.delete(REPLICA_SETS, key_of(one), DeleteOptions())
+        if complete and not any(size_of(replica_set) or count_of(replica_set, "replicas") for replica_set in old):
+            for replica_set in old[: max(len(old) - deployment["spec"].get("revisionHistoryLimit", 10), 0)]:
+                writer.delete(REPLICA_SETS, key_of(replica_set), DeleteOptions())
         return new
 
     def _create(self, deployment: Raw, size: int, writer: Writer) -> Raw:
@@ -282,12 +291,12 @@ class Deployments:
     def _update_status(self, deployment: Raw, new: Raw | None, writer: Writer) -> None:
         sets = owned(writer.store, REPLICA_SETS, deployment)
         status: Raw = {
-            name: sum(count_of(one, name) for one in sets)
+            name: sum(count_of(replica_set, name) for replica_set in sets)
             for name in ("replicas", "readyReplicas", "availableReplicas")
         }
         status["updatedReplicas"] = 0 if new is None else count_of(new, "replicas")
         status["observedGeneration"] = deployment["metadata"].get("generation", 1)
-        if failures := [failure for one in sets for failure in _failures(one)]:
+        if failures := [failure for replica_set in sets for failure in _failures(replica_set)]:
             status["conditions"] = failures[:1]
         writer.store.replace(DEPLOYMENTS, deployment | {"status": status})
 

@@ -204,7 +204,8 @@ class ModelCluster:
 
     def _measure(self) -> None:
         now = self.now
-        self.places[now], self.node_demand[now] = self.node, self._demand_by_node(now)
+        self.places[now] = self.node
+        self.node_demand[now] = self._demand_by_node(now)
         self.use = self.demand[now] / np.maximum(self.node_demand[now], 1.0)[self.node]
         self.workload_use[now] = self._per_replica(self.use)
         self.node_load[now] = np.minimum(self.node_demand[now], 1.0)

@@ -63,9 +63,9 @@ def encode_node(node: Node, *, now: float) -> Raw:
         "addresses": [{"type": "InternalIP", "address": address} for address in node.addresses],
         "conditions": [_condition("Ready", holds=node.ready, since=node.ready_since or node.created_at)],
     }
-    for one in node.conditions:
-        since = {} if one.since is None else {"lastTransitionTime": timestamp(one.since)}
-        status["conditions"].append({"type": one.type, "status": one.status, **since})
+    for condition in node.conditions:
+        since = {} if condition.since is None else {"lastTransitionTime": timestamp(condition.since)}
+        status["conditions"].append({"type": condition.type, "status": condition.status, **since})
     if node.reserved.amounts:
         status["capacity"] = _quantities(node.allocatable + node.reserved)
     if node.declared_features:
@@ -104,7 +104,7 @@ def encode_template(template: PodTemplate) -> Raw:
         constraints=template.constraints,
         soft_spread=template.soft_spread,
         claims=template.claims,
-        devices=tuple(one.name for one in template.device_claims),
+        devices=tuple(claim.name for claim in template.device_claims),
         device_claims=template.device_claims,
     )
     spec = _pod_spec(pod)
@@ -116,11 +116,12 @@ def encode_template(template: PodTemplate) -> Raw:
 
 def encode_node_storage(entries: Sequence[NodeStorage]) -> Raw:
     """Return as much of a pod template as ties a workload's data to its nodes."""
-    volumes: list[Raw] = [{"persistentVolumeClaim": {"claimName": name}} for one in entries for name in one.claims]
-    if any(one.host_path for one in entries):
+    claims = (name for storage in entries for name in storage.claims)
+    volumes: list[Raw] = [{"persistentVolumeClaim": {"claimName": name}} for name in claims]
+    if any(storage.host_path for storage in entries):
         volumes.append({"hostPath": {"path": "/data"}})
-    placement = _placement(Constraints(node_terms=tuple(term for one in entries for term in one.node_terms)))
-    return {"spec": placement | {"volumes": [one | {"name": f"data-{at}"} for at, one in enumerate(volumes)]}}
+    placement = _placement(Constraints(node_terms=tuple(term for storage in entries for term in storage.node_terms)))
+    return {"spec": placement | {"volumes": [volume | {"name": f"data-{at}"} for at, volume in enumerate(volumes)]}}
 
 
 def encode_owner(owner: Owner) -> Raw:
@@ -133,7 +134,7 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
     for group in groups:
         if group.kind not in _GROUP_KEYS:
             continue
-        (name_key, size_key) = _GROUP_KEYS[group.kind]
+        name_key, size_key = _GROUP_KEYS[group.kind]
         name = group.name
         if group.kind == pods.LEADER_WORKER_SET:
             name, _, index = name.rpartition("-")
@@ -171,7 +172,7 @@ def _pod_spec(pod: Pod) -> Raw:
         container["command"] = [_command_name(pod)]
     for feature in pod.constraints.node_features:
         container |= _CONTAINER_FEATURES.get(feature, {})
-    if mounts := [{"name": one.name, "mountPath": path} for one in pod.node_volumes for path in one.mounts]:
+    if mounts := [{"name": volume.name, "mountPath": path} for volume in pod.node_volumes for path in volume.mounts]:
         container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
     spec: Raw = {
         "schedulerName": pod.scheduler_name,
@@ -194,7 +195,9 @@ def _pod_spec(pod: Pod) -> Raw:
         "preemptionPolicy": None if pod.preempts else "Never",
         "resourceClaims": [*_resource_claims(pod)],
         "schedulingGates": [{"name": "example.invalid/gate"}] if pod.gated else None,
-        "schedulingGroup": next(({"podGroupName": one.name} for one in pod.groups if one.kind == pods.POD_GROUP), None),
+        "schedulingGroup": next(
+            ({"podGroupName": group.name} for group in pod.groups if group.kind == pods.POD_GROUP), None
+        ),
     }
     return spec | {name: value for name, value in optional.items() if value}
 
@@ -202,8 +205,10 @@ def _pod_spec(pod: Pod) -> Raw:
 def _resource_claims(pod: Pod) -> Iterator[Raw]:
     """Counted devices stay among the requests, so a replay needs no other object of DRA."""
     sources = {
-        one.name: {"resourceClaimTemplateName": one.template} if one.template else {"resourceClaimName": one.claim}
-        for one in pod.device_claims
+        claim.name: {"resourceClaimTemplateName": claim.template}
+        if claim.template
+        else {"resourceClaimName": claim.claim}
+        for claim in pod.device_claims
     }
     return ({"name": name} | sources.get(name, {}) for name in pod.devices)
 
@@ -218,14 +223,14 @@ def _containers(pod: Pod, first: Raw) -> Raw:
     if not parts.containers or parts.total() != pod.requests or pod.deferred is not None:
         return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))} | limits}]}
     encoded = [
-        {"name": one.name, "image": first["image"], "resources": {"requests": _quantities(one.requests)}}
-        for one in parts.containers
+        {"name": container.name, "image": first["image"], "resources": {"requests": _quantities(container.requests)}}
+        for container in parts.containers
     ]
-    starting = max((at for at, one in enumerate(parts.containers[:-1], 1) if one.ends), default=0)
+    starting = max((at for at, container in enumerate(parts.containers[:-1], 1) if container.ends), default=0)
     init = zip(encoded[:starting], parts.containers, strict=False)
     spec = {
         "containers": [first | encoded[starting], *encoded[starting + 1 :]],
-        "initContainers": [raw if one.ends else raw | {"restartPolicy": "Always"} for raw, one in init],
+        "initContainers": [raw if container.ends else raw | {"restartPolicy": "Always"} for raw, container in init],
         "resources": ({"requests": _quantities(parts.pod_level)} if parts.pod_level.amounts else {}) | limits,
         "overhead": _quantities(parts.overhead),
     }
@@ -233,7 +238,7 @@ def _containers(pod: Pod, first: Raw) -> Raw:
 
 
 def _pod_volumes(pod: Pod) -> Iterator[Raw]:
-    described = {one.name: one for one in pod.node_volumes}
+    described = {volume.name: volume for volume in pod.node_volumes}
     for name in pod.local_storage:
         volume = described.get(name)
         if volume is None:
@@ -276,20 +281,20 @@ def _pod_status(pod: Pod) -> Raw:
 def _add_health(status: Raw, health: PodHealth) -> None:
     if health.state:
         status["reason"] = health.state
-    for number, one in enumerate(health.containers):
-        state: Raw = {"waiting": {"reason": one.state}} if one.state else {"running": {}}
-        if one.exit_code is not None:
-            state = {"terminated": {"reason": one.state, "exitCode": one.exit_code}}
-        container = {"name": f"{one.role}-{number}", "restartCount": one.restarts, "state": state}
-        if one.out_of_memory and one.exit_code is None:
-            container["lastState"] = {"terminated": {"reason": OOM_KILLED}}
-        status.setdefault(STATUS_LISTS[one.role], []).append(container)
+    for number, container in enumerate(health.containers):
+        state: Raw = {"waiting": {"reason": container.state}} if container.state else {"running": {}}
+        if container.exit_code is not None:
+            state = {"terminated": {"reason": container.state, "exitCode": container.exit_code}}
+        encoded = {"name": f"{container.role}-{number}", "restartCount": container.restarts, "state": state}
+        if container.out_of_memory and container.exit_code is None:
+            encoded["lastState"] = {"terminated": {"reason": OOM_KILLED}}
+        status.setdefault(STATUS_LISTS[container.role], []).append(encoded)
     if health.conditions:
         status["conditions"] = [
-            {"type": one.type, "status": one.status, "reason": one.cause}
-            | ({} if one.since is None else {"lastTransitionTime": timestamp(one.since)})
-            for one in health.conditions
-            if one.cause != "Infeasible"  # of a resize; the encoded spec already asks for what was granted
+            {"type": condition.type, "status": condition.status, "reason": condition.cause}
+            | ({} if condition.since is None else {"lastTransitionTime": timestamp(condition.since)})
+            for condition in health.conditions
+            if condition.cause != "Infeasible"  # of a resize; the encoded spec already asks for what was granted
         ]
 
 
@@ -318,7 +323,7 @@ def _add_preferences(spec: Raw, preferences: Preferences) -> None:
     for weight, term in preferences.pods:
         kind = "podAffinity" if weight > 0 else "podAntiAffinity"
         prefer(kind, {"weight": abs(weight), "podAffinityTerm": _pod_term(term)})
-    soft = (_spread(one) | {"whenUnsatisfiable": "ScheduleAnyway"} for one in preferences.spread)
+    soft = (_spread(constraint) | {"whenUnsatisfiable": "ScheduleAnyway"} for constraint in preferences.spread)
     spec["topologySpreadConstraints"] += soft
 
 
@@ -403,9 +408,10 @@ def encode_storage(cluster: Cluster) -> Iterator[Raw]:
     for driver in cluster.csi_drivers.values():
         spec: Raw = {"preventPodSchedulingIfMissing": driver.needed, "storageCapacity": driver.finite}
         yield manifest("csidrivers", name=driver.name) | {"spec": spec}
-    for one in cluster.volume_attachments.values():
-        spec = {"nodeName": one.node, "attacher": one.driver, "source": {"persistentVolumeName": one.volume}}
-        yield manifest("volumeattachments", name=one.name) | {"spec": spec}
+    for attachment in cluster.volume_attachments.values():
+        source = {"persistentVolumeName": attachment.volume}
+        spec = {"nodeName": attachment.node, "attacher": attachment.driver, "source": source}
+        yield manifest("volumeattachments", name=attachment.name) | {"spec": spec}
 
 
 def _claim(claim: Claim) -> Raw:

@@ -42,8 +42,9 @@ def _charge(pod: Raw, name: str) -> int:
     if name in {"pods", "count/pods"}:
         return 1000
     section = "limits" if name.startswith("limits.") else "requests"
-    amounts = ((one.get("resources") or {}).get(section) or {} for one in pod["spec"].get("containers") or ())
-    return sum(milli(one.get(name.removeprefix(f"{section}."), 0)) for one in amounts)
+    containers = pod["spec"].get("containers") or ()
+    amounts = ((container.get("resources") or {}).get(section) or {} for container in containers)
+    return sum(milli(quantities.get(name.removeprefix(f"{section}."), 0)) for quantities in amounts)
 
 
 def _quantity(thousandths: int) -> str:

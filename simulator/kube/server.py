@@ -282,7 +282,7 @@ class ApiServer:
 
     def leave(self, controller: SimulatedController) -> None:
         """Unregister a controller."""
-        self._controllers = tuple(one for one in self._controllers if one is not controller)
+        self._controllers = tuple(other for other in self._controllers if other is not controller)
 
     def replace_controllers(self, *controllers: SimulatedController) -> None:
         """Replace all registered controllers with the given ones."""

@@ -22,7 +22,9 @@ def steer(kind: ServedKind, raw: Raw, store: Store, replicas: list[Callable[[Raw
     replicas.append(replicas.pop(0))
     named = {"kind": {"kind": kind.name}, "namespace": metadata["namespace"], "name": metadata["name"]}
     response = replicas[-1](named | {"object": raw, "dryRun": dry_run})
-    for change in orjson.loads(b64decode(response["patch"])) if "patch" in response else ():
+    if "patch" not in response:
+        return raw
+    for change in orjson.loads(b64decode(response["patch"])):
         _, part, field = change["path"].split("/")
         raw = raw | {part: raw[part] | {field: change["value"]}}
     return raw

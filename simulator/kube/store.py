@@ -140,7 +140,7 @@ class Store:
 
     def dependents(self, uid: str) -> list[tuple[ServedKind, Key]]:
         """Return the objects that have an owner with this UID, sorted by kind and then by key."""
-        return sorted(self._dependents.get(uid, ()), key=lambda one: (KINDS.index(one[0]), one[1]))
+        return sorted(self._dependents.get(uid, ()), key=lambda dependent: (KINDS.index(dependent[0]), dependent[1]))
 
     def add(self, kind: ServedKind, raw: Raw) -> Raw:
         """Store a new object, filling in UID, creation time, generation and resource version."""

@@ -125,7 +125,7 @@ class ReplayController:
         """
         if TEMPLATE_HASH in raw["metadata"]["labels"]:
             self._end_surge(pod.uid, writer)
-            owners = [one | {"controller": True} for one in raw["metadata"]["ownerReferences"]]
+            owners = [owner | {"controller": True} for owner in raw["metadata"]["ownerReferences"]]
             writer.patch(PODS, key_of(raw), {"metadata": {"ownerReferences": owners}})
         elif pod.uid not in self._surged:
             made = encode_pod(self._replacement(pod, writer), now=writer.clock.now())

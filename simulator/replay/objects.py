@@ -132,10 +132,10 @@ def _complete_templates(cluster: Cluster) -> dict[str, PodTemplate]:
     names: dict[str, set[str]] = defaultdict(set)
     for pod in cluster.pods.values():
         if pod.node_volumes and pod.owner is not None:
-            names[pod.owner.uid].update(one.name for one in pod.node_volumes if not one.host_path)
+            names[pod.owner.uid].update(volume.name for volume in pod.node_volumes if not volume.host_path)
     return {
-        uid: replace(one, empty_dirs=tuple(sorted(names[uid]))) if one.empty_dirs is None else one
-        for uid, one in cluster.templates.items()
+        uid: replace(template, empty_dirs=tuple(sorted(names[uid]))) if template.empty_dirs is None else template
+        for uid, template in cluster.templates.items()
     }
 
 

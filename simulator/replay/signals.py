@@ -57,7 +57,7 @@ class _CorrectedSeries:
         kept = {name: row for name, row in self._recorded.row.items() if name not in self._corrected}
         rows = [
             self._recorded.values[:, columns][[*kept.values()]],
-            *(one[columns] for one in self._corrected.values()),
+            *(corrected[columns] for corrected in self._corrected.values()),
         ]
         return [*kept, *self._corrected], np.vstack(rows)
 
@@ -75,8 +75,8 @@ class ReplayedSignals:
         self._times = times
         self._pods = pods
         self._column = -1
-        self._series = {name: _CorrectedSeries(one) for name, one in series.items()}
-        self._moments = {name: one.times for name, one in series.items() if one.times is not None}
+        self._series = {name: _CorrectedSeries(recorded) for name, recorded in series.items()}
+        self._moments = {name: recorded.times for name, recorded in series.items() if recorded.times is not None}
         resolvers = NameResolvers(policy, Inventory())
         self._measured = {name: resolvers.of(name).what for name in series}
         self._shifts: dict[str, deque[dict[str, float]]] = {
@@ -88,12 +88,15 @@ class ReplayedSignals:
 
     def advance(self, column: int) -> None:
         """Adjust a time step's values for the current placement, and make it the newest step."""
-        self._column, displaced, state = column, [*self._pods.displaced()], self._pods.state
-        moved = {one.recorded.uid for one in displaced}
+        self._column = column
+        displaced = [*self._pods.displaced()]
+        state = self._pods.state
+        moved = {pod.recorded.uid for pod in displaced}
         self._unmoved = defaultdict(list)
-        for uid, pod in state.pods.items() if moved else ():
-            if uid not in moved and uid in state.workload_of:
-                self._unmoved[state.workload_of[uid]].append(str(pod))
+        if moved:
+            for uid, pod in state.pods.items():
+                if uid not in moved and uid in state.workload_of:
+                    self._unmoved[state.workload_of[uid]].append(str(pod))
         for name, measured in self._measured.items():
             if measured == "pod":
                 self._move_pod_series(name, displaced)
@@ -128,25 +131,25 @@ class ReplayedSignals:
         """
         series = self._series[name]
         column = self._column
-        for one in displaced:
-            series.correct(str(one.recorded), column, math.nan)
-            if one.node is not None:
-                modelled = name.startswith("slo/") and one.node != one.recorded.node
-                like = self._replicas(one.recorded) if modelled else [str(one.recorded)]
-                series.correct(one.name, column, series.median(like, column))
+        for pod in displaced:
+            series.correct(str(pod.recorded), column, math.nan)
+            if pod.node is not None:
+                modelled = name.startswith("slo/") and pod.node != pod.recorded.node
+                like = self._replicas(pod.recorded) if modelled else [str(pod.recorded)]
+                series.correct(pod.name, column, series.median(like, column))
 
     def _move_load(self, resource: str, displaced: Iterable[DisplacedPod]) -> None:
         """Shift the usage of moved pods between nodes. As with a real rate, the change takes a full window to show."""
         shift: dict[str, float] = defaultdict(float)
-        for one in displaced:
-            for node, sign in ((one.recorded.node, -1), (one.node, 1)):
-                if node is not None and one.node != one.recorded.node:
-                    shift[node] += sign * self._load(resource, one.recorded, node)
+        for pod in displaced:
+            for node, sign in ((pod.recorded.node, -1), (pod.node, 1)):
+                if node is not None and pod.node != pod.recorded.node:
+                    shift[node] += sign * self._load(resource, pod.recorded, node)
         window = self._shifts[resource]
         series = self._series[f"{resource}.node"]
         window.append(shift)
-        for node in sorted({node for one in window for node in one}):
-            change = sum(one.get(node, 0.0) for one in window) / (window.maxlen or 1)
+        for node in sorted({node for by_node in window for node in by_node}):
+            change = sum(by_node.get(node, 0.0) for by_node in window) / (window.maxlen or 1)
             value = series.recorded(node, self._column) + change
             series.correct(node, self._column, float(np.maximum(value, 0.0)))
             if (available := self._series.get(f"{resource}.available")) is not None:

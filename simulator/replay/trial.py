@@ -47,15 +47,17 @@ class ReplayTrial:
         self._recording = recording
         policy = _without_unrecorded_cache(policy, recording)
         digests = query_digests(policy, recorded=recording.series)
-        self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
+        self._series = {
+            name: recording.series[digest] for name, digest in digests.items() if digest in recording.series
+        }
         self.missing_queries = [name for name in digests if name not in self._series]
-        indicators = {name: recording.series.get(one) for name, one in indicator_digests(policy).items()}
-        self._series |= {name: one for name, one in indicators.items() if one is not None and one.row}
+        indicators = {name: recording.series.get(digest) for name, digest in indicator_digests(policy).items()}
+        self._series |= {name: series for name, series in indicators.items() if series is not None and series.row}
         self.missing_queries += [
-            f"{goal_of(one).indicator} of {name}"
-            for name, one in in_force(find_goals(recording.snapshot.cluster, policy)).items()
-            if (series := self._series.get(slo_name(goal_of(one).indicator))) is None
-            or one.pods.keys().isdisjoint(series.row)
+            f"{goal_of(goal).indicator} of {name}"
+            for name, goal in in_force(find_goals(recording.snapshot.cluster, policy)).items()
+            if (series := self._series.get(slo_name(goal_of(goal).indicator))) is None
+            or goal.pods.keys().isdisjoint(series.row)
         ]
         self._enrolled = _other_schedulers(policy, recording) if enrol_all else Counter()
         self.policy = _adapted(policy, recording, schedulers=sorted(self._enrolled))
@@ -94,9 +96,9 @@ class ReplayTrial:
                 f"not recorded: {', '.join(self.missing_queries)}. These signals are treated as missing and trigger "
                 "no evictions. To include them, run `bayplan record` with this policy"
             )
-        if empty := [name for name, one in self._series.items() if not one.row]:
+        if empty := [name for name, series in self._series.items() if not series.row]:
             yield f"recorded, but with no samples: {', '.join(empty)}"
-        if failed := [name for name, one in self._series.items() if one.row and one.failed_steps]:
+        if failed := [name for name, series in self._series.items() if series.row and series.failed_steps]:
             yield f"queries failed intermittently while recording, leaving gaps: {', '.join(failed)}"
         if self._series and self.policy.signals.step < recording.header.step:
             yield f"signals.step is shorter than the recording's {recording.header.step:g}s, so samples repeat"
@@ -133,7 +135,7 @@ class ReplayTrial:
 
 def _all_pods(recording: Recording) -> list[Pod]:
     snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
-    return [*{uid: pod for one in snapshots for uid, pod in one.cluster.pods.items()}.values()]
+    return [*{uid: pod for snapshot in snapshots for uid, pod in snapshot.cluster.pods.items()}.values()]
 
 
 def _pods_after_enrolment(policy: Policy, recording: Recording) -> list[Pod]:
@@ -159,9 +161,9 @@ def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
     digests = query_digests(policy)
     signals = policy.signals
     resources = {
-        name: one.model_copy(update={"cache": None})
-        for name, one in signals.resources.items()
-        if "cache" in one.queries() and digests[f"{name}.cache"] not in recording.series
+        name: signal.model_copy(update={"cache": None})
+        for name, signal in signals.resources.items()
+        if "cache" in signal.queries() and digests[f"{name}.cache"] not in recording.series
     }
     changed = signals.model_copy(update={"resources": {**signals.resources, **resources}})
     return policy.model_copy(update={"signals": changed}) if resources else policy
@@ -175,7 +177,7 @@ def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str])
     windows = {name: recorded[digests[name]] for name in adaptive if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)
     served = {"api_version": SCALABLE_KIND.api_version, "resource": SCALABLE_KIND.plural}
-    owners = {one.kind: one.model_copy(update=served) for one in policy.eviction.scalable_owners}
+    owners = {owner.kind: owner.model_copy(update=served) for owner in policy.eviction.scalable_owners}
     protected = {*policy.eviction.protected_namespaces, recording.header.namespace}
     changes = {"scalable_owners": tuple(owners.values()), "protected_namespaces": tuple(sorted(protected))}
     scope = policy.scope.model_copy(
@@ -207,10 +209,10 @@ def recording_notes(recording: Recording) -> Iterator[str]:
             "resources it requests are reserved."
         )
     snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
-    records = {record.name: record for one in snapshots for record in one.records}
-    if real := [one for one in records.values() if one.counts and one.at >= recording.start]:
+    records = {record.name: record for snapshot in snapshots for record in snapshot.records}
+    if real := [record for record in records.values() if record.counts and record.at >= recording.start]:
         yield f"Bayplan evicted {len(real)} pod(s) during the recording. Every replay includes these evictions."
-    if unreadable := sorted(set(chain.from_iterable(one.cluster.unreadable for one in snapshots))):
+    if unreadable := sorted(set(chain.from_iterable(snapshot.cluster.unreadable for snapshot in snapshots))):
         yield f"These resources could not be read during all or part of the recording: {', '.join(unreadable)}."
     if recording.header.masked:
         yield (

@@ -27,8 +27,8 @@ class ScenarioDrains:
     def measure(self) -> dict[str, float]:
         """Return for how long the drains have asked for evictions, and how many have pods left."""
         now = self._server.monotonic()
-        spans = (min(now - began, most) if one.took is None else one.took for one, began, most in self._drains)
-        return {"drainSeconds": sum(spans), "unfinishedDrains": sum(one.took is None for one, *_ in self._drains)}
+        spans = (min(now - began, most) if drain.took is None else drain.took for drain, began, most in self._drains)
+        return {"drainSeconds": sum(spans), "unfinishedDrains": sum(drain.took is None for drain, *_ in self._drains)}
 
     def _end(self, drain: SimulatedDrain) -> None:
         self._cordoned.remove(drain.node)

@@ -281,14 +281,14 @@ class ScenarioSpec(Section):
     @property
     def has_services(self) -> bool:
         """Whether any workload has a latency."""
-        return any(one.latency for one in self.workloads)
+        return any(workload.latency for workload in self.workloads)
 
     @property
     def uses_memory(self) -> bool:
         """Whether any pod has a working set."""
         surges = [event.surge for event in self.events if event.surge is not None]
-        usages = (*(one.usage for one in self.workloads), *surges)
-        return any(whole(one.memory) for one in usages) or any(whole(one.leak) for one in surges)
+        usages = (*(workload.usage for workload in self.workloads), *surges)
+        return any(whole(usage.memory) for usage in usages) or any(whole(surge.leak) for surge in surges)
 
     def _device_conflicts(self) -> Iterator[Remark]:
         if self.nodes.devices and self.autoscaler:
@@ -307,7 +307,7 @@ class ScenarioSpec(Section):
                 yield Remark(at=("workloads", index, "name"), message=f"duplicate name {workload.name!r}")
             names.add(workload.name)
             yield from self._unknown_nodes(
-                {("workloads", index, "startOn", at): one for at, one in enumerate(workload.start_on)}
+                {("workloads", index, "startOn", at): node for at, node in enumerate(workload.start_on)}
             )
         for index, event in enumerate(self.events):
             yield from self._event_conflicts(event, index)
@@ -341,7 +341,7 @@ class ScenarioSpec(Section):
 
     def _event_conflicts(self, event: ScenarioEvent, index: int) -> Iterator[Remark]:
         here = ("events", index)
-        names = [one.name for one in self.workloads]
+        names = [workload.name for workload in self.workloads]
         if event.at >= self.duration:
             end = duration_text(self.duration)
             message = f"expected a time before the scenario ends ({end}), got {duration_text(event.at)}"
@@ -352,7 +352,9 @@ class ScenarioSpec(Section):
             ("slowDown", event.slow_down),
             ("resize", event.resize),
         )
-        named: dict[Location, str | None] = {(*here, key, "workload"): one.workload for key, one in actions if one}
+        named: dict[Location, str | None] = {
+            (*here, key, "workload"): action.workload for key, action in actions if action
+        }
         named[*here, "rollOut"] = event.roll_out
         for at, name in named.items():
             if name is not None and name not in names:

@@ -29,7 +29,7 @@ class NodeChanges:
     def count_misplaced(self) -> int:
         """Count the pods on a node with an added taint or condition, or without the labels of their `nodeSelector`."""
         labels = {node["metadata"]["name"]: node["metadata"]["labels"] for node in self._server.peek("nodes")}
-        unfit = {one.node for one in self._active if one.taint or one.condition}
+        unfit = {change.node for change in self._active if change.taint or change.condition}
         specs = (pod["spec"] for pod in active(self._server.peek("pods")) if pod["spec"].get("nodeName") in labels)
         return sum(
             spec["nodeName"] in unfit or not spec.get("nodeSelector", {}).items() <= labels[spec["nodeName"]].items()
@@ -44,20 +44,20 @@ class NodeChanges:
     def _apply(self, change: NodeChange) -> None:
         """Write the parts of a node that a change touches."""
         key = ("", change.node)
-        changes = [one for one in self._active if one.node == change.node]
+        changes = [ongoing for ongoing in self._active if ongoing.node == change.node]
         with self._server.writing() as writer:
             node = writer.store.get(NODES, key)
             if node is None:  # the autoscaler has removed it
                 return
             original = self._original_labels.setdefault(change.node, node["metadata"]["labels"])
-            labels = original | {name: value for one in changes for name, value in one.labels.items()}
-            taints = [one for one in node.get("spec", {}).get("taints", ()) if one["key"] != change.taint]
-            if change.taint and any(one.taint == change.taint for one in changes):
+            labels = original | {name: value for ongoing in changes for name, value in ongoing.labels.items()}
+            taints = [taint for taint in node.get("spec", {}).get("taints", ()) if taint["key"] != change.taint]
+            if change.taint and any(ongoing.taint == change.taint for ongoing in changes):
                 taints.append({"key": change.taint, "effect": "NoSchedule"})
             patched = {name: labels.get(name) for name in change.labels}
             writer.patch(NODES, key, {"metadata": {"labels": patched}, "spec": {"taints": taints}})
             if change.condition:
-                holds = any(one.condition == change.condition for one in changes)
+                holds = any(ongoing.condition == change.condition for ongoing in changes)
                 status = with_condition(node["status"], change.condition, str(holds), at=self._clock.now())
                 writer.patch(NODES, key, {"status": status}, subresource="status")
 

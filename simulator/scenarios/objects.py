@@ -25,7 +25,7 @@ _KINDS: Final = {kind.name: kind for kind in (JOBS, DEPLOYMENTS, STATEFUL_SETS)}
 def populate(server: ApiServer, scenario: ScenarioSpec, policy: Policy) -> None:
     """Create the scenario's objects, and bind the pods for which it names nodes."""
     server.put(*_objects(scenario, policy))
-    nodes = {one.name: cycle(one.start_on) for one in scenario.workloads if one.start_on}
+    nodes = {workload.name: cycle(workload.start_on) for workload in scenario.workloads if workload.start_on}
     for meta in [pod["metadata"] for pod in server.peek("pods")]:
         if (app := meta["labels"]["app"]) in nodes:
             server.bind(meta["name"], next(nodes[app]), meta["namespace"])
@@ -74,33 +74,39 @@ def pool_node(scenario: ScenarioSpec, name: str) -> Raw:
 
 def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
     yield from (pool_node(scenario, name) for name in scenario.nodes.names)
-    for one in scenario.workloads:
-        container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
-        if one.readiness.probe:
-            delay = math.ceil(one.readiness.after)
+    for workload in scenario.workloads:
+        container: Raw = {"name": "main", "resources": {"requests": workload.requests.model_dump()}}
+        if workload.readiness.probe:
+            delay = math.ceil(workload.readiness.after)
             container["readinessProbe"] = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": delay}
         spec: Raw = {"containers": [container]}
-        if one.spread:
-            spec |= cluster.spread_over_nodes(one.name)
-        if one.node_selector:
-            spec["nodeSelector"] = one.node_selector
-        if one.devices:
-            spec["resourceClaims"] = [{"name": "gpu", "resourceClaimTemplateName": one.name}]
-            yield claim_template(one.name, namespace=one.namespace, count=one.devices)
-        if one.priority:
-            spec["priorityClassName"] = f"priority-{one.priority}"
-            yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}
+        if workload.spread:
+            spec |= cluster.spread_over_nodes(workload.name)
+        if workload.node_selector:
+            spec["nodeSelector"] = workload.node_selector
+        if workload.devices:
+            spec["resourceClaims"] = [{"name": "gpu", "resourceClaimTemplateName": workload.name}]
+            yield claim_template(workload.name, namespace=workload.namespace, count=workload.devices)
+        if workload.priority:
+            spec["priorityClassName"] = f"priority-{workload.priority}"
+            yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": workload.priority}
         deployment = cluster.deployment(
-            one.name, namespace=one.namespace, replicas=one.replicas, cores=0, annotations=one.annotations, spec=spec
+            workload.name,
+            namespace=workload.namespace,
+            replicas=workload.replicas,
+            cores=0,
+            annotations=workload.annotations,
+            spec=spec,
         )
-        if objective := _objective(one, policy):  # not on the template, whose hash names the pods under every policy
+        # The template's hash names the pods. An objective on the template would rename them from policy to policy.
+        if objective := _objective(workload, policy):
             deployment["metadata"]["annotations"] = objective
-        yield _of_its_kind(deployment, one)
-        if one.max_unavailable is not None:
-            yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
-        elif one.min_available is not None:
-            limits = {"maxUnavailable": None, "minAvailable": one.min_available}
-            yield merged(cluster.budget(one.name, namespace=one.namespace), {"spec": limits})
+        yield _of_its_kind(deployment, workload)
+        if workload.max_unavailable is not None:
+            yield cluster.budget(workload.name, namespace=workload.namespace, unavailable=workload.max_unavailable)
+        elif workload.min_available is not None:
+            limits = {"maxUnavailable": None, "minAvailable": workload.min_available}
+            yield merged(cluster.budget(workload.name, namespace=workload.namespace), {"spec": limits})
 
 
 def _of_its_kind(deployment: Raw, workload: WorkloadSpec) -> Raw:

@@ -84,7 +84,7 @@ class _ProbeBlindDeployments(Deployments):
     """
 
     def digest(self, template: Raw) -> str:
-        containers = [merged(one, {"readinessProbe": None}) for one in template["spec"]["containers"]]
+        containers = [merged(container, {"readinessProbe": None}) for container in template["spec"]["containers"]]
         return super().digest(merged(template, {"spec": {"containers": containers}}))
 
 
@@ -99,7 +99,7 @@ class ScenarioTrial:
     ) -> None:
         self._scenario = scenario
         self._given = policy
-        self._workloads = {one.name: one for one in scenario.workloads}
+        self._workloads = {workload.name: workload for workload in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
         self._events: dict[int, list[str]] = {}  # by step; an event on a step boundary belongs to the later step
         self._slowdowns: list[tuple[str, float]] = []  # workloads and factors
@@ -115,7 +115,7 @@ class ScenarioTrial:
         self.cluster = cluster.SimulatedCluster(
             seed=seed,
             machine=Machine(cores=milli(scenario.nodes.cpu) / 1000),
-            loads=DemandModel(profiles={one.name: _profile(one) for one in scenario.workloads}),
+            loads=DemandModel(profiles={workload.name: _profile(workload) for workload in scenario.workloads}),
             memory=_memory_model(scenario),
         )
         self._nodes = NodeChanges(self.cluster.server, self.cluster.clock)
@@ -131,7 +131,7 @@ class ScenarioTrial:
         if any(event.resize for event in scenario.events):
             self.measures["deferredResizePodSeconds"] = 0.0
         populate(self.cluster.server, scenario, policy)
-        self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
+        self.cluster.run(_WARM_UP + max(workload.readiness.after for workload in scenario.workloads))
         self._gaps.take()
         self._gaps.take_downtime()
         self._shards = Shards(self.cluster)
@@ -142,8 +142,9 @@ class ScenarioTrial:
         self._autoscaler = _start_autoscaler(self.cluster, scenario)
         if installed:
             by_label = self.policy.enforce is None and (self.policy.enrols or self.policy.steers_by_webhook)
-            for workload in scenario.workloads if by_label else ():
-                self.cluster.enrol(workload.namespace)
+            if by_label:
+                for workload in scenario.workloads:
+                    self.cluster.enrol(workload.namespace)
             self.cluster.install(dump(self.policy), drained=scenario.has_drains or scenario.autoscaler is not None)
 
     def steps(self) -> Iterator[Sequence[str]]:
@@ -179,7 +180,8 @@ class ScenarioTrial:
         workloads = self._scenario.workloads
         template = Pod(namespace="", name="", uid="", scheduler_name=self.policy.scope.scheduler_names[0])
         pods = [
-            replace(template, namespace=one.namespace, name=one.name, labels={"app": one.name}) for one in workloads
+            replace(template, namespace=workload.namespace, name=workload.name, labels={"app": workload.name})
+            for workload in workloads
         ]
         yield from selection_warnings(self.policy, pods)
 
@@ -263,7 +265,7 @@ class ScenarioTrial:
 
     def _assign_surges(self) -> None:
         """Choose the replicas that get the extra demand of each `SurgeAction`, and end those whose time is up."""
-        self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
+        self._surges = [surge for surge in self._surges if surge.until > self.cluster.clock.monotonic()]
         extra: dict[str, list[_ActiveSurge]] = {}
         for surge in self._surges:
             if len(surge.shards) < surge.action.pods:
@@ -272,15 +274,15 @@ class ScenarioTrial:
                 surge.shards = [*dict.fromkeys((*surge.shards, *shards))][: surge.action.pods]
             for shard in surge.shards:
                 extra.setdefault(shard.pod, []).append(surge)
-        self.cluster.loads.surges = {name: _total([one.action for one in surges]) for name, surges in extra.items()}
-        self.cluster.memory.growth = {name: [one.growth for one in surges] for name, surges in extra.items()}
+        self.cluster.loads.surges = {name: _total([surge.action for surge in surges]) for name, surges in extra.items()}
+        self.cluster.memory.growth = {name: [surge.growth for surge in surges] for name, surges in extra.items()}
 
     def _measure(self, seconds: float) -> None:
         """Add one step to the trial's measurements. They come from the load model, so they have no scrape noise."""
         pods = [pod for pod in running(self.cluster.server.peek("pods")) if pod.app and pod.node not in self._lost]
         now = self.cluster.clock.now()
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
-        oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
+        oversubscribed = sum(max(demand.cpu, demand.cache, demand.bandwidth) > 1 for demand in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
         if "noReadyPodWorkloadSeconds" in self.measures:
@@ -307,9 +309,9 @@ class ScenarioTrial:
 
 def _total(usages: Sequence[PodUsage]) -> Profile:
     return Profile(
-        cores=sum(milli(one.cpu or 0) for one in usages) / 1000,
-        cache=sum(one.cache for one in usages),
-        bandwidth=sum(one.bandwidth for one in usages),
+        cores=sum(milli(usage.cpu or 0) for usage in usages) / 1000,
+        cache=sum(usage.cache for usage in usages),
+        bandwidth=sum(usage.bandwidth for usage in usages),
     )
 
 
@@ -325,7 +327,8 @@ def _profile(workload: WorkloadSpec, *, slower: float = 1.0) -> Profile:
 
 def _memory_model(scenario: ScenarioSpec) -> MemoryModel:
     profiles = {
-        one.name: MemoryProfile(size=whole(one.usage.memory), warm_up=one.warm_up) for one in scenario.workloads
+        workload.name: MemoryProfile(size=whole(workload.usage.memory), warm_up=workload.warm_up)
+        for workload in scenario.workloads
     }
     return MemoryModel(profiles=profiles if scenario.uses_memory else {}, system=whole(scenario.nodes.system_memory))
 
@@ -351,7 +354,7 @@ def _simulated_signals(policy: Policy) -> Signals:
 def _kept(given: Policy, adapted: Policy) -> Policy:
     """Return the given policy with those changes of the adapted one that another note or warning names."""
     signals = _simulated_signals(given)
-    resources = {name: one for name, one in signals.resources.items() if name in adapted.signals.resources}
+    resources = {name: signal for name, signal in signals.resources.items() if name in adapted.signals.resources}
     slos = tuple(slo for slo in given.slos if slo in adapted.slos)
     scope = given.scope.model_copy(update={"scheduler_names": adapted.scope.scheduler_names})
     signals = signals.model_copy(update={"resources": resources})
@@ -364,22 +367,22 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
     if not policy.slos and policy.signals.source == "prometheus":
         slos = tuple(
             Slo(
-                name=one.name,
-                selector=Selector(match_labels={"app": one.name}),
+                name=workload.name,
+                selector=Selector(match_labels={"app": workload.name}),
                 indicator="latency",
                 age="time() - timestamp(latency)",
-                at_most=one.latency.at_most,
+                at_most=workload.latency.at_most,
             )
-            for one in scenario.workloads
-            if one.latency is not None
-            and not is_annotated(one, policy)
-            and f"{one.namespace}/{one.name}" not in policy.objectives.latency
+            for workload in scenario.workloads
+            if workload.latency is not None
+            and not is_annotated(workload, policy)
+            and f"{workload.namespace}/{workload.name}" not in policy.objectives.latency
         )
     signals = _simulated_signals(policy)
     resources = {
-        name: one for name, one in signals.resources.items() if name in _SIMULATED or is_working_set(name, one)
+        name: signal for name, signal in signals.resources.items() if name in _SIMULATED or is_working_set(name, signal)
     }
-    has_jobs = any(one.kind == JOBS.name for one in scenario.workloads)  # enrolment would leave them out
+    has_jobs = any(workload.kind == JOBS.name for workload in scenario.workloads)  # enrolment would leave them out
     enrols = policy.enrols and SECOND_SCHEDULER in policy.scope.scheduler_names and not has_jobs
     names = (SECOND_SCHEDULER if enrols else DEFAULT_SCHEDULER,)
     scope = policy.scope.model_copy(update={"scheduler_names": names, "enrolment": enrols})

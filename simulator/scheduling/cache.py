@@ -119,8 +119,9 @@ class SchedulerOccupancy(Occupancy):
             (self.crowd.add if sign > 0 else self.crowd.remove)(pod)
         if self._carried is not None:
             self._carry(info, row, sign)
-        for term, pods in self._matching.items() if not pod.terminating else ():
-            pods[row] += sign * term_matches_pod(term, pod, self.cluster, unknown=False)
+        if not pod.terminating:
+            for term, pods in self._matching.items():
+                pods[row] += sign * term_matches_pod(term, pod, self.cluster, unknown=False)
         if pod.claims or pod.disks:
             self.forget_volumes()
 
@@ -386,7 +387,7 @@ def read_bound(change: StoreChange, known: PodInfo | None) -> PodInfo | None:
 def _counts(raw: Raw) -> tuple[object, ...]:
     meta = raw["metadata"]
     status = raw.get("status") or {}
-    granted = [each.get("allocatedResources") for each in status.get("containerStatuses") or ()]
+    granted = [container.get("allocatedResources") for container in status.get("containerStatuses") or ()]
     return meta.get("labels"), "deletionTimestamp" in meta, granted
 
 

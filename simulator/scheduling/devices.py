@@ -18,7 +18,7 @@ from simulator.kube.writes import PODS, Writer
 from simulator.scheduling.filters import Diagnosis
 from sources.kube.listing import CLAIM_TEMPLATES, DEVICE_CLASSES, RESOURCE_CLAIMS, RESOURCE_SLICES
 
-_KINDS: Final = {one.name: one for one in (DEVICE_CLASSES, RESOURCE_SLICES, RESOURCE_CLAIMS, CLAIM_TEMPLATES)}
+_KINDS: Final = {kind.name: kind for kind in (DEVICE_CLASSES, RESOURCE_SLICES, RESOURCE_CLAIMS, CLAIM_TEMPLATES)}
 _CLAIMS: Final = kind_named(RESOURCE_CLAIMS.name)
 
 
@@ -68,14 +68,16 @@ class DeviceAllocator:
 
     def release(self, pod: Raw, writer: Writer) -> None:
         """Delete the claims of a pod that has ended."""
-        for raw in writer.store.owned(_CLAIMS, pod["metadata"]["uid"]) if self._objects[_CLAIMS.plural] else ():
+        if not self._objects[_CLAIMS.plural]:
+            return
+        for raw in writer.store.owned(_CLAIMS, pod["metadata"]["uid"]):
             writer.store.remove(_CLAIMS, (raw["metadata"]["namespace"], raw["metadata"]["name"]))
 
     def _allocates(self, pod: Pod) -> bool:
         """A replay has no slices: its devices are among the requests already."""
         if not pod.device_claims or not self._objects[RESOURCE_SLICES.name] or has_devices(pod.requests):
             return False
-        return all(one.template for one in pod.device_claims)
+        return all(claim.template for claim in pod.device_claims)
 
     def _state(self) -> tuple[dict[str, list[ResourceSlice]], set[DeviceId]]:
         slices = defaultdict(list)
@@ -94,11 +96,12 @@ class DeviceAllocator:
             for selection, count in spec.requests:
                 try:
                     selectors = self._objects[DEVICE_CLASSES.name][selection.device_class].selectors
-                    found = [one for part in slices for one in select_devices(part, selectors + selection.selectors)]
+                    required = selectors + selection.selectors
+                    found = [device for part in slices for device in select_devices(part, required)]
                 except (KeyError, UncountableError):
                     return None
                 own = {device for devices in chosen for device in devices}
-                free = [one.id for one in found if not (one.problem or one.id in taken or one.id in own)]
+                free = [device.id for device in found if not (device.problem or device.id in taken or device.id in own)]
                 if len(free) < (count or len(found) or 1):
                     return None
                 chosen[-1] += free[:count]
@@ -107,7 +110,7 @@ class DeviceAllocator:
 
 def _claim(name: str, pod: Pod, devices: list[DeviceId]) -> Raw:
     owner = {"apiVersion": "v1", "kind": "Pod", "name": pod.name, "uid": pod.uid, "controller": True}
-    results = [{"driver": one.driver, "pool": one.pool, "device": one.name} for one in devices]
+    results = [{"driver": device.driver, "pool": device.pool, "device": device.name} for device in devices]
     status = {
         "allocation": {"devices": {"results": results}},
         "reservedFor": [{"resource": "pods", "name": pod.name, "uid": pod.uid}],

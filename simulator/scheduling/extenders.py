@@ -180,9 +180,9 @@ class ExtenderChain:
             except ExtenderError as problem:
                 self.waited += problem.seconds
                 continue
-            for each in reply or ():
-                if each["Host"] in rows:
-                    total[rows[each["Host"]]] += each["Score"] * extender.weight * _SCALE
+            for entry in reply or ():
+                if entry["Host"] in rows:
+                    total[rows[entry["Host"]]] += entry["Score"] * extender.weight * _SCALE
         return total[chosen]
 
     def preempt(self, info: PodInfo, candidates: Sequence[DryRunCandidate]) -> Sequence[DryRunCandidate]:
@@ -200,7 +200,7 @@ class ExtenderChain:
         return candidates
 
     def _asked(self, verb: str, info: PodInfo) -> Iterator[Extender]:
-        return (each for each in self._extenders if verb in each.verbs and _interested(each, info))
+        return (extender for extender in self._extenders if verb in extender.verbs and _interested(extender, info))
 
     def _try(self, extender: Extender, ask: Callable[[Extender], T]) -> T | None:
         """Return the result of a call, or None if it fails and the extender is ignorable."""
@@ -223,7 +223,7 @@ class ExtenderChain:
         if extender.node_cache_capable and reply.get("NodeNames") is not None:
             kept = reply["NodeNames"]
         elif reply.get("Nodes") is not None:
-            kept = [each["metadata"]["name"] for each in reply["Nodes"].get("items") or ()]
+            kept = [node["metadata"]["name"] for node in reply["Nodes"].get("items") or ()]
         known = {*names}
         strange = next((name for name in kept if name not in known), None)
         if strange is not None:
@@ -236,7 +236,7 @@ class ExtenderChain:
     ) -> list[DryRunCandidate]:
         """Call an extender's preempt verb (`HTTPExtender.ProcessPreemption`)."""
         capable = extender.node_cache_capable
-        given = {each.node: _victims(each, whole=not capable) for each in candidates}
+        given = {candidate.node: _victims(candidate, whole=not capable) for candidate in candidates}
         args = {
             "Pod": _plain(info.raw),
             "NodeNameToVictims": None if capable else given,
@@ -247,20 +247,19 @@ class ExtenderChain:
             DryRunCandidate(node, self._named(extender, node, victims), victims.get("NumPDBViolations") or 0)
             for node, victims in (reply.get("NodeNameToMetaVictims") or {}).items()
         ]
-        for each in left:
-            if not each.victims and not extender.ignorable:
-                raise ExtenderError(f'expected at least one victim pod on node "{each.node}"')
-        return [each for each in left if each.victims]
+        for candidate in left:
+            if not candidate.victims and not extender.ignorable:
+                raise ExtenderError(f'expected at least one victim pod on node "{candidate.node}"')
+        return [candidate for candidate in left if candidate.victims]
 
     def _named(self, extender: Extender, node: str, victims: Raw) -> tuple[PodInfo, ...]:
-        there = {each.uid: each for each in self._cache.standing.residents(node)}
-        for each in victims.get("Pods") or ():
-            if each["UID"] not in there:
-                why = (
-                    f"claims to preempt pod (UID: {each['UID']}) on node: {node}, but the pod is not found on that node"
-                )
+        there = {resident.uid: resident for resident in self._cache.standing.residents(node)}
+        for victim in victims.get("Pods") or ():
+            uid = victim["UID"]
+            if uid not in there:
+                why = f"claims to preempt pod (UID: {uid}) on node: {node}, but the pod is not found on that node"
                 raise ExtenderError(f"extender: {extender.name} {why}")
-        return tuple(there[each["UID"]] for each in victims.get("Pods") or ())
+        return tuple(there[victim["UID"]] for victim in victims.get("Pods") or ())
 
     def _args(self, extender: Extender, info: PodInfo, names: Sequence[str]) -> bytes:
         """Encode ExtenderArgs."""
@@ -292,7 +291,7 @@ def _interested(extender: Extender, info: PodInfo) -> bool:
 
 
 def _victims(candidate: DryRunCandidate, *, whole: bool) -> Raw:
-    pods = [_plain(each.raw) if whole else {"UID": each.uid} for each in candidate.victims]
+    pods = [_plain(victim.raw) if whole else {"UID": victim.uid} for victim in candidate.victims]
     return {"Pods": pods, "NumPDBViolations": candidate.violations}
 
 

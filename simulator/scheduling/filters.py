@@ -226,7 +226,7 @@ class NodeTrial(Protocol):
 
 def node_trial(info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> NodeTrial:
     """Return a `NodeTrial` for a pod and a node, treating the `nominated` pods as already running there."""
-    if _needs_only_room(info, standing) and not any(each.pod.constraints.anti_affinity for each in nominated):
+    if _needs_only_room(info, standing) and not any(nominee.pod.constraints.anti_affinity for nominee in nominated):
         return ResourcesTrial(info, node, standing, nominated)
     return AllFiltersTrial(info, node, standing, nominated)
 
@@ -250,8 +250,8 @@ class ResourcesTrial:
         self._wanted = {name: amount for name, amount in info.pod.requests.amounts.items() if amount > 0}
         self._left = {name: int(standing.free(name)[row]) for name in self._wanted}
         self._room = {name: int(standing.room(name)[row]) for name in self._wanted}
-        for each in nominated:
-            self.give(each)
+        for nominee in nominated:
+            self.give(nominee)
 
     def take(self, info: PodInfo) -> None:
         """Remove a pod from the node."""
@@ -297,11 +297,11 @@ class AllFiltersTrial:
 
         The filters run with and then without the nominated pods, because pod affinity must not depend on them.
         """
-        for each in self._nominated:
-            self._standing.enter(each)
+        for nominee in self._nominated:
+            self._standing.enter(nominee)
         refused = self._ask()
-        for each in self._nominated:
-            self._standing.depart(each)
+        for nominee in self._nominated:
+            self._standing.depart(nominee)
         return self._ask() if refused is None and self._nominated else refused
 
     def _ask(self) -> FilterRejection | None:

@@ -64,10 +64,13 @@ def read_pod(raw: Raw) -> PodInfo:
 
 def _counted(spec: Raw, status: Raw, requests: Resources) -> Resources:
     """Return requests for scoring, with defaults for missing requests (`calculatePodResourceRequest`)."""
-    every = [*spec["containers"], *(spec.get("initContainers") or ())]
-    if all(_LEAST_COUNTED.keys() <= ((each.get("resources") or {}).get("requests") or {}).keys() for each in every):
+    containers = [*spec["containers"], *(spec.get("initContainers") or ())]
+    declared = ((container.get("resources") or {}).get("requests") or {} for container in containers)
+    if all(_LEAST_COUNTED.keys() <= quantities.keys() for quantities in declared):
         return requests
-    filled = {name: [_filled(each) for each in spec.get(name) or ()] for name in ("containers", "initContainers")}
+    filled = {
+        name: [_filled(container) for container in spec.get(name) or ()] for name in ("containers", "initContainers")
+    }
     return pod_requests(spec | filled, status)
 
 
@@ -82,23 +85,23 @@ def _read_soft_constraints(
     """Decode a pod's soft constraints. They have the same shape as hard constraints, so the same decoders are used."""
     affinity = affinity or {}
     soft = [
-        one | {"whenUnsatisfiable": "DoNotSchedule"}
-        for one in spread or ()
-        if one.get("whenUnsatisfiable") == "ScheduleAnyway"
+        constraint | {"whenUnsatisfiable": "DoNotSchedule"}
+        for constraint in spread or ()
+        if constraint.get("whenUnsatisfiable") == "ScheduleAnyway"
     ]
 
     def read(more: Raw) -> Any:  # noqa: ANN401  # constraints
         return pod_constraints({"containers": []} | more, namespace=namespace, labels=labels)
 
     def terms(kind: str, sign: int) -> Iterable[tuple[int, PodTerm]]:
-        for one in (affinity.get(kind) or {}).get(_PREFERRED) or ():
-            found = read({"affinity": {"podAffinity": {_REQUIRED: [one["podAffinityTerm"]]}}})
-            yield sign * int(one["weight"]), found.affinity[0]
+        for weighted in (affinity.get(kind) or {}).get(_PREFERRED) or ():
+            found = read({"affinity": {"podAffinity": {_REQUIRED: [weighted["podAffinityTerm"]]}}})
+            yield sign * int(weighted["weight"]), found.affinity[0]
 
     nodes = (affinity.get("nodeAffinity") or {}).get(_PREFERRED) or ()
     return SoftConstraints(
         spread=read({"topologySpreadConstraints": soft}).spread,
-        nodes=tuple((int(one["weight"]), _node_term(one["preference"])) for one in nodes),
+        nodes=tuple((int(weighted["weight"]), _node_term(weighted["preference"])) for weighted in nodes),
         pods=(*terms("podAffinity", 1), *terms("podAntiAffinity", -1)),
     )
 
@@ -200,8 +203,8 @@ class Nominations:
     def before(self, info: PodInfo, node: str) -> list[PodInfo]:
         """Return the other pods of equal or higher priority that are nominated for a node (`addGENominatedPods`)."""
         pods = self._on.get(node, {}).values()
-        return [each for each in pods if each.pod.priority >= info.pod.priority and each.uid != info.uid]
+        return [nominee for nominee in pods if nominee.pod.priority >= info.pod.priority and nominee.uid != info.uid]
 
     def after(self, info: PodInfo, node: str) -> list[PodInfo]:
         """Return the lower-priority pods that are nominated for a node (`getLowerPriorityNominatedPods`)."""
-        return [each for each in self._on.get(node, {}).values() if each.pod.priority < info.pod.priority]
+        return [nominee for nominee in self._on.get(node, {}).values() if nominee.pod.priority < info.pod.priority]

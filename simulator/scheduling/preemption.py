@@ -88,7 +88,7 @@ class Preemption:
         if row is None or unresolvable[row]:
             return None
         residents = self.standing.residents(node)
-        if any(each.pod.priority < info.pod.priority and _is_preempted(each.raw) for each in residents):
+        if any(resident.pod.priority < info.pod.priority and _is_preempted(resident.raw) for resident in residents):
             return "not eligible due to a terminating pod on the nominated node."
         return None
 
@@ -112,46 +112,46 @@ class Preemption:
 
     def _victims(self, info: PodInfo, node: str) -> DryRunCandidate | tuple[str, ...]:
         """Remove all lower-priority pods from a node, then add back those that still fit (`SelectVictimsOnNode`)."""
-        lower = [each for each in self.standing.residents(node) if each.pod.priority < info.pod.priority]
+        lower = [resident for resident in self.standing.residents(node) if resident.pod.priority < info.pod.priority]
         if not lower:
             return (_NO_VICTIMS,)
         trial = node_trial(info, node, self.standing, self.nominations.before(info, node))
-        for each in lower:
-            trial.take(each)
+        for resident in lower:
+            trial.take(resident)
         refused = trial.refusal()
         if refused is not None:
-            for each in lower:
-                trial.give(each)
+            for resident in lower:
+                trial.give(resident)
             return refused.reasons
         violating, others = split_by_pdb_violation(sorted(lower, key=_importance), self.budgets)
         victims: list[PodInfo] = []
-        for each in (*violating, *others):
-            trial.give(each)
+        for resident in (*violating, *others):
+            trial.give(resident)
             if trial.refusal() is not None:
-                trial.take(each)
-                victims.append(each)
-        for each in victims:
-            trial.give(each)
+                trial.take(resident)
+                victims.append(resident)
+        for victim in victims:
+            trial.give(victim)
         if not victims:  # an extender refused the node, not a plugin
             return (f'expected at least one victim pod on node "{node}"',)
-        violations = sum(each in violating for each in victims)
+        violations = sum(victim in violating for victim in victims)
         return DryRunCandidate(node, tuple(sorted(victims, key=_importance)), violations)
 
     def _best(self, candidates: Sequence[DryRunCandidate]) -> DryRunCandidate:
         """Pick the best candidate, breaking ties at random (`pickOneNodeForPreemption`)."""
         for criterion in _CRITERIA:
             best = max(map(criterion, candidates))
-            candidates = [each for each in candidates if criterion(each) == best]
+            candidates = [candidate for candidate in candidates if criterion(candidate) == best]
         return self.random.choice(candidates)
 
 
 def _priority_sum(candidate: DryRunCandidate) -> int:
-    return sum(each.pod.priority + _LOWEST for each in candidate.victims)
+    return sum(victim.pod.priority + _LOWEST for victim in candidate.victims)
 
 
 def _last_start(candidate: DryRunCandidate) -> str:
-    highest = max(each.pod.priority for each in candidate.victims)
-    return min(_started(each) for each in candidate.victims if each.pod.priority == highest)
+    highest = max(victim.pod.priority for victim in candidate.victims)
+    return min(_started(victim) for victim in candidate.victims if victim.pod.priority == highest)
 
 
 _CRITERIA: Final[tuple[Callable[[DryRunCandidate], int | str], ...]] = (
@@ -176,6 +176,6 @@ def _is_preempted(raw: Raw) -> bool:
     """Return whether a pod is terminating because it was preempted (`PodTerminatingByPreemption`)."""
     conditions = (raw.get("status") or {}).get("conditions") or ()
     return "deletionTimestamp" in raw["metadata"] and any(
-        (each["type"], each["status"], each.get("reason")) == ("DisruptionTarget", "True", PREEMPTED)
-        for each in conditions
+        (condition["type"], condition["status"], condition.get("reason")) == ("DisruptionTarget", "True", PREEMPTED)
+        for condition in conditions
     )

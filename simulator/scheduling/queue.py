@@ -90,7 +90,7 @@ def _relabelled(_pod: Pod, event: Event) -> bool:
 def _counted(pod: Pod, event: Event) -> bool:
     """Return whether a spread constraint selects the event's pod (`isSchedulableAfterAssignedPodChange`)."""
     others = [other for other in (event.pod, event.old_pod) if other is not None and other.namespace == pod.namespace]
-    selectors = [each.counting for each in pod.constraints.spread]
+    selectors = [constraint.counting for constraint in pod.constraints.spread]
     return any(selector is not None and selector.matches(other.labels) for selector in selectors for other in others)
 
 
@@ -100,7 +100,7 @@ def _recounted(pod: Pod, event: Event) -> bool:
 
 def _has_topologies(pod: Pod, event: Event) -> bool:
     nodes = [node for node in (event.node, event.old_node) if node is not None]
-    return any(all(each.topology_key in node.labels for each in pod.constraints.spread) for node in nodes)
+    return any(all(constraint.topology_key in node.labels for constraint in pod.constraints.spread) for node in nodes)
 
 
 def _more_tolerant(_pod: Pod, event: Event) -> bool:
@@ -316,7 +316,7 @@ class Queue:
     def next_at(self) -> float | None:
         """Return the next time at which `pass_time` has work to do."""
         backing_off = [self._first(pool) for pool in (Pool.BACKOFF, Pool.ERRORS)]
-        times = [each.backoff_ends + _WINDOW for each in backing_off if each is not None]
+        times = [waiting.backoff_ends + _WINDOW for waiting in backing_off if waiting is not None]
         sleeper = self._first(Pool.ASLEEP)
         return min([*times, *(() if sleeper is None else (sleeper.sleep_ends,))], default=None)
 
@@ -335,7 +335,8 @@ class Queue:
             self._push(waiting, Pool.ACTIVE, 0.0)
 
     def _push(self, waiting: QueuedPodInfo, pool: Pool, first: float) -> None:
-        waiting.pool, waiting.ticket = pool, next(self._tickets)
+        waiting.pool = pool
+        waiting.ticket = next(self._tickets)
         place = (first, -float(waiting.info.pod.priority), waiting.since, waiting.ticket, waiting)
         heapq.heappush(self._heaps[pool], place)
 

@@ -298,9 +298,10 @@ class KubeScheduler:
 
     def _make_room(self, info: PodInfo, outcome: PostFilterResult, writer: Writer) -> None:
         """Clear lower-priority nominations on the node and delete the victims (`prepareCandidateAsync`)."""
-        for lower in self._nominations.after(info, outcome.nominate or "") if outcome.victims else ():
-            raw = writer.require(PODS, key_of(lower.raw))
-            writer.store.replace(PODS, raw | {"status": _nominated(raw.get("status") or {}, "")})
+        if outcome.victims:
+            for lower in self._nominations.after(info, outcome.nominate or ""):
+                raw = writer.require(PODS, key_of(lower.raw))
+                writer.store.replace(PODS, raw | {"status": _nominated(raw.get("status") or {}, "")})
         why = f"{self.name}: preempting to accommodate a higher priority pod"
         for victim in outcome.victims:
             raw = writer.require(PODS, key_of(victim.raw))

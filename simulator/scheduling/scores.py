@@ -41,8 +41,8 @@ def spread_scores(
     if not constraints:
         return np.zeros(len(chosen), np.int64)
     pod = replace(info.pod, constraints=replace(info.pod.constraints, spread=constraints if explicit else ()))
-    codes = [standing.rows.codes(each.topology_key)[chosen] for each in constraints]
-    counts = np.logical_and.reduce([each >= 0 for each in codes]) if explicit else np.ones(len(chosen), np.bool_)
+    codes = [standing.rows.codes(constraint.topology_key)[chosen] for constraint in constraints]
+    counts = np.logical_and.reduce([domains >= 0 for domains in codes]) if explicit else np.ones(len(chosen), np.bool_)
     raw = np.zeros(len(chosen), np.float64)
     for constraint, domains in zip(constraints, codes, strict=True):
         near = _near(pod, constraint, standing, chosen)
@@ -147,14 +147,14 @@ def balanced_allocation(info: PodInfo, standing: SchedulerOccupancy, chosen: Fea
     if not any(info.pod.requests[name] for name in _RESOURCES):
         return np.zeros(len(chosen), np.int64)
     room = [standing.room(name)[chosen] for name in _RESOURCES]
-    used = [each - standing.free(name)[chosen] for name, each in zip(_RESOURCES, room, strict=True)]
-    after = [each + info.pod.requests[name] for name, each in zip(_RESOURCES, used, strict=True)]
+    used = [allocatable - standing.free(name)[chosen] for name, allocatable in zip(_RESOURCES, room, strict=True)]
+    after = [in_use + info.pod.requests[name] for name, in_use in zip(_RESOURCES, used, strict=True)]
     half = BEST // 2
     return half + (half + _balance(after, room) - _balance(used, room)) // 2
 
 
 def _balance(used: list[Scores], room: list[Scores]) -> Scores:
-    cpu, memory = (np.minimum(each / np.maximum(whole, 1), 1.0) for each, whole in zip(used, room, strict=True))
+    cpu, memory = (np.minimum(in_use / np.maximum(whole, 1), 1.0) for in_use, whole in zip(used, room, strict=True))
     deviation = np.where((room[0] > 0) & (room[1] > 0), np.abs((cpu - memory) / 2), 0.0)
     return ((1 - deviation) * BEST).astype(np.int64)
 
@@ -170,8 +170,8 @@ def taint_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRo
 
 def _tolerates(tolerations: tuple[Toleration, ...], taint: Taint) -> bool:
     """Return whether a PreferNoSchedule taint is tolerated, by checking it as if it were NoSchedule."""
-    fitting = (each for each in tolerations if each.effect in {"", _SOFT})
-    hard = tuple(Toleration(each.key, each.operator, each.value) for each in fitting)
+    fitting = (toleration for toleration in tolerations if toleration.effect in {"", _SOFT})
+    hard = tuple(Toleration(toleration.key, toleration.operator, toleration.value) for toleration in fitting)
     return tolerated((Taint(taint.key, taint.value, "NoSchedule"),), hard)
 
 

@@ -130,7 +130,7 @@ class BusiestNode:
 
     def __str__(self) -> str:
         """Return its use and any pressure, rounded as on the page."""
-        use, load = (math.floor(100 * one + 0.5) for one in (self.use, self.load))
+        use, load = (math.floor(100 * share + 0.5) for share in (self.use, self.load))
         return f"{use}%" + (f" + {load - use}% pressure" if load > use else "")
 
 
@@ -162,4 +162,4 @@ def read_ground_truth(cluster: SimulatedCluster, *, began: float) -> GroundTruth
 def _cores(raw: Mapping[str, object]) -> float:
     spec = raw["spec"]
     containers = spec["containers"] if isinstance(spec, dict) else ()
-    return sum(float(one["resources"]["requests"]["cpu"].removesuffix("m")) / 1000 for one in containers)
+    return sum(float(container["resources"]["requests"]["cpu"].removesuffix("m")) / 1000 for container in containers)

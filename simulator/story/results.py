@@ -25,7 +25,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
     )
     yield ScenarioAssertion(
         f"without Bayplan, the frontend still misses its {OBJECTIVE * 1000:.0f} ms; with Bayplan, a move has cured it",
-        alone.last.missed and not ours.last.missed and any(one.rule == "objectives" for one in ours.moves),
+        alone.last.missed and not ours.last.missed and any(move.rule == "objectives" for move in ours.moves),
     )
     yield _no_gap(ours)
     yield _veto(ours)
@@ -62,8 +62,8 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
 
 def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that single-replica workloads were moved, and that no surge left a workload short of Ready pods."""
-    singles = {one.name for one in INITIAL_WORKLOADS if one.replicas == 1}
-    surged = [one.workload for one in ours.moves if one.surge]
+    singles = {workload.name for workload in INITIAL_WORKLOADS if workload.replicas == 1}
+    surged = [move.workload for move in ours.moves if move.surge]
     alone = sum(name in singles for name in surged)
     return ScenarioAssertion(
         f"{len(surged)} pods were moved by starting the replacement first ({alone} from single-replica workloads); "
@@ -75,14 +75,14 @@ def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
 def _veto(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that no vetoed pod was moved, although they caused both spikes and their nodes had to give a pod."""
     vetoed = {pod for pod in ours.beginning if pod.app in {ENCODER.name, IMPORTER.name}}
-    relieved = {one.source for one in ours.moves if one.rule != RULE}
+    relieved = {move.source for move in ours.moves if move.rule != RULE}
     passed_over = {pod.app for pod in vetoed if pod.node in relieved}
     return check_vetoes(vetoed, running=ours.ending, refused=passed_over == {ENCODER.name, IMPORTER.name})
 
 
 def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that a move for load followed the plan, and that no limit held it back."""
-    planned = [ours.evicted.get(one.pod, SCENARIO_DURATION) for one in ours.moves if one.rule == RULE]
+    planned = [ours.evicted.get(move.pod, SCENARIO_DURATION) for move in ours.moves if move.rule == RULE]
     followed = bool(planned) and any(at > max(planned) for at in ours.evicted.values())
     return ScenarioAssertion(
         f"the plan's {len(planned)} moves have limits of their own, and did not delay the overloaded node's relief",
@@ -90,18 +90,18 @@ def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     )
 
 
-_WIDTH = 860
-_LEFT = 60
-_RIGHT = 34
-_TOP = 64
-_HEIGHT = 110
-_GAP = 44
+_WIDTH: Final = 860
+_LEFT: Final = 60
+_RIGHT: Final = 34
+_TOP: Final = 64
+_HEIGHT: Final = 110
+_GAP: Final = 44
 _FONT: Final = 'font-family="sans-serif" font-size="13"'
-_ALONE = "#d1495b"
-_OURS = "#2e6f95"
-_INK = "#333"
-_FAINT = "#bbb"
-_GREY = "#777"
+_ALONE: Final = "#d1495b"
+_OURS: Final = "#2e6f95"
+_INK: Final = "#333"
+_FAINT: Final = "#bbb"
+_GREY: Final = "#777"
 
 
 @dataclass(frozen=True, slots=True)

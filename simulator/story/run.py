@@ -22,9 +22,9 @@ from simulator.story.surges import PodSurge
 SCENARIO_WARM_UP: Final = 360.0  # pods must have been Ready for five minutes before the shipped policy moves them
 SCENARIO_DURATION: Final = 1200.0
 STEP: Final = 15.0
-_SLOW_AT = 60.0
-_WAIT_AT = 270.0
-_HOT_AT = 480.0
+_SLOW_AT: Final = 60.0
+_WAIT_AT: Final = 270.0
+_HOT_AT: Final = 480.0
 # Rails that refuse in every cycle while an eviction is under way; they are not shown.
 _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
@@ -177,21 +177,21 @@ class ScenarioRun:
         at = self.cluster.clock.monotonic() - SCENARIO_WARM_UP
         for raw in server.peek("placementplans"):
             yield from self._plan(raw)
-        before = {one.pod: one for one in self.moves}
+        before = {recorded.pod: recorded for recorded in self.moves}
         self.moves = tuple(move(raw) for raw in server.peek("evictionrecords"))
-        for one in self.moves:
-            yield from self._move(one, before.get(one.pod), at)
+        for recorded in self.moves:
+            yield from self._move(recorded, before.get(recorded.pod), at)
         for report in server.peek("deschedulerreports"):
             yield from self._refusals(decisions(report["status"]), at)
 
     def _refusals(self, found: Iterable[ReportedDecision], at: float) -> Iterator[str]:
         """Record the evictions that rails have newly refused, and yield one line of output per rail and node."""
         new: dict[tuple[str, str], list[ReportedDecision]] = {}
-        for one in found:
-            key = one.pod or one.node, one.rail
-            if one.kind == "refused" and one.rail not in _EXPECTED and key not in self.refused:
-                self.refused[key] = Refused(at, one)
-                new.setdefault((one.rail, one.node), []).append(one)
+        for decision in found:
+            key = decision.pod or decision.node, decision.rail
+            if decision.kind == "refused" and decision.rail not in _EXPECTED and key not in self.refused:
+                self.refused[key] = Refused(at, decision)
+                new.setdefault((decision.rail, decision.node), []).append(decision)
         for (rail, where), (first, *more) in new.items():
             others = f" and {len(more)} more" if more else ""
             yield f"  refused by {rail}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
@@ -200,9 +200,9 @@ class ScenarioRun:
         name = raw["metadata"]["name"]
         entries = raw["spec"].get("entries", ())
         if name not in self.plans:
-            moved = [one for one in entries if one["action"] == "move"]
-            placed = [one for one in entries if one["action"] == "place"]
-            ways = ", ".join(f"{one['pod']} from {one['source']} to {one['target']}" for one in moved)
+            moved = [entry for entry in entries if entry["action"] == "move"]
+            placed = [entry for entry in entries if entry["action"] == "place"]
+            ways = ", ".join(f"{entry['pod']} from {entry['source']} to {entry['target']}" for entry in moved)
             yield f"  plan: move {len(moved)} pods to make room for {len(placed)}: {ways}"
         phase = raw.get("status", {}).get("phase", "")
         if (

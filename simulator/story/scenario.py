@@ -109,23 +109,25 @@ INITIAL_WORKLOADS: Final = (
     *_services("admin docs status newsletter sitemap", replicas=1, request=1.0),
     IMPORTER,
 )
-PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INITIAL_WORKLOADS, TRAINER)}
+PROFILES: Final[Mapping[str, Profile]] = {workload.name: workload.profile for workload in (*INITIAL_WORKLOADS, TRAINER)}
 # Pods request 1 GiB for each core, and use half of it.
-WORKING_SETS: Final = {one.name: MemoryProfile(size=one.request * 2**29) for one in (*INITIAL_WORKLOADS, TRAINER)}
+WORKING_SETS: Final = {
+    workload.name: MemoryProfile(size=workload.request * 2**29) for workload in (*INITIAL_WORKLOADS, TRAINER)
+}
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
     """Choose a load spike that slows a frontend pod by making its node busy, but not overloaded."""
     here = tuple(pods)
-    pod = next(one for one in here if one.app == IMPORTER.name)
+    pod = next(running for running in here if running.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
     """Choose a load spike that overloads a node that has no frontend pod. One move is enough to end the overload."""
     here = tuple(pods)
-    served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}
-    pod = next(one for one in here if one.app == ENCODER.name and one.node not in served)
+    served = {running.node for running in here if running.app in {FRONTEND.name, IMPORTER.name}}
+    pod = next(running for running in here if running.app == ENCODER.name and running.node not in served)
     return size_surge(pod, _HOT, pods=here, profiles=PROFILES, machine=MACHINE)
 
 

@@ -64,15 +64,15 @@ def generate_trace(shape: Shape, seed: int) -> WorkloadTrace:
     """Generate a trace. Times are rounded to microseconds so that the result is the same with any math library."""
     workloads = (
         TraceWorkload(
-            name=one.workload.name,
-            arrival=round(one.comes, 6),
-            departure=round(one.goes, 6),
-            replicas=one.workload.replicas,
-            milli_cpu=one.workload.requests[0],
-            memory_bytes=one.workload.requests[1],
-            priority=shape.tiers - one.workload.tier,
+            name=lifetime.workload.name,
+            arrival=round(lifetime.comes, 6),
+            departure=round(lifetime.goes, 6),
+            replicas=lifetime.workload.replicas,
+            milli_cpu=lifetime.workload.requests[0],
+            memory_bytes=lifetime.workload.requests[1],
+            priority=shape.tiers - lifetime.workload.tier,
         )
-        for one in trace(shape, seed)
+        for lifetime in trace(shape, seed)
     )
     return WorkloadTrace(kind="Trace", seconds=shape.lasts, nodes=shape.nodes, workloads=tuple(workloads))
 
@@ -80,7 +80,7 @@ def generate_trace(shape: Shape, seed: int) -> WorkloadTrace:
 def encode_trace(content: WorkloadTrace) -> str:
     """Return a trace as JSON with one workload per line."""
     head = content.model_dump_json(by_alias=True, exclude={"workloads"}).removesuffix("}")
-    lines = ",\n".join(one.model_dump_json(by_alias=True) for one in content.workloads)
+    lines = ",\n".join(workload.model_dump_json(by_alias=True) for workload in content.workloads)
     return f'{head},"workloads":[\n{lines}\n]}}\n'
 
 
@@ -102,19 +102,19 @@ def read_trace(path: Path) -> WorkloadTrace:
 
 
 def _field_errors(error: ValidationError) -> Iterator[str]:
-    for one in error.errors():
-        place = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in one["loc"]).lstrip(".")
-        got = f", got {one['input']!r:.60}" if isinstance(one["input"], int | float | str) else ""
-        message = one["msg"].replace("Input should be", "expected").replace("greater than or equal to", "at least")
-        yield f"{place}: {message.replace('less than or equal to', 'at most')}{got}" if place else one["msg"]
+    for problem in error.errors():
+        place = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in problem["loc"]).lstrip(".")
+        got = f", got {problem['input']!r:.60}" if isinstance(problem["input"], int | float | str) else ""
+        message = problem["msg"].replace("Input should be", "expected").replace("greater than or equal to", "at least")
+        yield f"{place}: {message.replace('less than or equal to', 'at most')}{got}" if place else problem["msg"]
 
 
 def _conflicts(content: WorkloadTrace) -> Iterator[str]:
     first: dict[str, int] = {}
-    for at, one in enumerate(content.workloads):
-        if first.setdefault(one.name, at) != at:
-            yield f"workloads[{at}].name: {one.name!r} is already the name of workloads[{first[one.name]}]"
-        if one.departure < one.arrival:
-            yield f"workloads[{at}].departure: expected {one.arrival:g} or later, got {one.departure:g}"
-    if (pods := sum(one.replicas for one in content.workloads)) > MAX_PODS:
+    for at, workload in enumerate(content.workloads):
+        if first.setdefault(workload.name, at) != at:
+            yield f"workloads[{at}].name: {workload.name!r} is already the name of workloads[{first[workload.name]}]"
+        if workload.departure < workload.arrival:
+            yield f"workloads[{at}].departure: expected {workload.arrival:g} or later, got {workload.departure:g}"
+    if (pods := sum(workload.replicas for workload in content.workloads)) > MAX_PODS:
         yield f"workloads: expected at most {MAX_PODS:,} replicas in total, got {pods:,}"

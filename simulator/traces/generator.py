@@ -245,8 +245,8 @@ def _stays(shape: Shape, draws: _Draws, lives: Pareto) -> tuple[WorkloadLifetime
     lasting = lives.length_biased().at(np.array(draws.first_lives))
     left = lasting * np.array(draws.ages)
     present = [
-        WorkloadLifetime(workload=one, comes=0.0, goes=goes)
-        for one, goes in zip(draws.first, left.tolist(), strict=True)
+        WorkloadLifetime(workload=workload, comes=0.0, goes=goes)
+        for workload, goes in zip(draws.first, left.tolist(), strict=True)
     ]
     gaps = pareto_with_mean(_SHORTEST_GAP, 16 * shape.gap, shape.gap).at(np.array(draws.gaps))
     arrivals = gaps.cumsum()
@@ -254,5 +254,9 @@ def _stays(shape: Shape, draws: _Draws, lives: Pareto) -> tuple[WorkloadLifetime
     coming = zip(draws.workloads, arrivals.tolist(), ends.tolist(), strict=True)
     return (
         *present,
-        *(WorkloadLifetime(workload=one, comes=at, goes=goes) for one, at, goes in coming if at < shape.lasts),
+        *(
+            WorkloadLifetime(workload=workload, comes=at, goes=goes)
+            for workload, at, goes in coming
+            if at < shape.lasts
+        ),
     )

@@ -59,7 +59,7 @@ class TraceMonitor:
         self.trace = trace
         self.pods: dict[str, PodHistory] = {}
         self._plans: dict[str, Raw] = {}
-        self._workloads = {one.name: one for one in trace.workloads}
+        self._workloads = {workload.name: workload for workload in trace.workloads}
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Record a change."""
@@ -79,14 +79,15 @@ class TraceMonitor:
         if change.type == "DELETED":
             conditions = raw["status"].get("conditions", ())
             pod.deleted = now
-            pod.disruption = next((one["reason"] for one in conditions if one["type"] == "DisruptionTarget"), None)
+            reasons = (condition["reason"] for condition in conditions if condition["type"] == "DisruptionTarget")
+            pod.disruption = next(reasons, None)
 
     def metrics(self, *, solves: int = 0) -> TraceMetrics:
         """Return the metrics of the whole trace."""
         pods = [*self.pods.values()]
         end = self.trace.seconds
         waited = math.fsum(min(pod.started, pod.deleted, end) - pod.created for pod in pods)
-        replicas = sum(one.replicas for one in self.trace.workloads if one.arrival <= end)
+        replicas = sum(workload.replicas for workload in self.trace.workloads if workload.arrival <= end)
         seen = [int(pod.started) - int(pod.created) for pod in pods if pod.sampled and pod.workload.arrival > 0]
         ends = Counter(pod.disruption for pod in pods if pod.node is not None and pod.deleted <= end)
         plans = [plan for plan in map(decode_plan, self._plans.values()) if plan.entries and not plan.observing]
@@ -121,8 +122,8 @@ class TraceMonitor:
         """
         end = self.trace.seconds
         changes = sorted(
-            (min(at, end), sign * one.milli_cpu, sign * one.memory_bytes)
-            for since, until, one in spans
+            (min(at, end), sign * workload.milli_cpu, sign * workload.memory_bytes)
+            for since, until, workload in spans
             if since < until
             for at, sign in ((since, 1), (until, -1))
         )
@@ -133,6 +134,6 @@ class TraceMonitor:
         for at, more_cpu, more_memory in changes:
             area += (at - last) * min(1.0, self.trace.share(cpu, memory))
             last = at
-            cpu = cpu + more_cpu
-            memory = memory + more_memory
+            cpu += more_cpu
+            memory += more_memory
         return area / end

@@ -30,7 +30,8 @@ class TracePlayback:
     ) -> None:
         self.monitor = TraceMonitor(trace)
         machine = Machine(cores=trace.node_milli_cpu / 1000)
-        loads = DemandModel(profiles={one.name: Profile(cores=_USED * one.milli_cpu / 1000) for one in trace.workloads})
+        profiles = {workload.name: Profile(cores=_USED * workload.milli_cpu / 1000) for workload in trace.workloads}
+        loads = DemandModel(profiles=profiles)
         self.cluster = SimulatedCluster(
             machine=machine, loads=loads, start_after=0.0, preemption=preemption, solve_pace=pace
         )
@@ -40,10 +41,10 @@ class TracePlayback:
         room = _amounts(trace.node_milli_cpu, trace.node_memory_bytes)
         status = {"status": {"allocatable": room, "capacity": room}}
         server.put(*(merged(node(f"node-{at}"), status) for at in range(trace.nodes)))
-        server.put(*map(_priority_class, sorted({one.priority for one in trace.workloads})))
-        for one in trace.workloads:
-            clock.call_after(one.arrival, partial(self._arrive, one))
-            clock.call_after(one.departure, partial(server.remove, "replicasets", one.name))
+        server.put(*map(_priority_class, sorted({workload.priority for workload in trace.workloads})))
+        for workload in trace.workloads:
+            clock.call_after(workload.arrival, partial(self._arrive, workload))
+            clock.call_after(workload.departure, partial(server.remove, "replicasets", workload.name))
         if policy is not None:
             self.cluster.install(policy)
         if policy is None or not policy_file(policy).current.policy.signals.resources:

@@ -31,7 +31,7 @@ def format_elapsed(seconds: float) -> str:
 
 def pod_differences(outcomes: Sequence[TrialOutcome]) -> list[PodDifference]:
     """Return the pods that two trials evicted or kept waiting differently, earliest first."""
-    return sorted([*_evictions(outcomes), *_waits(outcomes)], key=lambda one: (one.at, one.pod))
+    return sorted([*_evictions(outcomes), *_waits(outcomes)], key=lambda difference: (difference.at, difference.pod))
 
 
 def landing_node(record: EvictionRecord) -> str | None:
@@ -58,7 +58,9 @@ def _evictions(outcomes: Sequence[TrialOutcome]) -> Iterator[PodDifference]:
             del first[0], second[0]
         if first or second:
             earliest = min(first + second, key=lambda record: record.at)
-            sides = (_side(one, records, earliest) for one, records in zip(outcomes, (first, second), strict=True))
+            sides = (
+                _side(outcome, records, earliest) for outcome, records in zip(outcomes, (first, second), strict=True)
+            )
             yield PodDifference(outcomes[0].elapsed(earliest.at), pod, "eviction", tuple(sides))
 
 
@@ -83,9 +85,9 @@ def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
     at = outcome.elapsed(record.at)
     step = outcome.policy.signals.step
     for subject in (f"{record.namespace}/{record.pod}", str(record.workload), record.node):
-        spans = [one for one in outcome.refusals.values() if one.subject == subject]
-        if near := [one for one in spans if one.first - step <= at <= one.last + step]:
-            span = max(near, key=lambda one: (one.first <= at <= one.last, one.first))
+        spans = [span for span in outcome.refusals.values() if span.subject == subject]
+        if near := [span for span in spans if span.first - step <= at <= span.last + step]:
+            span = max(near, key=lambda span: (span.first <= at <= span.last, span.first))
             return f"refused by {span.rail}: {span.message}"
     for other in reversed(outcome.evictions):
         if (
@@ -123,6 +125,6 @@ def _waits(outcomes: Sequence[TrialOutcome]) -> Iterator[PodDifference]:
     first, second = ({wait.pod: wait for wait in outcome.waits.values()} for outcome in outcomes)
     for pod, wait in (first | second).items():
         both = first.get(pod), second.get(pod)
-        seconds = [one.seconds if one else 0.0 for one in both]
-        if abs(seconds[0] - seconds[1]) > _SAME_TIME or sum(one.pending for one in both if one) == 1:
+        seconds = [wait.seconds if wait else 0.0 for wait in both]
+        if abs(seconds[0] - seconds[1]) > _SAME_TIME or sum(wait.pending for wait in both if wait) == 1:
             yield PodDifference(wait.since, pod, "waiting", tuple(map(wait_text, both)))

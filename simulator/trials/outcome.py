@@ -96,7 +96,7 @@ class TrialOutcome:
     @property
     def evictions(self) -> list[EvictionRecord]:
         """The evictions, oldest first, including those only recorded in observe mode."""
-        return [one for one in self.records.values() if one.state is not RecordState.REFUSED]
+        return [record for record in self.records.values() if record.state is not RecordState.REFUSED]
 
     def elapsed(self, at: float) -> int:
         """Convert a Unix time to whole seconds since the start of the trial."""
@@ -140,7 +140,8 @@ class OutcomeCollector:
                 wait.seconds = self._now - wait.since
         outcome.measures = trial.measures
         if trial.cluster.descheduler is not None:
-            outcome.missing_queries, outcome.warnings = trial.missing_queries, [*trial.warnings()]
+            outcome.missing_queries = trial.missing_queries
+            outcome.warnings = [*trial.warnings()]
             outcome.no_plan = trial.cluster.descheduler.process.readiness()[1]["plans"]["whyNone"] or ""
         return outcome
 
@@ -160,22 +161,25 @@ class OutcomeCollector:
         wait = outcome.waits.get(uid)
         node = raw["spec"].get("nodeName")
         if wait is not None and wait.pending and (node or deleted):
-            wait.pending, wait.node, wait.seconds = False, node, self._now - wait.since
+            wait.pending = False
+            wait.node = node
+            wait.seconds = self._now - wait.since
 
     def _on_cycle(self, result: CycleResult) -> None:
         outcome = self._outcome
         at = self._outcome.elapsed(result.at)
         outcome.cycles += 1
         outcome.troubles.update(result.troubles.keys())
-        refused = {
-            (str(one.pod or one.workload or one.node or one.trouble), one.rail): one.message
-            for one in result.decisions
-            if one.kind is DecisionKind.REFUSED
-        }
+        refused: dict[tuple[str, str], str] = {}
+        for decision in result.decisions:
+            if decision.kind is DecisionKind.REFUSED:
+                subject = str(decision.pod or decision.workload or decision.node or decision.trouble)
+                refused[subject, decision.rail] = decision.message
         for (subject, rail), message in refused.items():
             new = RefusalSpan(subject=subject, rail=rail, message=message, first=at, last=at)
             span = outcome.refusals.setdefault((subject, rail), new)
-            span.last, span.cycles = at, span.cycles + 1
+            span.last = at
+            span.cycles += 1
 
 
 def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
