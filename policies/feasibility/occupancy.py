@@ -243,7 +243,9 @@ class PodIndex:
         self._index_pods()
         shortest = min(self._shortlists(term), key=lambda lists: sum(map(len, lists)))
         candidates = (group for groups in shortest for group in groups if group.pods)
-        matched = (each for each in candidates if term_matches_pod(term, each.pods[0], self._cluster, unknown=unknown))
+        matched = (
+            group for group in candidates if term_matches_pod(term, group.pods[0], self._cluster, unknown=unknown)
+        )
         return tuple(pod for group in matched for pod in group.pods)
 
     def _shortlists(self, term: PodTerm) -> Iterator[list[Collection[LabelGroup]]]:
@@ -251,9 +253,11 @@ class PodIndex:
 
         A label such as `component=server` can be on most pods, and `app=web` in every namespace.
         """
-        for one in term.selector.requirements if term.selector else ():
-            if one.operator is Operator.IN:
-                yield [self._by_label.get((one.key, value), ()) for value in dict.fromkeys(one.values)]
+        if term.selector:
+            for requirement in term.selector.requirements:
+                if requirement.operator is Operator.IN:
+                    values = dict.fromkeys(requirement.values)
+                    yield [self._by_label.get((requirement.key, value), ()) for value in values]
         if term.namespace_selector is None:
             yield [self._by_namespace.get(namespace, ()) for namespace in sorted(term.namespaces)]
         yield [self._groups.values()]
@@ -284,7 +288,9 @@ class _SnapshotIndex(PodIndex):
     def _search(self, term: PodTerm, *, unknown: bool) -> tuple[Pod, ...]:
         if (found := self._found.get((term, unknown))) is None:
             groups = shortlist(term, self._view)
-            matched = (one for one in groups if term_matches_pod(term, one.example, self._cluster, unknown=unknown))
+            matched = (
+                group for group in groups if term_matches_pod(term, group.example, self._cluster, unknown=unknown)
+            )
             found = self._found[term, unknown] = tuple(chain.from_iterable(self._rows.in_order(matched)))
         return found + super()._search(term, unknown=unknown) if self._groups or self._unindexed else found
 
@@ -294,7 +300,9 @@ def shortlist(term: PodTerm, view: ClusterIndex) -> Iterable[PodGroup]:
     index = view.by_labels
     required = term.selector.requirements if term.selector else ()
     ways: list[Collection[Hashable]] = [
-        [(one.key, value) for value in one.values] for one in required if one.operator is Operator.IN
+        [(requirement.key, value) for value in requirement.values]
+        for requirement in required
+        if requirement.operator is Operator.IN
     ]
     if term.namespace_selector is None:
         ways.append(sorted(term.namespaces))
@@ -304,7 +312,7 @@ def shortlist(term: PodTerm, view: ClusterIndex) -> Iterable[PodGroup]:
 
 
 def _drop(pod: Pod, pods: list[Pod]) -> None:
-    del pods[next(place for place, each in enumerate(pods) if each.uid == pod.uid)]
+    del pods[next(place for place, listed in enumerate(pods) if listed.uid == pod.uid)]
 
 
 def _needed_labels(selector: LabelSelector | None) -> tuple[Label, ...]:
@@ -331,12 +339,14 @@ def attachments(pod: Pod, cluster: Cluster) -> frozenset[Attachment]:
     if not pod.claims and not pod.disks:
         return _NO_ATTACHMENTS
     claimed = (_claim_attachment(f"{pod.namespace}/{name}", cluster) for name in pod.claims)
-    return frozenset({*pod.disks, *(each for each in claimed if each is not None)})
+    return frozenset({*pod.disks, *(attachment for attachment in claimed if attachment is not None)})
 
 
 def replica_attachments(pod: Pod, cluster: Cluster, *, of: str) -> tuple[Attachment, ...]:
     """Return the attachments that another replica would need: separate volumes, with the same count and drivers."""
-    return tuple(Attachment(each.driver, f"{each.volume} of {of}") for each in attachments(pod, cluster))
+    return tuple(
+        Attachment(attachment.driver, f"{attachment.volume} of {of}") for attachment in attachments(pod, cluster)
+    )
 
 
 def _claim_attachment(key: str, cluster: Cluster) -> Attachment | None:
@@ -357,10 +367,10 @@ def _disk(volume: Volume) -> str:
 
 def attached_volumes(cluster: Cluster) -> Iterator[tuple[str, Attachment]]:
     """Yield the node and volume of each VolumeAttachment, whether or not a pod still uses it."""
-    for each in cluster.volume_attachments.values():
-        volume = _as_attachment(each, cluster)
+    for attachment in cluster.volume_attachments.values():
+        volume = _as_attachment(attachment, cluster)
         if volume is not None:
-            yield each.node, volume
+            yield attachment.node, volume
 
 
 def attachments_unused_by(cluster: Cluster, pods: Iterable[Pod]) -> Mapping[str, VolumeAttachment]:
@@ -369,7 +379,11 @@ def attachments_unused_by(cluster: Cluster, pods: Iterable[Pod]) -> Mapping[str,
         return cluster.volume_attachments
     used = {(pod.node, volume) for pod in pods for volume in attachments(pod, cluster)}
     standing = cluster.volume_attachments.items()
-    return {name: each for name, each in standing if (each.node, _as_attachment(each, cluster)) not in used}
+    return {
+        name: attachment
+        for name, attachment in standing
+        if (attachment.node, _as_attachment(attachment, cluster)) not in used
+    }
 
 
 def _as_attachment(attachment: VolumeAttachment, cluster: Cluster) -> Attachment | None:
@@ -508,8 +522,9 @@ class Occupancy:
         """
         used = {resource: amounts.copy() for resource, amounts in self._used.items()}
         for pod in pods:
-            for resource, amount in pod.requests.amounts.items() if pod.node in self.rows.row else ():
-                used[resource][self.row_of(pod)] -= amount
+            if pod.node in self.rows.row:
+                for resource, amount in pod.requests.amounts.items():
+                    used[resource][self.row_of(pod)] -= amount
         vacated = copy(self)
         vacated.__dict__ |= {"_used": used, "_free": {}}
         return vacated

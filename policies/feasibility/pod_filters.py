@@ -85,7 +85,7 @@ def _outside_volume_topology(
     zonal = any("zone" in requirement.key for term in terms for requirement in term.expressions)
     rows = occupancy.mask(
         ("reach", terms),
-        lambda: occupancy.rows.where(lambda node: not any(each.matches(node.labels, node.name) for each in terms)),
+        lambda: occupancy.rows.where(lambda node: not any(term.matches(node.labels, node.name) for term in terms)),
     )
     yield RejectedNodes("volume zone" if zonal else "volume node affinity", rows, FilterCause.VOLUME_AFFINITY)
 
@@ -225,7 +225,9 @@ def held_by_terminating(pod: Pod, occupancy: Occupancy, *, waiting: Container[st
 def _affinity_matches(pod: Pod, occupancy: Occupancy) -> Iterator[Pod]:
     """Yield the pods that match all of a pod's affinity terms and whose node has one of the topology keys."""
     terms = pod.constraints.affinity
-    for other in occupancy.crowd.matching(terms[0]) if terms else ():
+    if not terms:
+        return
+    for other in occupancy.crowd.matching(terms[0]):
         labels = occupancy.rows.nodes[occupancy.row_of(other)].labels
         counted = any(term.topology_key in labels for term in terms)
         if counted and all(term_matches_pod(term, other, occupancy.cluster, unknown=False) for term in terms[1:]):
@@ -271,8 +273,8 @@ def eligible_nodes(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy)
     They have all of the pod's topology keys, and pass its node affinity and taints where the constraint honours these.
     """
     mask = np.ones(len(occupancy.rows.nodes), np.bool_)
-    for each in pod.constraints.spread:
-        mask &= occupancy.rows.codes(each.topology_key) >= 0
+    for spread in pod.constraints.spread:
+        mask &= occupancy.rows.codes(spread.topology_key) >= 0
     if constraint.honour_affinity:
         mask &= node_affinity_mask(pod.constraints, occupancy)
     if constraint.honour_taints:

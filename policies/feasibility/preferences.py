@@ -40,8 +40,9 @@ def avoids(constraints: Constraints, taint: Taint) -> bool:
     """Return whether a taint has the effect PreferNoSchedule and is not tolerated."""
     if taint.effect != PREFER_NO_SCHEDULE:
         return False
-    fitting = (one for one in constraints.tolerations if one.effect in {"", PREFER_NO_SCHEDULE})
-    return not tolerated((replace(taint, effect="NoSchedule"),), tuple(replace(one, effect="") for one in fitting))
+    fitting = (toleration for toleration in constraints.tolerations if toleration.effect in {"", PREFER_NO_SCHEDULE})
+    for_any_effect = tuple(replace(toleration, effect="") for toleration in fitting)
+    return not tolerated((replace(taint, effect="NoSchedule"),), for_any_effect)
 
 
 def avoided_taints(pod: Pod, occupancy: Occupancy) -> Counts:
@@ -76,12 +77,11 @@ def pod_affinity_weights(pod: Pod, occupancy: Occupancy, *, counts: PodFilter, o
     originals = () if original is None else (replace(original, uid=""),)  # so that it is not taken for the pod itself
 
     def count_others(pods: Iterable[Pod], term: PodTerm) -> Counts:
-        return count_by_domain(
-            (one for one in pods if one.uid != pod.uid and counts(one)), term.topology_key, occupancy
-        )
+        others = (other for other in pods if other.uid != pod.uid and counts(other))
+        return count_by_domain(others, term.topology_key, occupancy)
 
     for weight, term in preferences_of(pod).pods:
-        matched = (one for one in originals if term_matches_pod(term, one, cluster, unknown=False))
+        matched = (old_pod for old_pod in originals if term_matches_pod(term, old_pod, cluster, unknown=False))
         weights += weight * count_others((*occupancy.crowd.matching(term), *matched), term)
     index = occupancy.view.memo("affinity terms", lambda: TermIndex.of(bound_pods(occupancy), _affinity_terms))
     for (weight, term), carriers in index.selecting(pod, also=(*occupancy.planned_pods(), *originals)):
@@ -129,7 +129,8 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
         eligible = spread_nodes(carrier, constraint, occupancy, together=preferences_of(carrier).spread)
         if occupancy.view.closed:  # they are about to go
             eligible = eligible & ~occupancy.rows.named(occupancy.view.closed)
-        others = (one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and remains(one, occupancy))
+        matching = occupancy.crowd.matching(term)
+        others = (other for other in matching if other.uid != pod.uid and remains(other, occupancy))
         counts = count_by_domain(others, term.topology_key, occupancy, on=eligible)
         _, first = np.unique(occupancy.rows.codes(term.topology_key)[eligible], return_index=True)
         sizes = np.sort(counts[eligible][first])
@@ -142,9 +143,9 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
 def duplicate_excess(pod: Pod, occupancy: Occupancy) -> Counts:
     """Return by how many pods each node would exceed an even share of the pod's controller, with the pod on it."""
     controller = _controller(pod)
-    planned = (one for one in occupancy.planned_pods() if _controller(one) == controller)
+    planned = (other for other in occupancy.planned_pods() if _controller(other) == controller)
     siblings = (*pods_by_controller(occupancy).get(controller, ()), *planned)
-    rows = [occupancy.row_of(one) for one in siblings if one.uid != pod.uid and remains(one, occupancy)]
+    rows = [occupancy.row_of(sibling) for sibling in siblings if sibling.uid != pod.uid and remains(sibling, occupancy)]
     counts = np.bincount(np.array(rows, np.intp), minlength=len(occupancy.rows.nodes))
     return np.maximum(counts + 1 - even_share(pod, len(rows) + 1, occupancy), 0)
 
@@ -280,11 +281,11 @@ def bound_pods(occupancy: Occupancy) -> Sequence[Pod]:
 
 def _affinity_terms(pod: Pod) -> Iterator[tuple[tuple[int, PodTerm], LabelSelector | None]]:
     required = ((_HARD_AFFINITY_WEIGHT, term) for term in pod.constraints.affinity)
-    return ((one, one[1].selector) for one in (*required, *preferences_of(pod).pods))
+    return (((weight, term), term.selector) for weight, term in (*required, *preferences_of(pod).pods))
 
 
 def _spread_terms(pod: Pod) -> Iterator[tuple[tuple[str, SpreadConstraint], LabelSelector | None]]:
-    return (((pod.namespace, one), one.counting) for one in preferences_of(pod).spread)
+    return (((pod.namespace, constraint), constraint.counting) for constraint in preferences_of(pod).spread)
 
 
 @dataclass(slots=True)
@@ -306,7 +307,9 @@ class TermIndex(Generic[Term]):
         index = TermIndex(terms_of)
         for members in templates.values():
             for term, selector in terms_of(members[0]):
-                for label in () if selector is None else selector.needed() or (None,):
+                if selector is None:
+                    continue
+                for label in selector.needed() or (None,):
                     index.by_label.setdefault(label, {}).setdefault(term, []).extend(members)
         return index
 

@@ -89,13 +89,13 @@ def beside_original(replacement: Pod) -> Pod:
     """
 
     def sees_original(selector: LabelSelector | None) -> bool:
-        return selector is None or all(one.key not in HASH_LABELS for one in selector.requirements)
+        return selector is None or all(requirement.key not in HASH_LABELS for requirement in selector.requirements)
 
     own = replacement.constraints
     constraints = replace(
         own,
-        spread=tuple(one for one in own.spread if sees_original(one.selector)),
-        anti_affinity=tuple(one for one in own.anti_affinity if sees_original(one.selector)),
+        spread=tuple(constraint for constraint in own.spread if sees_original(constraint.selector)),
+        anti_affinity=tuple(term for term in own.anti_affinity if sees_original(term.selector)),
     )
     return replace(replacement, uid=f"{replacement.uid}+surge", node=None, constraints=constraints)
 
@@ -115,11 +115,11 @@ def _requests(held: Resources, running: RequestParts, template: RequestParts) ->
 
     Comparing by container keeps an injected sidecar from hiding that another container was shrunk in place.
     """
-    containers = {one.name: one for one in running.containers}
-    for one in template.containers:
-        known = containers.get(one.name, one)
-        requests = one.requests.largest_with(known.requests)
-        containers[one.name] = ContainerRequests(one.name, requests, one.ends and known.ends)
+    containers = {container.name: container for container in running.containers}
+    for container in template.containers:
+        known = containers.get(container.name, container)
+        requests = container.requests.largest_with(known.requests)
+        containers[container.name] = ContainerRequests(container.name, requests, container.ends and known.ends)
     merged = RequestParts(
         containers=tuple(containers.values()),
         pod_level=running.pod_level.largest_with(template.pod_level),
@@ -138,7 +138,9 @@ def _constraints(
     and only the standard ones are kept.
     """
     kept = (
-        one for one in running.tolerations if admitted or one in template.tolerations or _is_standard(one, requests)
+        toleration
+        for toleration in running.tolerations
+        if admitted or toleration in template.tolerations or _is_standard(toleration, requests)
     )
     return Constraints(
         node_selector=tuple((dict(running.node_selector) | dict(template.node_selector)).items()),
@@ -162,7 +164,8 @@ def _preferences(running: Preferences | None, template: Preferences | None) -> P
     if running is None:
         return template
     shared = () if template is None else template.nodes
-    return replace(running, nodes=tuple(one for one in running.nodes if not one[1].fields or one in shared))
+    kept = tuple((weight, term) for weight, term in running.nodes if not term.fields or (weight, term) in shared)
+    return replace(running, nodes=kept)
 
 
 def _is_standard(toleration: Toleration, requests: Resources) -> bool:
@@ -172,7 +175,7 @@ def _is_standard(toleration: Toleration, requests: Resources) -> bool:
 
 
 def _union(first: tuple[T, ...], second: Iterable[T]) -> tuple[T, ...]:
-    return (*first, *(one for one in second if one not in first))
+    return (*first, *(element for element in second if element not in first))
 
 
 def _both(
@@ -183,10 +186,10 @@ def _both(
         return second if first is None else first
     empty = NodeSelectorTerm()  # matches no node, and would match some with requirements added
     return tuple(
-        NodeSelectorTerm(_union(one.expressions, other.expressions), _union(one.fields, other.fields))
-        for one in first
+        NodeSelectorTerm(_union(term.expressions, other.expressions), _union(term.fields, other.fields))
+        for term in first
         for other in second
-        if empty not in (one, other)
+        if empty not in (term, other)
     )
 
 
@@ -196,7 +199,7 @@ def _under_profile(own: Constraints, profile: SchedulerProfile, selector: LabelS
 
     The default spread constraints are added only if a `selector` is given.
     """
-    spread = () if selector is None else tuple(one.compiled(selector) for one in profile.hard_constraints)
+    spread = () if selector is None else tuple(constraint.compiled(selector) for constraint in profile.hard_constraints)
     return replace(own, spread=own.spread + spread, added_node_terms=profile.node_terms)
 
 
@@ -233,8 +236,8 @@ class Replacements:
         profile = self._profiles.get(scheduler)
         if profile is None or not profile.default_constraints:
             return tuple(SpreadConstraint(key, skew, selector) for key, skew in _BUILT_IN_SPREAD), True
-        soft = (one for one in profile.default_constraints if one not in profile.hard_constraints)
-        return tuple(one.compiled(selector) for one in soft), False
+        soft = (constraint for constraint in profile.default_constraints if constraint not in profile.hard_constraints)
+        return tuple(constraint.compiled(selector) for constraint in soft), False
 
     def size_is_certain(self, pod: Pod) -> bool:
         """Return whether the predicted requests of a pod's replacement are exact rather than an upper bound."""
@@ -283,7 +286,9 @@ def _template_from_pods(owner: Owner, pods: Sequence[Pod]) -> PodTemplate:
     largest = reduce(Resources.largest_with, {pod.requests for pod in pods})
     labels = {key: value for key, value in first.labels.items() if all(pod.labels.get(key) == value for pod in pods)}
     tolerations = (
-        one for one in first.constraints.tolerations if all(one in pod.constraints.tolerations for pod in pods)
+        toleration
+        for toleration in first.constraints.tolerations
+        if all(toleration in pod.constraints.tolerations for pod in pods)
     )
     return PodTemplate(
         controller_uid=owner.uid,

@@ -153,8 +153,8 @@ def _with_assumed(requests: Resources, parts: RequestParts) -> Resources:
         return Resources({**_ASSUMED, **requests.amounts})
     assumed = {name: amount for name, amount in _ASSUMED.items() if not parts.pod_level[name]}
     filled = tuple(
-        ContainerRequests(one.name, Resources({**assumed, **one.requests.amounts}), one.ends)
-        for one in parts.containers
+        ContainerRequests(container.name, Resources({**assumed, **container.requests.amounts}), container.ends)
+        for container in parts.containers
     )
     return requests.largest_with(RequestParts(containers=filled, overhead=parts.overhead).total())
 
@@ -164,7 +164,8 @@ def _topology_spread(placing: PodToPlace, occupancy: Occupancy, feasible: Mask) 
     own = preferences_of(placing.pod).spread
     constraints = own or placing.default_spread
     together = () if placing.built_in and not own else constraints
-    scored = np.logical_and.reduce([feasible, *(occupancy.rows.codes(one.topology_key) >= 0 for one in together)])
+    with_key = (occupancy.rows.codes(constraint.topology_key) >= 0 for constraint in together)
+    scored = np.logical_and.reduce([feasible, *with_key])
     if not constraints or not scored.any():
         return np.zeros(len(feasible), np.int64)
     crowding = np.zeros(len(feasible))
@@ -185,7 +186,7 @@ def _spread_counts(
     pod = placing.pod
     original = placing.original
     term = spread_term(constraint, pod.namespace)
-    others = [one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and occupancy.stays(one)]
+    others = [other for other in occupancy.crowd.matching(term) if other.uid != pod.uid and occupancy.stays(other)]
     if original and not original.terminating and term_matches_pod(term, original, occupancy.cluster, unknown=False):
         others.append(original)
     eligible = spread_nodes(pod, constraint, occupancy, together=together)

@@ -93,11 +93,12 @@ def _is_deleted(claim: ResourceClaim) -> bool:
 
 
 def _stuck_claims(objects: DeviceObjects, now: float) -> list[ResourceClaim]:
-    return [one for one in select(objects.claims, _is_deleted) if now - (one.deleted_at or now) > _RELEASED_WITHIN]
+    deleted = select(objects.claims, _is_deleted)
+    return [claim for claim in deleted if now - (claim.deleted_at or now) > _RELEASED_WITHIN]
 
 
 def _served_by_dra_alone(cluster: Cluster, objects: DeviceObjects) -> dict[str, Selection]:
-    served = [(resource, name) for name, one in objects.classes.items() for resource in one.resources]
+    served = [(resource, name) for name, device_class in objects.classes.items() for resource in device_class.resources]
     servers = Counter([*(resource for resource, _ in served), *derive(cluster.nodes, _advertised)])
     return {resource: Selection(name) for resource, name in served if servers[resource] == 1}
 
@@ -193,9 +194,9 @@ class _Tally:
         pods = self._cluster.pods
         uncounted = {uid for uid, count in counts.items() if isinstance(count, str)}
         # Any other claim is in its pod's requests, or is about to follow a pod that has ended.
-        staying = [one for one in objects.claims.values() if not one.owner or one.owner in uncounted]
-        staying += (one for one in _stuck_claims(objects, self._cluster.now) if one.owner not in counts)
-        taken = Counter(map(supply.places.get, {device for one in staying for device in one.devices}))
+        staying = [claim for claim in objects.claims.values() if not claim.owner or claim.owner in uncounted]
+        staying += (claim for claim in _stuck_claims(objects, self._cluster.now) if claim.owner not in counts)
+        taken = Counter(map(supply.places.get, {device for claim in staying for device in claim.devices}))
         unknown = {pods[uid].node for uid in uncounted if demands[uid].held is None and not pods[uid].terminating}
         amounts: dict[str, dict[str, int]] = defaultdict(dict)
         for (node, resource), size in supply.capacity.items():
@@ -203,4 +204,4 @@ class _Tally:
         for name, sizes in self._further.items():
             for node, size in sizes.items():
                 amounts[node][name] = size
-        return {node: Resources(one) for node, one in amounts.items() if node in self._cluster.nodes}
+        return {node: Resources(by_resource) for node, by_resource in amounts.items() if node in self._cluster.nodes}

@@ -21,9 +21,9 @@ def read_demand(
     pod: Pod, objects: DeviceObjects, *, template: PodTemplate | None, extended: Mapping[str, Selection]
 ) -> DeviceDemand:
     """Return a pod's demand. `extended` has the extended resources that nothing but DRA serves."""
-    claims = [objects.claims.get(f"{pod.namespace}/{one.claim}") for one in pod.device_claims]
-    known = [one for one in claims if one is not None and (one.devices or not one.spec.requests)]
-    held = tuple(device for one in known for device in one.devices) if len(known) == len(claims) else None
+    claims = [objects.claims.get(f"{pod.namespace}/{reference.claim}") for reference in pod.device_claims]
+    known = [claim for claim in claims if claim is not None and (claim.devices or not claim.spec.requests)]
+    held = tuple(device for claim in known for device in claim.devices) if len(known) == len(claims) else None
     try:
         if pod.node and template is not None:
             _check_template(pod, template)
@@ -35,8 +35,8 @@ def read_demand(
 
 def _check_template(pod: Pod, template: PodTemplate) -> None:
     """Admission may add claims, so the pod may have more than a template that was never edited."""
-    own = {(one.name, one.template) for one in pod.device_claims if one.name}
-    coming = {(one.name, one.template) for one in template.device_claims}
+    own = {(claim.name, claim.template) for claim in pod.device_claims if claim.name}
+    coming = {(claim.name, claim.template) for claim in template.device_claims}
     if coming - own or (template.edited and own - coming):
         raise UncountableError("its controller's template has other resourceClaims")
 

@@ -32,7 +32,7 @@ def select_devices(part: ResourceSlice, selectors: tuple[str, ...]) -> tuple[Dev
     if not selectors:
         return part.devices
     if (found := part.selected.get(selectors)) is None:
-        found = tuple(one for one in select_devices(part, selectors[:-1]) if _matches(selectors[-1], one))
+        found = tuple(device for device in select_devices(part, selectors[:-1]) if _matches(selectors[-1], device))
         if len(part.selected) >= _MOST_REMEMBERED:
             part.selected.clear()
         part.selected[selectors] = found
@@ -91,8 +91,8 @@ def _version(text: str) -> bytes:
 
 
 def _compare(first: bytes, second: bytes) -> int:
-    (kind, *mine) = first.decode().split()
-    (other, *theirs) = second.decode().split()
+    kind, *mine = first.decode().split()
+    other, *theirs = second.decode().split()
     if kind != other:
         raise ValueError(f"expected a {kind}, got a {other}")
     left = [*map(Fraction, mine)]
@@ -109,14 +109,14 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
         raise UncountableError("selectors need the package cel-expr-python; install bayplan[optimiser]") from error
     kinds = cel.Type
     text = [kinds.STRING]
-    one = [kinds.BYTES]
+    single = [kinds.BYTES]
     pair = [kinds.BYTES, kinds.BYTES]
     functions: dict[str, tuple[Any, list[Any], Callable[..., object]]] = {
         "quantity": (kinds.BYTES, text, _quantity),
         "semver": (kinds.BYTES, text, _version),
-        "major": (kinds.INT, one, lambda version: int(version.split()[-3])),
-        "minor": (kinds.INT, one, lambda version: int(version.split()[-2])),
-        "patch": (kinds.INT, one, lambda version: int(version.split()[-1])),
+        "major": (kinds.INT, single, lambda version: int(version.split()[-3])),
+        "minor": (kinds.INT, single, lambda version: int(version.split()[-2])),
+        "patch": (kinds.INT, single, lambda version: int(version.split()[-1])),
         "compareTo": (kinds.INT, pair, _compare),
         "isGreaterThan": (kinds.BOOL, pair, lambda first, second: _compare(first, second) > 0),
         "isLessThan": (kinds.BOOL, pair, lambda first, second: _compare(first, second) < 0),

@@ -51,9 +51,9 @@ class DeviceSupply:
         for members, devices in groups:
             first = min(members)
             resource = COUNTED + first.device_class if classes[first.device_class] == 1 else _name(first, "set")
-            usable = {one: node for one, node in devices.items() if one not in self.unusable}
-            self.places |= {one: (node, resource) for one, node in usable.items()}
-            self._offers |= {one: _offer(one, resource, found[one], usable) for one in members}
+            usable = {device: node for device, node in devices.items() if device not in self.unusable}
+            self.places |= {device: (node, resource) for device, node in usable.items()}
+            self._offers |= {member: _offer(member, resource, found[member], usable) for member in members}
         self.capacity = Counter(self.places.values())
 
     def offer(self, selection: Selection) -> DeviceOffer:
@@ -75,13 +75,13 @@ class DeviceSupply:
         for (driver, pool), parts in sorted(pools.items()):
             generation = max(part.generation for part in parts)
             newest = [part for part in parts if part.generation == generation]
-            devices = [one for part in newest for one in part.devices]
-            whole = len(newest) == newest[0].parts and len({one.id for one in devices}) == len(devices)
+            devices = [device for part in newest for device in part.devices]
+            whole = len(newest) == newest[0].parts and len({device.id for device in devices}) == len(devices)
             tainted = {
-                one.name: f"a taint from the DeviceTaintRule {name}"
+                pattern.name: f"a taint from the DeviceTaintRule {name}"
                 for name, patterns in objects.taints.items()
-                for one in patterns
-                if one.driver in {"", driver} and one.pool in {"", pool}
+                for pattern in patterns
+                if pattern.driver in {"", driver} and pattern.pool in {"", pool}
             }
             self.unsettled.update(part.node for part in newest if not whole)
             of_all = tainted.get("") if whole else "an incomplete or invalid pool"
@@ -98,7 +98,7 @@ class DeviceSupply:
         if name not in objects.classes:
             raise UncountableError(f"the DeviceClass {name} was not found")
         selectors = objects.classes[name].selectors + selection.selectors
-        found = {one.id: part.node for part in slices for one in select_devices(part, selectors)}
+        found = {device.id: part.node for part in slices for device in select_devices(part, selectors)}
         if not found:
             raise UncountableError(f"no device matches its request for {name}")
         if not all(found.values()):
@@ -130,7 +130,7 @@ def _overlapping(
 def _offer(
     selection: Selection, resource: str, own: Mapping[DeviceId, str], usable: Mapping[DeviceId, str]
 ) -> DeviceOffer | str:
-    inexact = {node for one, node in usable.items() if one not in own}
+    inexact = {node for device, node in usable.items() if device not in own}
     if not (sizes := Counter(node for node in own.values() if node not in inexact)):
         return f"on every node, its selectors overlap in part with those of other claims for {selection.device_class}"
     return DeviceOffer(resource=resource, own_name=_name(selection, "selected"), sizes=sizes, narrow=bool(inexact))

@@ -47,7 +47,8 @@ def _alone(pods: Sequence[Pod], occupancy: Occupancy) -> Iterator[tuple[Pod, str
     uids = {partner.uid for partner in partners}
     # A terminating partner still counts here: its replacement may come to the same node.
     counts = {
-        term.topology_key: Counter(domain_of(one, term.topology_key, occupancy) for one in partners) for term in terms
+        term.topology_key: Counter(domain_of(partner, term.topology_key, occupancy) for partner in partners)
+        for term in terms
     }
     alone = {}
     for pod in pods:
@@ -62,7 +63,7 @@ def _alone(pods: Sequence[Pod], occupancy: Occupancy) -> Iterator[tuple[Pod, str
         return
     remaining = [partner for partner in partners if remains(partner, occupancy)]
     for pod, why in alone.values():
-        partner = next((each for each in remaining if each.uid != pod.uid), None)
+        partner = next((other for other in remaining if other.uid != pod.uid), None)
         if partner is not None:
             yield pod, f"{pod} has a required affinity to pods such as {partner}, but {why}"
 
@@ -92,9 +93,10 @@ def nodes_that_break_affinity(pod: Pod, replacement: Pod, occupancy: Occupancy) 
     """Yield the nodes on which a replacement would have no partner, or would leave another pod without one."""
     own = replacement.constraints.affinity
     if own:
-        rows = [occupancy.row_of(one) for one in _other_partners(pod, own, occupancy)]
-        for term in own if rows or not is_partner(replacement, own, occupancy) else ():
-            yield RejectedNodes("affinity", ~occupancy.rows.sharing_domain(term.topology_key, rows))
+        rows = [occupancy.row_of(partner) for partner in _other_partners(pod, own, occupancy)]
+        if rows or not is_partner(replacement, own, occupancy):
+            for term in own:
+                yield RejectedNodes("affinity", ~occupancy.rows.sharing_domain(term.topology_key, rows))
     for terms in _affinities(occupancy):
         if is_partner(pod, terms, occupancy):
             for key in dict.fromkeys(term.topology_key for term in terms):
@@ -112,17 +114,20 @@ def _affinities(occupancy: Occupancy) -> Sequence[tuple[PodTerm, ...]]:
 
 
 def _other_partners(pod: Pod, terms: Sequence[PodTerm], occupancy: Occupancy) -> list[Pod]:
-    return [one for one in partners_of(terms, occupancy) if one.uid != pod.uid and remains(one, occupancy)]
+    partners = partners_of(terms, occupancy)
+    return [partner for partner in partners if partner.uid != pod.uid and remains(partner, occupancy)]
 
 
 def _dependant(pod: Pod, terms: tuple[PodTerm, ...], key: str, occupancy: Occupancy) -> Pod | None:
     """Return a pod with these terms whose only partner in its domain is the given pod."""
     domain = domain_of(pod, key, occupancy)
-    others = {one.uid for one in _other_partners(pod, terms, occupancy) if domain_of(one, key, occupancy) == domain}
+    partners = _other_partners(pod, terms, occupancy)
+    others = {partner.uid for partner in partners if domain_of(partner, key, occupancy) == domain}
     if domain is None or len(others) > 1:
         return None
-    neighbours = (
-        one for node in occupancy.rows.nodes if node.labels.get(key) == domain for one in occupancy.on(node.name)
+    nodes = (node for node in occupancy.rows.nodes if node.labels.get(key) == domain)
+    neighbours = (neighbour for node in nodes for neighbour in occupancy.on(node.name))
+    needy = (
+        neighbour for neighbour in neighbours if neighbour.uid != pod.uid and neighbour.constraints.affinity == terms
     )
-    needy = (one for one in neighbours if one.uid != pod.uid and one.constraints.affinity == terms)
-    return next((one for one in needy if others <= {one.uid} and remains(one, occupancy)), None)
+    return next((neighbour for neighbour in needy if others <= {neighbour.uid} and remains(neighbour, occupancy)), None)

@@ -32,10 +32,10 @@ class _Conflict:
         return len(owners | matched) - max(len(owners - matched), len(matched - owners), 1)
 
     def describe(self, pod: Pod) -> str:
-        other = next((each for uid, each in self.matched.items() if uid != pod.uid), None)
+        other = next((candidate for uid, candidate in self.matched.items() if uid != pod.uid), None)
         if other is not None and pod.uid in self.owners:
             return f"{pod} shares {self.domain} with {other}, against its required anti-affinity"
-        owner = next(each for uid, each in self.owners.items() if uid != pod.uid)
+        owner = next(candidate for uid, candidate in self.owners.items() if uid != pod.uid)
         return f"{pod} shares {self.domain} with {owner}, against that pod's required anti-affinity"
 
 
@@ -51,14 +51,17 @@ class AntiAffinityCheck(EnforcedByScheduler):
         Its pods are ordered by priority, then by how many conflicts their move would end. Among equals, a pod that has
         the term goes before one that is only matched by it.
         """
-        conflicts = [one for term, pods in _terms(occupancy).items() for one in _conflicts(term, pods, occupancy)]
+        conflicts = [
+            conflict for term, pods in _terms(occupancy).items() for conflict in _conflicts(term, pods, occupancy)
+        ]
         ended = Counter[str]()
         owners = {uid for conflict in conflicts for uid in conflict.owners}
         for conflict in conflicts:
             for side, others in ((conflict.owners, conflict.matched), (conflict.matched, conflict.owners)):
                 ended.update({uid: len(others) - (uid in others) for uid in side})
         # Pods with terms against each other form the same set twice.
-        for conflict in {frozenset({*one.owners, *one.matched}): one for one in conflicts}.values():
+        distinct = {frozenset({*conflict.owners, *conflict.matched}): conflict for conflict in conflicts}
+        for conflict in distinct.values():
             pods = [pod for pod in {**conflict.owners, **conflict.matched}.values() if is_movable(pod, occupancy)]
             pods.sort(key=lambda pod: (pod.priority, -ended[pod.uid], pod.uid not in owners, by_disruption(pod)))
             if pods:
@@ -84,10 +87,10 @@ def _is_beside(pod: Pod, others: Iterable[Pod], key: str, occupancy: Occupancy) 
 
 def _terms(occupancy: Occupancy) -> Mapping[PodTerm, Sequence[Pod]]:
     """Return each anti-affinity term that may be broken, with all pods that have it."""
-    broken = {term for one in broken_groups(occupancy, _terms_of, _has_conflict) for term in _terms_of(one.example)}
+    broken = {term for group in broken_groups(occupancy, _terms_of, _has_conflict) for term in _terms_of(group.example)}
     groups = occupancy.view.by_constraints.groups.values() if broken else ()
     terms: dict[PodTerm, list[Pod]] = {}
-    for pods in occupancy.rows.in_order(one for one in groups if not broken.isdisjoint(_terms_of(one.example))):
+    for pods in occupancy.rows.in_order(group for group in groups if not broken.isdisjoint(_terms_of(group.example))):
         for term in filter(broken.__contains__, _terms_of(pods[0])):
             terms.setdefault(term, []).extend(pods)
     return terms

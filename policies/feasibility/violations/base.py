@@ -87,7 +87,7 @@ def broken_groups(
             continue
         seen: list[object] | None = None
         if occupancy.is_untouched and all(term.selector and term.selector.needed() for term in terms):
-            seen = [shared, *[one.epoch for term in terms for one in shortlist(term, view)]]
+            seen = [shared, *[group.epoch for term in terms for group in shortlist(term, view)]]
             if any(term.namespace_selector for term in terms):
                 seen += [cluster.namespace_labels, NAMESPACES in cluster.unreadable]
             if group.notes.get(is_broken) == seen:

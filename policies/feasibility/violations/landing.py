@@ -37,12 +37,14 @@ def possible_nodes(pod: Pod, replacement: Pod, occupancy: Occupancy, *, surge: b
     rows = occupancy.rows
     seen = beside_original(replacement) if surge else replacement
     freed = rows.named(() if surge else [pod.node or ""])
-    always = (one for one in PREDICATES if one not in _STRICTER and one not in _HELD_BY_OLD_POD)
+    always = (predicate for predicate in PREDICATES if predicate not in _STRICTER and predicate not in _HELD_BY_OLD_POD)
     possible = _passing(seen, always, occupancy) & _near_partners(seen, occupancy)
     possible &= freed | (_passing(seen, _HELD_BY_OLD_POD, occupancy) & _with_room(seen, occupancy))
     if not tolerated((_CORDON,), seen.constraints.tolerations):
         possible &= ~occupancy.mask(_CORDON, lambda: rows.where(lambda node: node.cordoned))
-    if unseen := tuple(one for one in replacement.constraints.spread if one not in seen.constraints.spread):
+    spread = replacement.constraints.spread
+    unseen = tuple(constraint for constraint in spread if constraint not in seen.constraints.spread)
+    if unseen:
         # These constraints do not count the detached pod, but they still apply.
         alone = replace(replacement, constraints=replace(replacement.constraints, spread=unseen))
         possible &= _passing(alone, [SPREAD], occupancy)
@@ -72,7 +74,8 @@ def _near_partners(replacement: Pod, occupancy: Occupancy) -> Mask:
     # A StatefulSet reuses the name, so it makes the replacement only once the pod is gone.
     waits = traits_of(replacement.owner).ordered
     partners = partners_of(terms, occupancy) if terms else ()
-    rows = [occupancy.row_of(one) for one in partners if not (waits and one.uid == replacement.uid)]
-    for term in terms if rows else ():
-        near &= occupancy.rows.sharing_domain(term.topology_key, rows)
+    rows = [occupancy.row_of(partner) for partner in partners if not (waits and partner.uid == replacement.uid)]
+    if rows:
+        for term in terms:
+            near &= occupancy.rows.sharing_domain(term.topology_key, rows)
     return near

@@ -39,7 +39,8 @@ class _NodeCheck(EnforcedByScheduler, ABC):
             for pod in view.pods_on.get(node.name, ())
             if (reason := self.why(pod, node, now)) is not None and not pod.static and remains(pod, occupancy)
         ]
-        for pod, reason in sorted(found, key=lambda one: (one[0].priority, one[0].namespace, one[0].name)):
+        found.sort(key=lambda offender: (offender[0].priority, offender[0].namespace, offender[0].name))
+        for pod, reason in found:
             yield Violation(constraint=self.constraint, pods=(pod,), reasons={pod.uid: reason})
 
     def _suspects(self, occupancy: Occupancy) -> Iterable[Node]:
@@ -147,4 +148,6 @@ class ConditionCheck(_NodeCheck):
 
     def _present(self, node: Node) -> Iterator[tuple[NamedCondition, NodeCondition]]:
         for found in node.conditions:
-            yield from ((one, found) for one in self.conditions if (one.type, one.status) == (found.type, found.status))
+            for condition in self.conditions:
+                if (condition.type, condition.status) == (found.type, found.status):
+                    yield condition, found

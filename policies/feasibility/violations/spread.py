@@ -47,7 +47,7 @@ def _domains(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> _D
         return _Domains(len(values), codes, {node: code for node, code in pairs if code >= 0})
 
     own = pod.constraints
-    keys = constraint.topology_key, *(one.topology_key for one in own.spread)
+    keys = constraint.topology_key, *(other.topology_key for other in own.spread)
     affinity = (own.node_selector, own.node_terms) if constraint.honour_affinity else None
     return occupancy.rows.memo(
         (_Domains, keys, affinity, own.tolerations if constraint.honour_taints else None), number
@@ -62,8 +62,9 @@ class _Skew:
         self.domains = _domains(pod, constraint, occupancy)
         term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
         of_node = self.domains.of_node
-        counted = (one for one in occupancy.crowd.matching(term) if one.node in of_node and remains(one, occupancy))
-        self.domain_of = {one.uid: of_node[one.node] for one in counted}
+        matching = occupancy.crowd.matching(term)
+        counted = (other for other in matching if other.node in of_node and remains(other, occupancy))
+        self.domain_of = {other.uid: of_node[other.node] for other in counted}
         self.counts = Counter(self.domain_of.values())
         self.enough_domains = self.domains.size >= constraint.min_domains
         filled = self.enough_domains and len(self.counts) == self.domains.size
@@ -90,7 +91,7 @@ class _Skew:
             fullest = np.argmax(np.where(supply > 0, counts, -1))
             if counts[fullest] - self._least(counts) <= self.constraint.max_skew:
                 break
-            moves = moves + 1
+            moves += 1
             level = counts[fullest]
             supply[fullest] -= 1
             counts[fullest] -= 1
@@ -107,11 +108,12 @@ class _Skew:
         if pod.uid in self.domain_of:
             counts[self.domain_of[pod.uid]] -= 1
         raises = np.full(self.domains.size + 1, self._excess(counts) > before)  # the last is for nodes in no domain
-        for count in np.unique(counts) if counts_replacement else ():
-            alike = np.flatnonzero(counts == count)
-            after = counts.copy()
-            after[alike[0]] += 1
-            raises[alike] = self._excess(after) > before
+        if counts_replacement:
+            for count in np.unique(counts):
+                alike = np.flatnonzero(counts == count)
+                after = counts.copy()
+                after[alike[0]] += 1
+                raises[alike] = self._excess(after) > before
         return raises[self.domains.codes]
 
     def describe(self, pod: Pod, occupancy: Occupancy) -> str:
@@ -151,18 +153,21 @@ class SpreadCheck(EnforcedByScheduler):
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod's domain still exceeds `maxSkew`, or its node lacks a topology key."""
-        skews = (_Skew(pod, one, occupancy) for one in pod.constraints.spread)
+        skews = (_Skew(pod, constraint, occupancy) for constraint in pod.constraints.spread)
         exceeds = any(skew.above_least(pod) > skew.constraint.max_skew for skew in skews)
         return exceeds or _missing_key(pod, occupancy) is not None
 
 
 def _terms_of(pod: Pod) -> list[PodTerm]:
-    return [PodTerm(one.topology_key, one.counting, frozenset({pod.namespace})) for one in pod.constraints.spread]
+    return [
+        PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
+        for constraint in pod.constraints.spread
+    ]
 
 
 def _violation(group: Sequence[Pod], occupancy: Occupancy) -> Violation | None:
     """Return the violation of pods with equal constraints. It names the pods that mend the most constraints at once."""
-    skews = [_Skew(group[0], one, occupancy) for one in group[0].constraints.spread]
+    skews = [_Skew(group[0], constraint, occupancy) for constraint in group[0].constraints.spread]
     exceeded = [skew for skew in skews if skew.is_exceeded()]
     outside = [pod for pod in group if pod.node not in skews[0].domains.of_node and _missing_key(pod, occupancy)]
     if not exceeded and not outside:
@@ -206,7 +211,8 @@ def nodes_that_break_spread(pod: Pod, replacement: Pod, occupancy: Occupancy) ->
     kube-scheduler's filter does not prevent this: it ignores other pods' constraints and the domain that the pod left.
     """
     labels = dict.fromkeys((None, *pod.labels.items(), *replacement.labels.items()))
-    for owner, constraint, selector in (one for label in labels for one in _needing(label, pod.namespace, occupancy)):
+    constraints = (found for label in labels for found in _needing(label, pod.namespace, occupancy))
+    for owner, constraint, selector in constraints:
         counts_replacement = selector.matches(replacement.labels)
         if counts_replacement or selector.matches(pod.labels):
             rows = _Skew(owner, constraint, occupancy).raising_nodes(pod, counts_replacement=counts_replacement)
