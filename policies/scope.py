@@ -235,9 +235,14 @@ def sick_nodes(nodes: Mapping[str, Node], policy: Policy) -> frozenset[str]:
     sick = set[str]()
     for rule in policy.rules.values():
         if rule.enabled and isinstance(rule, NodeConditionsRule):
-            named = {(one.type, one.status) for one in rule.conditions}
+            named = {(condition.type, condition.status) for condition in rule.conditions}
             covered = rule.scope.node_selector.compiled()
-            having = (node for node in nodes.values() for one in node.conditions if (one.type, one.status) in named)
+            having = (
+                node
+                for node in nodes.values()
+                for condition in node.conditions
+                if (condition.type, condition.status) in named
+            )
             sick.update(node.name for node in having if covered.matches(node.labels))
     return frozenset(sick)
 
@@ -402,7 +407,7 @@ def unmeasurable_kind(node: Node) -> str | None:
     labels = node.labels.items()
     if is_fargate(node):
         return "Fargate"
-    if _VIRTUAL in labels or (node.taints and any(one.key == _VIRTUAL_TAINT for one in node.taints)):
+    if _VIRTUAL in labels or (node.taints and any(taint.key == _VIRTUAL_TAINT for taint in node.taints)):
         return "virtual-kubelet"
     return "Windows" if _WINDOWS in labels else None
 
@@ -414,8 +419,8 @@ def is_serverless(node: Node) -> bool:
 
 def excluded_nodes(nodes: Mapping[str, Node], policy: Policy) -> dict[str, str]:
     """Return the nodes that the policy leaves out by selector, each with the reason."""
-    selectors = [one.compiled() for one in policy.scope.exclude_nodes]
-    return {name: EXCLUDED for one in selectors for name, node in nodes.items() if one.matches(node.labels)}
+    selectors = [selector.compiled() for selector in policy.scope.exclude_nodes]
+    return {name: EXCLUDED for selector in selectors for name, node in nodes.items() if selector.matches(node.labels)}
 
 
 def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Container[str] = ()) -> dict[str, str]:

@@ -49,7 +49,8 @@ def _convert(owner: Any) -> None:
     controllers = _Controllers()
     if handover is not None:
         emptying = importlib.import_module("descheduler.consolidation.controller")
-        controllers.handover, controllers["consolidation"] = handover, emptying.Consolidator(handover).serve
+        controllers.handover = handover
+        controllers["consolidation"] = emptying.Consolidator(handover).serve
     object.__setattr__(owner, "controllers", controllers)  # the settings are frozen
 
 

@@ -30,21 +30,21 @@ SOLVED_WITHIN: Final = 1.25
 
 # Keys of `evidence`. Candidates and records have a typed attribute for each.
 ACTION_KEYS: Final = {Action.RESTART: "action.restart", Action.CLEAN_UP: "action.cleanUp"}
-NODE_PREFIX = "node."
-POD_PREFIX = "pod."
-OPTIONAL = "optional"
-SWAP = "swap"
-UNREADY = "unready"
-ATTEMPT = "restart.attempt"
-GRACE = "grace"
-PRESSURE = "pressure"
-WORKING_SET = "workingSet"
-GAIN = "overload.gain"
-PRICE = "overload.price"
-OUTSTANDING = "set.outstanding"
-DESTINATION = "destination.headroom"
-PREEMPTS = "destination.preemptsUpTo"
-RESERVED_FOR = "destination.reservedSeconds"
+NODE_PREFIX: Final = "node."
+POD_PREFIX: Final = "pod."
+OPTIONAL: Final = "optional"
+SWAP: Final = "swap"
+UNREADY: Final = "unready"
+ATTEMPT: Final = "restart.attempt"
+GRACE: Final = "grace"
+PRESSURE: Final = "pressure"
+WORKING_SET: Final = "workingSet"
+GAIN: Final = "overload.gain"
+PRICE: Final = "overload.price"
+OUTSTANDING: Final = "set.outstanding"
+DESTINATION: Final = "destination.headroom"
+PREEMPTS: Final = "destination.preemptsUpTo"
+RESERVED_FOR: Final = "destination.reservedSeconds"
 
 
 def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:
@@ -70,7 +70,11 @@ def requests_of(requests: Resources) -> dict[str, float]:
 
 def requests_in(recorded: Mapping[str, float]) -> dict[str, float]:
     """Return what an evicted pod requested, by resource."""
-    return {name.removeprefix(REQUEST_PREFIX): one for name, one in recorded.items() if name.startswith(REQUEST_PREFIX)}
+    return {
+        name.removeprefix(REQUEST_PREFIX): amount
+        for name, amount in recorded.items()
+        if name.startswith(REQUEST_PREFIX)
+    }
 
 
 def why_never_surges(candidate: Candidate, context: EvictionContext) -> str | None:

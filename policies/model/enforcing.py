@@ -108,12 +108,15 @@ def describe_reach(policy: _Settings) -> str:
     if not policy.moves_pods:
         moves = f"Bayplan only observes moves: {policy.why_observing()}"
     else:
-        moves = f"Bayplan acts in {_named(policy.enforce or ())}" + ", and observes the rest" * policy.observes_others
+        moves = f"Bayplan acts in {_named(policy.enforce or ())}"
+        if policy.observes_others:
+            moves += ", and observes the rest"
     if not (policy.drains.enforce and policy.drains.enabled and policy.eviction.mode == "enforce"):
         return moves
-    return f"{moves}; it {'also ' * policy.moves_pods}holds drains in {_named(policy.drains.enforce)}"
+    holds = "also holds" if policy.moves_pods else "holds"
+    return f"{moves}; it {holds} drains in {_named(policy.drains.enforce)}"
 
 
 def _named(names: tuple[str, ...]) -> str:
-    everywhere = ["every unprotected namespace in scope"] * (EVERYWHERE in names)
+    everywhere = ["every unprotected namespace in scope"] if EVERYWHERE in names else []
     return name_some([*everywhere, *(name for name in names if name != EVERYWHERE)], most=8)

@@ -116,13 +116,15 @@ DEFAULT_LIMITS: Final = (
     Limit(scope="node", max=1, window=180.0),
     Limit(scope="cluster", max=10, window=600.0),
 )
-_DEFAULT_OF: Final = {one.scope: one for one in DEFAULT_LIMITS}
+_DEFAULT_OF: Final = {limit.scope: limit for limit in DEFAULT_LIMITS}
 
 
 def tightened(limits: Sequence[Limit]) -> list[Limit]:
     """Return the limits that allow less than the default of their scope, at once or over time."""
-    pairs = ((one, _DEFAULT_OF[one.scope]) for one in limits)
-    return [one for one, usual in pairs if one.max < usual.max or one.max * usual.window < usual.max * one.window]
+    pairs = ((limit, _DEFAULT_OF[limit.scope]) for limit in limits)
+    return [
+        limit for limit, usual in pairs if limit.max < usual.max or limit.max * usual.window < usual.max * limit.window
+    ]
 
 
 class EmptyDirs(Section):
@@ -169,7 +171,7 @@ class EmptyDirs(Section):
         return [
             path
             for path in paths
-            if not any(one.matches(volume.name, path, owner_kind=owner_kind) for one in self.matching)
+            if not any(pattern.matches(volume.name, path, owner_kind=owner_kind) for pattern in self.matching)
         ]
 
 

@@ -65,9 +65,10 @@ def describe_loss(at: Location, *, preset: list[Any], written: list[Any]) -> str
     """Return a warning if a written list lacks entries of the preset's. An empty list is taken to be meant."""
     key = COLLECTIONS[at]
     before, after = (
-        [one.get(key) if key and isinstance(one, dict) else one for one in entries] for entries in (preset, written)
+        [entry.get(key) if key and isinstance(entry, dict) else entry for entry in entries]
+        for entries in (preset, written)
     )
-    lost: list[Any] = [one for one in before if one not in after and one != _OWN_NAMESPACE]
+    lost: list[Any] = [identity for identity in before if identity not in after and identity != _OWN_NAMESPACE]
     if not lost or not written:
         return None
     if key:
@@ -75,6 +76,6 @@ def describe_loss(at: Location, *, preset: list[Any], written: list[Any]) -> str
     else:
         what = ", ".join(lost) if isinstance(lost[0], str) else f"{len(lost)} of its entries"
     advice = "write {add: [...]} to add to it, or {replace: [...]} if this is meant"
-    if key and any(one in before for one in after):  # to add a limit that the preset has would be an error
+    if key and any(identity in before for identity in after):  # to add a limit that the preset has would be an error
         advice = "list the limits that you want to keep as well, or write {replace: [...]} if this is meant"
     return f"replaces the preset's list, and so drops {what}: {advice}"

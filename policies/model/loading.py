@@ -222,7 +222,7 @@ def _default_list(at: Location, data: object) -> list[Any] | None:
     if field is None or get_origin(_bare(field.annotation)) is not tuple:
         return None
     entries = field.default if isinstance(field.default, tuple) else ()
-    return [one.model_dump(mode="json", by_alias=True) if isinstance(one, Section) else one for one in entries]
+    return [entry.model_dump(mode="json", by_alias=True) if isinstance(entry, Section) else entry for entry in entries]
 
 
 def _nearest(key: str, known: list[str]) -> str | None:
@@ -268,7 +268,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     policy = enforcing.with_modes(validate_document(document, Policy), held_back=_told_to_observe(document))
     remarks = [*all_warnings(policy), *_mistaken_units(policy, document)]
     if policy.adapt_to_single_runs:
-        remarks = [one for one in remarks if one.only_with != "single-run"]
+        remarks = [remark for remark in remarks if remark.only_with != "single-run"]
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
@@ -337,8 +337,12 @@ def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
 
 def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyProblem, ...]:
     problems = (
-        replace(document.problem(one.at, one.message, about=one.about), chosen=one.chosen, only_with=one.only_with)
-        for one in remarks
+        replace(
+            document.problem(remark.at, remark.message, about=remark.about),
+            chosen=remark.chosen,
+            only_with=remark.only_with,
+        )
+        for remark in remarks
     )
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
@@ -418,8 +422,7 @@ class _RepairedCopy:
         if not at or at in self._places:
             return
         self._places.add(at)
-        # None: removed
-        above = value_at(self.data, at[:-1])
+        above = value_at(self.data, at[:-1])  # None if the parent was removed
         field = field_at(at, self._root, data=self.data)
         if isinstance(above, list):
             self._mend_item(above, at)
@@ -490,8 +493,8 @@ def content_hash(policy: Policy) -> str:
         if getattr(values, name) == field.default:
             del reduce(getitem, sections, settings)[field.alias or name]
     settings["rules"] = {
-        name: one.model_dump(mode="json", by_alias=True, exclude_defaults=True) | {"type": one.type}
-        for name, one in policy.rules.items()
+        name: rule.model_dump(mode="json", by_alias=True, exclude_defaults=True) | {"type": rule.type}
+        for name, rule in policy.rules.items()
     }
     if not policy.rules:
         del settings["rules"]

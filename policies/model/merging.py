@@ -52,8 +52,8 @@ class MergedPolicy:
             PolicyErrors: the text is not valid YAML, names an unknown preset, or holds more than one policy.
         """
         first, *patches = parse_yaml_documents(text, file=file)
-        if any(one.data is None for one in (first, *patches)):
-            raise PolicyErrors([problem for one in (first, *patches) for problem in one.problems])
+        if any(document.data is None for document in (first, *patches)):
+            raise PolicyErrors([problem for document in (first, *patches) for problem in document.problems])
         self._keys_at = keys_at
         self._default_list = default_list
         self._replaced: dict[Location, bool] = {}  # whether the list was last replaced without saying so
@@ -82,7 +82,8 @@ class MergedPolicy:
         Resources and `slos` suit one source only. Another source gets its own resources, and no `slos`.
         """
         settings = self._read_preset(name)
-        chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
+        sources = (value_at(document.data, ("signals", "source")) for document in documents)
+        chosen = [source for source in sources if source is not None]
         if chosen and chosen[-1] != settings["signals"]["source"]:
             settings["signals"]["resources"] = self._resources_of(str(chosen[-1]), name)
             settings["slos"] = []
@@ -126,8 +127,8 @@ class MergedPolicy:
 
     def _default_of(self, at: Location, patch: YamlDocument) -> list[Any] | None:
         # Either document may have the `type` of a rule.
-        found = (self._default_list(at, one.data) for one in (patch, self.document))
-        return next((one for one in found if one is not None), None)
+        found = (self._default_list(at, document.data) for document in (patch, self.document))
+        return next((entries for entries in found if entries is not None), None)
 
     def _extended(self, kept: list[Any], added: list[Any], patch: YamlDocument, at: Location) -> list[Any]:
         """Return a list with the entries that it lacks, and move the lines of all to their places in it."""

@@ -54,7 +54,7 @@ class LatencyGoal(NamedTuple):
         return f"p{self.percentile:g} <= {self.at_most * 1000:.10g}ms" if self.percentile else _SENSITIVE
 
 
-INDICATORS: Final = tuple(LatencyGoal(one).indicator for one in (0.0, *_PERCENTILES))
+INDICATORS: Final = tuple(LatencyGoal(percentile).indicator for percentile in (0.0, *_PERCENTILES))
 
 
 @lru_cache(maxsize=1024)
@@ -71,7 +71,8 @@ def parse_goal(line: str) -> LatencyGoal:
     written = found["after_p"] or found["percent"] or "50"
     percentile = float({"995": "99.5", "999": "99.9"}.get(written, written))
     if percentile not in _PERCENTILES:
-        raise ValueError(f"expected one of {', '.join(f'p{one:g}' for one in _PERCENTILES)}, got {shown(line)}")
+        expected = ", ".join(f"p{known:g}" for known in _PERCENTILES)
+        raise ValueError(f"expected one of {expected}, got {shown(line)}")
     if found["unit"] not in _UNITS:
         raise ValueError(f"expected a latency in ms or s, such as 250ms, got {shown(line)}")
     at_most = round(float(found["amount"]) * _UNITS[found["unit"]], 9)

@@ -504,7 +504,7 @@ class Plan(Section):
 
     def _room_limits(self) -> Iterator[Remark]:
         if not self.keep_room:
-            if any(getattr(self.room, name) != one.default for name, one in RoomLimits.model_fields.items()):
+            if any(getattr(self.room, name) != field.default for name, field in RoomLimits.model_fields.items()):
                 yield Remark(at=("room",), message="has no effect without plan.keepRoom")
             return
         for name, most in (

@@ -236,7 +236,9 @@ class Policy(Section):
     @property
     def protects_services(self) -> bool:
         """Whether pods are placed and moved by the CPU use that services tolerate."""
-        return self._adds_up_cpu and any(one.enabled and isinstance(one, ObjectivesRule) for one in self.rules.values())
+        return self._adds_up_cpu and any(
+            rule.enabled and isinstance(rule, ObjectivesRule) for rule in self.rules.values()
+        )
 
     @property
     def ranks_by_risk(self) -> bool:
@@ -249,7 +251,7 @@ class Policy(Section):
     @property
     def learns_tolerances(self) -> bool:
         """Whether moves keep nodes within what their services tolerate, also where no rule cures a miss."""
-        weighs = any(one.enabled and isinstance(one, ExpectedOverloadRule) for one in self.rules.values())
+        weighs = any(rule.enabled and isinstance(rule, ExpectedOverloadRule) for rule in self.rules.values())
         guarded = self.has_objectives and (weighs or self.plan.consolidation.enabled)
         return self.protects_services or (guarded and self._adds_up_cpu)
 
@@ -357,12 +359,14 @@ class Policy(Section):
     def evening_out(self) -> dict[str, Selector]:
         """The node selector of each enabled `lowNodeUtilization` rule, by the rule's name."""
         rules = self.rules.items()
-        return {name: one.scope.node_selector for name, one in rules if one.enabled and one.type == _EVENS_OUT}
+        return {name: rule.scope.node_selector for name, rule in rules if rule.enabled and rule.type == _EVENS_OUT}
 
     def _packed_and_evened_out(self) -> Iterator[Remark]:
         """Reject a rule that evens out the very nodes that consolidation is to pack."""
         settings = self.plan.consolidation
-        for name, selector in self.evening_out.items() if settings.enabled else ():
+        if not settings.enabled:
+            return
+        for name, selector in self.evening_out.items():
             if selector == settings.node_selector:
                 yield Remark(
                     at=("plan", "consolidation", "mode"),
@@ -414,7 +418,7 @@ class Policy(Section):
                 if name not in PLACEHOLDERS:
                     known = ", ".join(f"${known}" for known in PLACEHOLDERS)
                     yield Remark(at=at, message=f"unknown placeholder ${name}: expected one of {known}")
-            short = next((one for one in fixed_ranges(query) if seconds(one) < _FOUR_SLOW_SCRAPES), None)
+            short = next((window for window in fixed_ranges(query) if seconds(window) < _FOUR_SLOW_SCRAPES), None)
             if short is not None:
                 often = duration_text(seconds(short) / 4)
                 message = f"[{short}] needs a sample every {often}; [$rateWindow] adapts to the scrape interval"
@@ -438,9 +442,10 @@ class Policy(Section):
 
     def _queries(self) -> Iterator[tuple[Location, str]]:
         """Yield every unexpanded query with its location."""
-        for name, resource in self.signals.resources.items() if self.signals.source == "prometheus" else ():
-            for field, query in resource.queries().items():
-                yield ("signals", "resources", name, to_camel(field)), query
+        if self.signals.source == "prometheus":
+            for name, resource in self.signals.resources.items():
+                for field, query in resource.queries().items():
+                    yield ("signals", "resources", name, to_camel(field)), query
         for index, slo in enumerate(self.slos):
             for field, text in (("indicator", slo.indicator), ("age", slo.age)):
                 if text is not None:
@@ -595,13 +600,13 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
     signals = policy.signals
     buoyancy = policy.buoyancy
     resources = {
-        name: _resource_with_windows(one, dict(_windows_by_field(name, windows)))
-        for name, one in signals.resources.items()
+        name: _resource_with_windows(signal, dict(_windows_by_field(name, windows)))
+        for name, signal in signals.resources.items()
     }
     changed: dict[str, Any] = {"resources": resources}
     if signals.stale_after == _default(Signals, "stale_after") and "staleAfter" not in signals.pinned:
         changed["stale_after"] = longest  # tolerate as many lost samples as the default does
-    slowest = max((one.rate_window for one in resources.values()), default=DEFAULT_RATE_WINDOW)
+    slowest = max((resource.rate_window for resource in resources.values()), default=DEFAULT_RATE_WINDOW)
     if buoyancy.deschedule_after == _default(Buoyancy, "deschedule_after") and "descheduleAfter" not in signals.pinned:
         # A longer window keeps a burst visible in the rates for correspondingly longer.
         after = buoyancy.deschedule_after + max(0.0, slowest - DEFAULT_RATE_WINDOW)
@@ -676,7 +681,7 @@ def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
     signal = policy.signals.resources.get(MEMORY)
     if signal is None or not signal.additive or signal.pod_per != "allocatable":
         return {}
-    return {name: one for name, one in policy.rules.items() if isinstance(one, MemoryRule) and one.enabled}
+    return {name: rule for name, rule in policy.rules.items() if isinstance(rule, MemoryRule) and rule.enabled}
 
 
 def swapping_rules(policy: Policy) -> frozenset[str]:
@@ -684,4 +689,6 @@ def swapping_rules(policy: Policy) -> frozenset[str]:
     if policy.plan.max_disruptions <= 1:  # a swap takes two
         return frozenset()
     rules = policy.rules.items()
-    return frozenset(name for name, one in rules if isinstance(one, ExpectedOverloadRule) and one.enabled and one.swaps)
+    return frozenset(
+        name for name, rule in rules if isinstance(rule, ExpectedOverloadRule) and rule.enabled and rule.swaps
+    )

@@ -231,7 +231,7 @@ def _brief(value: object) -> str:
         case dict():
             return ", ".join(f"`{name}`" for name in value) or "none"
         case [{"window": _}, *_]:
-            return ", ".join(_limit_text(one) for one in value if isinstance(one, dict))
+            return ", ".join(_limit_text(limit) for limit in value if isinstance(limit, dict))
         case [dict(), *_]:
             return f"{len(value)} entries"
     return f"`{default_text(value)}`"
@@ -286,16 +286,16 @@ def _default(part: _Part, key: str) -> str:
 
 def _prose(part: _Part, parts: list[_Part]) -> Iterator[str]:
     """Yield a section's entry. A section that occurs at several paths is described once, at the first."""
-    first, *others = (each for each in parts if each.schema is part.schema)
+    first, *others = (other for other in parts if other.schema is part.schema)
     if first is not part:
         return
     # The places of a repeated parent are listed there, and imply those of its sections.
-    schemas = {each.path: each.schema for each in parts}
+    schemas = {other.path: other.schema for other in parts}
     parent, _, key = part.path.rpartition(".")
     implied = {f"{path}.{key}" for path, schema in schemas.items() if schema is schemas.get(parent)}
-    others = [each for each in others if each.path not in implied]
+    others = [other for other in others if other.path not in implied]
     title = f"`{part.path}`" if part.path else "The document"
-    also = f" Also used at {', '.join(f'`{each.path}`' for each in others)}." if others else ""
+    also = f" Also used at {', '.join(f'`{other.path}`' for other in others)}." if others else ""
     yield f"## {title}\n\n{part.schema['description']}{also}\n"
     for key, field in part.fields.items():
         yield f"* **`{key}`** ({_kind(field)}{_default(part, key)}). {field['description']}"

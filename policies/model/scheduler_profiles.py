@@ -88,8 +88,8 @@ class NodeTerm(Section):
 
     def compiled(self) -> NodeSelectorTerm:
         """Convert this section to the form in which it is matched against nodes."""
-        expressions = tuple(one.compiled() for one in self.match_expressions)
-        return NodeSelectorTerm(expressions, tuple(one.compiled() for one in self.match_fields))
+        expressions = tuple(requirement.compiled() for requirement in self.match_expressions)
+        return NodeSelectorTerm(expressions, tuple(requirement.compiled() for requirement in self.match_fields))
 
 
 class RequiredNodes(Section):
@@ -124,7 +124,9 @@ class SchedulerProfile(Section):
     @property
     def hard_constraints(self) -> tuple[DefaultConstraint, ...]:
         """The default constraints that rule out nodes."""
-        return tuple(one for one in self.default_constraints if one.when_unsatisfiable == "DoNotSchedule")
+        return tuple(
+            constraint for constraint in self.default_constraints if constraint.when_unsatisfiable == "DoNotSchedule"
+        )
 
     @property
     def node_terms(self) -> tuple[NodeSelectorTerm, ...] | None:

@@ -23,7 +23,7 @@ def _path_pattern(value: str) -> str:
 
 @cache
 def _compiled(patterns: tuple[str, ...]) -> re.Pattern[str]:
-    return re.compile("|".join(re.escape(one).replace(r"\*", "[^/]+") for one in patterns))
+    return re.compile("|".join(re.escape(pattern).replace(r"\*", "[^/]+") for pattern in patterns))
 
 
 class MountMatch(Section):

@@ -407,18 +407,20 @@ class Signals(Section):
     @property
     def keeps_usage(self) -> bool:
         """Whether a history is kept from metrics-server. The resources then name its figures, as in recommended-v2."""
-        named = (one.node == KEPT_RESOURCES.get(name, {}).get("node", "") for name, one in self.resources.items())
+        named = (signal.node == KEPT_RESOURCES.get(name, {}).get("node", "") for name, signal in self.resources.items())
         return self.source == "metrics-server" and any(named)
 
     @property
     def with_history(self) -> tuple[str, ...]:
         """The resources whose past usage by workload is read."""
-        return tuple(name for name, one in self.resources.items() if one.additive and one.workload and one.history)
+        return tuple(
+            name for name, signal in self.resources.items() if signal.additive and signal.workload and signal.history
+        )
 
     def full_shares(self) -> dict[str, float]:
         """Return the share of allocatable at which a resource scores 1, for those whose score is not that share."""
-        shares = {name: one for name, one in self.resources.items() if one.node_per == "allocatable"}
-        return {name: one.full for name, one in shares.items() if not one.zero and one.full != 1}
+        shares = {name: signal for name, signal in self.resources.items() if signal.node_per == "allocatable"}
+        return {name: signal.full for name, signal in shares.items() if not signal.zero and signal.full != 1}
 
     @property
     def measures_pod_cpu(self) -> bool:

@@ -277,7 +277,7 @@ def _last_ready_first(nodes: Mapping[str, Node]) -> list[Node]:
 
 def wanted_by_job(ref: WorkloadRef, cluster: Cluster) -> int:
     """Return how many pods a Job keeps running, which is 0 once it has completed or is gone."""
-    jobs = (one.job for one in cluster.templates.values() if one.job is not None)
+    jobs = (template.job for template in cluster.templates.values() if template.job is not None)
     return next((job.wanted for job in jobs if job.name == ref.name and job.namespace == ref.namespace), 0)
 
 

@@ -40,4 +40,4 @@ def data_store_of(image: str) -> str:
         name = folders[-2] if folders[-2:] == ["mssql", "rhel"] else folders[-1]
     bare = _DECORATED.fullmatch(name[:_LONGEST_NAME])
     names = (bare[1], bare[1].rstrip("0123456789")) if bare else ()
-    return next((one for one in names if one in DATA_STORES), "")
+    return next((name for name in names if name in DATA_STORES), "")

@@ -118,7 +118,9 @@ class _Figures:
     key: str
 
     def __get__(self, owner: "_Facts", _: type) -> dict[str, float]:
-        return {name.removeprefix(self.key): one for name, one in owner.evidence.items() if name.startswith(self.key)}
+        return {
+            name.removeprefix(self.key): figure for name, figure in owner.evidence.items() if name.startswith(self.key)
+        }
 
 
 class _Facts:

@@ -21,14 +21,14 @@ GATEWAYS: Final[Mapping[str, _Gateway]] = {
     "Fission": _Gateway("executorType", ("newdeploy", "container")),
     "Knative": _Gateway("serving.knative.dev/revision", stops_requests=False),
 }
-GATEWAY_KEYS: Final = frozenset(one.label for one in GATEWAYS.values())
+GATEWAY_KEYS: Final = frozenset(gateway.label for gateway in GATEWAYS.values())
 
 
 def gateway_of(labels: Mapping[str, str], annotations: Mapping[str, str]) -> str:
     """Return the name of the gateway in front of a workload, or ""."""
     signs = {**labels, **annotations}  # as Sablier merges them
-    for name, one in GATEWAYS.items():
-        marked = one.label in signs and (not one.values or signs[one.label] in one.values)
-        if marked and signs.get(one.unless) != "true":
+    for name, gateway in GATEWAYS.items():
+        marked = gateway.label in signs and (not gateway.values or signs[gateway.label] in gateway.values)
+        if marked and signs.get(gateway.unless) != "true":
             return name
     return ""

@@ -58,13 +58,14 @@ class _PodGroups:
         groups = dict(self.groups)
         tagged = dict[Hashable, dict[Hashable, None]]()
         for key, copy in copies.items():
-            for tag in {*tags_of(groups.get(key, copy).example)} if key not in groups or not copy.pods else ():
-                if tag not in tagged:
-                    tagged[tag] = dict(self.keys_by_tag.get(tag, {}))
-                if copy.pods:
-                    tagged[tag][key] = None
-                else:
-                    del tagged[tag][key]
+            if key not in groups or not copy.pods:
+                for tag in {*tags_of(groups.get(key, copy).example)}:
+                    if tag not in tagged:
+                        tagged[tag] = dict(self.keys_by_tag.get(tag, {}))
+                    if copy.pods:
+                        tagged[tag][key] = None
+                    else:
+                        del tagged[tag][key]
             if copy.pods:
                 groups[key] = PodGroup(copy.pods) if copy in moved else copy
             else:
@@ -196,7 +197,7 @@ class ClusterIndex:
             return self.pods_of.get(None, ())
         pods = self.cluster.pods
         namesakes = self.refs_by_name.get(ref.name, {})
-        return live_pods(pods[uid] for uid, one in namesakes.items() if one == ref and uid in pods)
+        return live_pods(pods[uid] for uid, workload in namesakes.items() if workload == ref and uid in pods)
 
     @cached_property
     def refs_by_name(self) -> Mapping[str, Mapping[str, WorkloadRef]]:
@@ -262,7 +263,7 @@ class ClusterIndex:
     def claims_owned_by(self) -> Mapping[str, tuple[Claim, ...]]:
         """The PVCs that each pod owns, by pod UID. They are deleted along with the pod."""
         owned = ((owner, claim) for claim in self.cluster.claims.values() for owner in claim.owners)
-        return {uid: tuple(claim for _, claim in pairs) for uid, pairs in _grouped(owned, lambda one: one[0]).items()}
+        return {uid: tuple(claim for _, claim in pairs) for uid, pairs in _grouped(owned, lambda pair: pair[0]).items()}
 
     @cached_property
     def unusable(self) -> Mapping[str, str]:

@@ -212,7 +212,8 @@ class Plan:
     def cause(self) -> str:
         """The trigger as it is shown to people. A resize has none of its own."""
         if self.resizes:
-            return "pending pods and " * bool(self.seats) + "deferred resize" + "s" * (self.resizes > 1)
+            resizes = "deferred resizes" if self.resizes > 1 else "deferred resize"
+            return f"pending pods and {resizes}" if self.seats else resizes
         return "pending pods, without reserved room" if self.trigger == UNHELD else self.trigger
 
     @property

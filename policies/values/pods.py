@@ -392,5 +392,5 @@ class ExpectedPod(Pod):
     @staticmethod
     def like(pod: Pod, *, node: str, replaces: str) -> "ExpectedPod":
         """Return a copy of a pod on a node, with a UID that no real pod has."""
-        values = {one.name: getattr(pod, one.name) for one in fields(Pod)}
+        values = {declared.name: getattr(pod, declared.name) for declared in fields(Pod)}
         return ExpectedPod(**values | {"uid": f"{replaces}+", "node": node}, replaces=replaces)

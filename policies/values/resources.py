@@ -141,7 +141,8 @@ def has_devices(resources: Resources) -> bool:
 @lru_cache(maxsize=4096)
 def as_declared(requests: Resources) -> Resources:
     """Return the requests that a pod's spec shows: without counted devices, and without amounts of 0."""
-    return Resources({name: one for name, one in requests.amounts.items() if one and not name.startswith(COUNTED)})
+    amounts = {name: amount for name, amount in requests.amounts.items() if amount and not name.startswith(COUNTED)}
+    return Resources(amounts)
 
 
 def total(parts: Iterable[Resources]) -> Resources:
@@ -175,9 +176,8 @@ class RequestParts:
 
     def total(self) -> Resources:
         """Return the total requests that kube-scheduler counts for a new pod, including one `pods` slot."""
-        # the API accepts no pod-level request below that of the containers
         running = NOTHING
-        peak = self.pod_level
+        peak = self.pod_level  # the API accepts no pod-level request below that of the containers
         for container in self.containers:
             together = running + container.requests
             peak = peak.largest_with(together)
@@ -229,7 +229,8 @@ class Requirement:
 
     def _compares(self, value: str | None) -> bool:
         try:
-            seen, bound = int(value or ""), int(self.values[0])
+            seen = int(value or "")
+            bound = int(self.values[0])
         except (ValueError, IndexError):
             return False
         return seen > bound if self.operator is Operator.GREATER else seen < bound
@@ -253,7 +254,7 @@ class LabelSelector:
 
         Every matching object has exactly one of these labels.
         """
-        first = next((each for each in self.requirements if each.operator is Operator.IN), None)
+        first = next((requirement for requirement in self.requirements if requirement.operator is Operator.IN), None)
         return () if first is None else tuple((first.key, value) for value in dict.fromkeys(first.values))
 
 
@@ -269,8 +270,9 @@ class NodeSelectorTerm:
 
     def listed(self) -> list[tuple[str, str]]:
         """Return the labels and fields that the term asks for by value."""
-        listing = (one for one in (*self.expressions, *self.fields) if one.operator is Operator.IN)
-        return [(one.key, value) for one in listing for value in one.values]
+        requirements = (*self.expressions, *self.fields)
+        listing = (requirement for requirement in requirements if requirement.operator is Operator.IN)
+        return [(requirement.key, value) for requirement in listing for value in requirement.values]
 
     def matches(self, labels: Mapping[str, str], name: str) -> bool:
         """Return whether a node with these labels and this name meets the term."""

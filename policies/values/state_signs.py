@@ -107,7 +107,8 @@ def sign_in_name(name: str) -> str:
         return ""
     words += [joined for pair in pairwise(words) if (joined := "".join(pair)) in _MEANINGS]  # as in node-red
     forms = (form for word in words for form in (word, word.rstrip("0123456789"), word.removesuffix("s")))
-    return next((one for one in forms if one in _MEANINGS), "db" if any(one.endswith("db") for one in words) else "")
+    fallback = "db" if any(word.endswith("db") for word in words) else ""
+    return next((form for form in forms if form in _MEANINGS), fallback)
 
 
 @lru_cache(maxsize=16384)
@@ -131,9 +132,9 @@ def may_hold_data(volume: NodeVolume) -> bool:
     """
     if volume.name == _CONSUL_VOLUME:
         return False
-    texts = [one.lower() for one in (volume.name, *volume.mounts)]
-    names_store = any(word in DATA_STORES for one in texts for word in _WORD.findall(one))
-    if names_store or any(DATA_WORDS.search(one) or _DOUBTFUL_WORDS.search(one) for one in texts):
+    texts = [text.lower() for text in (volume.name, *volume.mounts)]
+    names_store = any(word in DATA_STORES for text in texts for word in _WORD.findall(text))
+    if names_store or any(DATA_WORDS.search(text) or _DOUBTFUL_WORDS.search(text) for text in texts):
         return True
     disposable = volume.memory or not _SCRATCH.isdisjoint(_words_of(volume.name))
     return not disposable and any(map(_DOUBTFUL_PLACES.match, texts))

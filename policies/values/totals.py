@@ -81,7 +81,9 @@ class Totals:
 
     def _select(self, start: float, *, observed: bool) -> Iterator[tuple[Row, Mapping[Figure, int]]]:
         return (
-            (row, one) for row, one in self.rows.items() if row.observed == observed and (row.day + 1) * DAY > start
+            (row, figures)
+            for row, figures in self.rows.items()
+            if row.observed == observed and (row.day + 1) * DAY > start
         )
 
 

@@ -40,7 +40,10 @@ def _with_types(written: object) -> object:
     """Give each entry that has no `type` its name as the type."""
     if not isinstance(written, dict):
         return written
-    return {name: {"type": name, **one} if isinstance(one, dict) else one for name, one in written.items()}
+    return {
+        name: {"type": name, **settings} if isinstance(settings, dict) else settings
+        for name, settings in written.items()
+    }
 
 
 def _read_settings(written: Any, handler: Any, info: ValidationInfo) -> Any:  # noqa: ANN401  # as pydantic passes them
@@ -48,7 +51,7 @@ def _read_settings(written: Any, handler: Any, info: ValidationInfo) -> Any:  # 
         return handler(written)
     kind = str(written["type"])
     if kind not in RULE_TYPES:
-        near = "".join(f"did you mean {one}? " for one in difflib.get_close_matches(kind, RULE_TYPES, n=1))
+        near = "".join(f"did you mean {similar}? " for similar in difflib.get_close_matches(kind, RULE_TYPES, n=1))
         raise ValueError(f"unknown rule type {shown(kind)}; {near}valid types: {', '.join(sorted(RULE_TYPES))}")
     return RULE_TYPES[kind].model_validate(written, context=info.context, by_alias=True, by_name=not info.context)
 

@@ -48,7 +48,7 @@ class LowNodeUtilizationRule(RuleSettings):
         yield from super().conflicts()
         about = (("thresholds",), ("targetThresholds",))
         if self.thresholds.keys() != self.target_thresholds.keys():
-            wanted, got = (", ".join(sorted(one)) for one in (self.thresholds, self.target_thresholds))
+            wanted, got = (", ".join(sorted(thresholds)) for thresholds in (self.thresholds, self.target_thresholds))
             message = f"expected the same resources as in thresholds ({wanted}), got {got}"
             yield Remark(at=("targetThresholds",), message=message, about=about)
         for name, low in self.thresholds.items():
