@@ -129,7 +129,7 @@ def _within_limits(events: Iterable[yaml.Event]) -> Iterator[yaml.Event]:
             anchors[event.anchor] = 1, 0
         elif isinstance(event, yaml.CollectionStartEvent):
             parents.append((event.anchor, total, deepest))
-            total = total + 1
+            total += 1
             deepest = len(parents)
         elif isinstance(event, yaml.CollectionEndEvent):
             anchor, before, outer = parents.pop()
@@ -137,8 +137,8 @@ def _within_limits(events: Iterable[yaml.Event]) -> Iterator[yaml.Event]:
             deepest = max(deepest, outer)
         elif isinstance(event, yaml.AliasEvent):
             values, levels = anchors.get(event.anchor, (0, 0))
-            total = total + values
-            aliased = aliased + values
+            total += values
+            aliased += values
             deepest = max(deepest, len(parents) + levels)
             if any(event.anchor == parent[0] for parent in parents):
                 problem = f"the alias *{event.anchor} refers to itself"

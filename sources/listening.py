@@ -28,7 +28,8 @@ def listen(host: str, port: int) -> socket.socket:
     """
     if not is_wildcard(host):
         # A name with both kinds of address, such as localhost, gets the IPv4 one.
-        family, *_, address = min(socket.getaddrinfo(host, port, type=socket.SOCK_STREAM), key=lambda one: one[0])
+        candidates = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+        family, *_, address = min(candidates, key=lambda candidate: candidate[0])
         return _open(family, address)
     try:
         return _open(socket.AF_INET6, ("::", port))

@@ -83,7 +83,7 @@ class PolicyFile:
             return False
         digest = _digest(content)
         if digest == self._in_force:
-            # an invalid change was reverted
+            # An invalid change was reverted.
             self._seen = digest
             self._trouble = None
             return False

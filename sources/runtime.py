@@ -25,7 +25,7 @@ _LONGEST_PAUSE: Final = 30.0
 _SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure resets the back-off
 _RETURNED: Final = "the task returned unexpectedly"
 
-# glibc's malloc.h
+# These two numbers come from glibc's malloc.h.
 _M_TRIM_THRESHOLD = -1
 _M_MMAP_THRESHOLD = -3
 

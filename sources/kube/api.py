@@ -170,9 +170,11 @@ def status_error(status: int, body: Mapping[str, Any], *, retry_after: float | N
 
 def _causes(details: Mapping[str, Any]) -> tuple[StatusCause, ...]:
     causes = details.get("causes")
+    if not isinstance(causes, list):
+        return ()
     return tuple(
         StatusCause(str(cause.get("reason") or ""), str(cause.get("message") or ""))
-        for cause in (causes if isinstance(causes, list) else [])
+        for cause in causes
         if isinstance(cause, dict)
     )
 

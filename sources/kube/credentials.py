@@ -74,7 +74,7 @@ def apply_kubeconfig(given: Path, configuration: Configuration, *, context: str 
     merged = _KubectlMerger(os.pathsep.join(map(str, kubeconfig_files(given))))
     if merged.config is None:
         raise ConfigException("there is no such file")
-    known = [one["name"] for one in merged.config.value["contexts"]]
+    known = [listed["name"] for listed in merged.config.value["contexts"]]
     if context is not None and context not in known:
         raise ConfigException(f"there is no context {context}; expected one of: {', '.join(known) or 'none'}")
     loader = KubeConfigLoader(
@@ -132,7 +132,7 @@ def _impersonation(user: ConfigNode) -> tuple[tuple[str, str], ...]:
     """Return the headers that make the API server act as the user whom a kubeconfig entry names in `as`."""
     groups = user.safe_get("as-groups") or []
     extra = user.safe_get("as-user-extra") or {}
-    if not all(isinstance(one, list) for one in (groups, *extra.values())):
+    if not all(isinstance(names, list) for names in (groups, *extra.values())):
         raise ConfigException("expected lists in as-groups and as-user-extra")
     headers = [
         ("Impersonate-User", user.safe_get("as")),
@@ -150,7 +150,7 @@ def _impersonation(user: ConfigNode) -> tuple[tuple[str, str], ...]:
 def _must_be_installed(plugin: ConfigNode, *, folder: Path) -> None:
     """Raise if a credential plugin is missing, quoting the kubeconfig's install hint if it has one."""
     command = str(plugin["command"])
-    given = {one["name"]: one["value"] for one in plugin.safe_get("env") or ()}
+    given = {variable["name"]: variable["value"] for variable in plugin.safe_get("env") or ()}
     # A command without a slash is looked up in PATH; with one it is relative to the kubeconfig.
     wanted = str(folder / command) if os.sep in command else command
     if shutil.which(wanted, path=given.get("PATH")) is None:

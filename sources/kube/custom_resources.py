@@ -392,7 +392,7 @@ def _amounts(amounts: Resources) -> dict[str, str]:
 
 
 def _ports(ports: tuple[HostPort, ...]) -> list[dict[str, Any]] | None:
-    return [{"port": one.port, "protocol": one.protocol, "address": one.address} for one in ports] or None
+    return [{"port": port.port, "protocol": port.protocol, "address": port.address} for port in ports] or None
 
 
 def decode_plan(raw: Mapping[str, Any]) -> Plan:
@@ -417,9 +417,9 @@ def decode_plan(raw: Mapping[str, Any]) -> Plan:
         blocking=bool(spec.get("blocking")),
         block_for=float(spec.get("blockSeconds") or BLOCKS_FOR),
         observing=spec.get("mode") == "observe",
-        entries=tuple(_decode_entry(one) for one in spec.get("entries") or ()),
-        quotas=tuple(_decode_quota(one) for one in spec.get("quotas") or ()),
-        headcounts=tuple(_decode_headcount(one) for one in spec.get("headcounts") or ()),
+        entries=tuple(_decode_entry(entry) for entry in spec.get("entries") or ()),
+        quotas=tuple(_decode_quota(quota) for quota in spec.get("quotas") or ()),
+        headcounts=tuple(_decode_headcount(headcount) for headcount in spec.get("headcounts") or ()),
         preempts_up_to=None if spec.get("preemptsUpTo") is None else int(spec["preemptsUpTo"]),
         ignored_resources=frozenset(spec.get("ignoredResources") or ()),
         abort=spec.get("abort"),
@@ -429,7 +429,7 @@ def decode_plan(raw: Mapping[str, Any]) -> Plan:
         finished_at=unix_seconds_or_none(status.get("finishedAt")),
         vector={name: int(value) for name, value in (spec.get("vector") or {}).items()},
         progress=_decode_progress(status),
-        conditions=tuple(_decode_condition(one) for one in status.get("conditions") or ()),
+        conditions=tuple(_decode_condition(condition) for condition in status.get("conditions") or ()),
         resource_version=metadata.get("resourceVersion") or "",
     )
 
@@ -483,7 +483,7 @@ def _decode_headcount(raw: Mapping[str, Any]) -> Headcount:
 
 
 def _decode_ports(raw: Mapping[str, Any]) -> tuple[HostPort, ...]:
-    return tuple(HostPort(int(one["port"]), one["protocol"], one["address"]) for one in raw.get("hostPorts") or ())
+    return tuple(HostPort(int(port["port"]), port["protocol"], port["address"]) for port in raw.get("hostPorts") or ())
 
 
 def _decode_progress(status: Mapping[str, Any]) -> PlanProgress:

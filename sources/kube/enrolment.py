@@ -83,7 +83,7 @@ def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value
     if stored.metadata and stored.value == value:
         return stored
     lists = {"include": list(value.include), "exclude": list(value.exclude)}
-    cause = {"cause": one.value} if (one := cause_of(value.message)) else {}
+    cause = {"cause": known_cause.value} if (known_cause := cause_of(value.message)) else {}
     body = {
         "apiVersion": API_VERSION,
         "kind": "Enrolment",

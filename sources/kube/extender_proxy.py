@@ -76,7 +76,7 @@ def find_replicas(api: KubeApi, namespace: str, *, service: str = _CONTAINER) ->
     selector = SELECTOR if service == _CONTAINER else f"app.kubernetes.io/component={service}"
     pages = raw_pages(api, f"/api/v1/namespaces/{namespace}/pods", select={"labelSelector": selector})
     found = (replica for page in pages for raw in page.items for replica in replica_in(raw, service))
-    return tuple(sorted(found, key=lambda one: (not one.ready, one.name)))
+    return tuple(sorted(found, key=lambda pod: (not pod.ready, pod.name)))
 
 
 def replica_in(raw: Mapping[str, Any], service: str) -> Iterator[ExtenderPod]:
@@ -95,7 +95,10 @@ def replica_in(raw: Mapping[str, Any], service: str) -> Iterator[ExtenderPod]:
                 port=ports[_PORT],
                 node=spec.get("nodeName"),
                 phase=status.get("phase", "Pending"),
-                ready=any((one["type"], one["status"]) == ("Ready", "True") for one in status.get("conditions", ())),
+                ready=any(
+                    (condition["type"], condition["status"]) == ("Ready", "True")
+                    for condition in status.get("conditions", ())
+                ),
                 loopback=_on_loopback(container.get("args", ())),
                 service=service,
             )

@@ -27,7 +27,7 @@ class UnboundPod:
 
 
 def _decode(raw: Mapping[str, Any]) -> UnboundPod:
-    gates = tuple(one["name"] for one in raw["spec"].get("schedulingGates") or ())
+    gates = tuple(gate["name"] for gate in raw["spec"].get("schedulingGates") or ())
     return UnboundPod(decode_pod(raw), gates, raw["metadata"]["resourceVersion"])
 
 
@@ -46,7 +46,7 @@ def list_gated(api: KubeApi) -> list[UnboundPod]:
     Raises:
         ApiError: they could not be listed.
     """
-    return [one for one in listing.list_kind(api, UNBOUND_PODS).values.values() if GATE in one.gates]
+    return [unbound for unbound in listing.list_kind(api, UNBOUND_PODS).values.values() if GATE in unbound.gates]
 
 
 def nominate(api: KubeApi, unbound: UnboundPod, node: str | None) -> UnboundPod:
@@ -68,7 +68,8 @@ def lift_gate(api: KubeApi, unbound: UnboundPod) -> None:
     for left in reversed(range(_ATTEMPTS)):
         try:
             with suppress(NotFound):
-                _patch(api, unbound, spec={"schedulingGates": [{"name": one} for one in unbound.gates if one != GATE]})
+                other_gates = [{"name": gate} for gate in unbound.gates if gate != GATE]
+                _patch(api, unbound, spec={"schedulingGates": other_gates})
         except Conflict:
             if not left:
                 raise

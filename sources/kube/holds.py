@@ -113,7 +113,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         replacement=replacement.get("name"),
         replacement_uid=replacement.get("uid"),
         gap=None if gap is None else float(gap),
-        stake=next((one for one in Stake if one == (metadata.get("annotations") or {}).get(_STAKE)), None),
+        stake=next((stake for stake in Stake if stake == (metadata.get("annotations") or {}).get(_STAKE)), None),
         resource_version=metadata.get("resourceVersion") or "",
     )
 

@@ -429,11 +429,11 @@ class ClusterWatch:
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
         made = [Reflector(timed, kind, self._notifier(kind.name), pace=pace) for kind in self._settings.kinds]
-        self._reflectors = {one.kind.name: one for one in made if not one.kind.needs}
+        self._reflectors = {reflector.kind.name: reflector for reflector in made if not reflector.kind.needs}
         self._dormant: dict[str, list[Reflector[Any]]] = {}  # by the kind whose first object wakes them
-        for one in made:
-            if one.kind.needs:
-                self._dormant.setdefault(one.kind.needs, []).append(one)
+        for reflector in made:
+            if reflector.kind.needs:
+                self._dormant.setdefault(reflector.kind.needs, []).append(reflector)
         self._woken: list[Reflector[Any]] = []
         self._stop: threading.Event | None = None
 
@@ -475,7 +475,7 @@ class ClusterWatch:
         """
         needed = {cluster.NODES, cluster.PODS}
         every = chain(self._reflectors.values(), self._woken)
-        return all(one.synced or (one.kind.name not in needed and one.problem) for one in every)
+        return all(reflector.synced or (reflector.kind.name not in needed and reflector.problem) for reflector in every)
 
     def stale_for(self) -> float:
         """Return the staleness, in seconds, of the node or pod cache, whichever is greater."""
@@ -483,11 +483,15 @@ class ClusterWatch:
 
     def troubles(self) -> dict[str, str]:
         """Return an error message for each kind that is stale or not yet listed."""
-        return {name: words for name, one in self._reflectors.items() if (words := self._trouble(one)) is not None}
+        return {
+            name: words
+            for name, reflector in self._reflectors.items()
+            if (words := self._trouble(reflector)) is not None
+        }
 
     def skipped(self) -> dict[str, Mapping[str, str]]:
         """Return the malformed objects of each kind, by name, with what is wrong with them."""
-        return {name: one.skipped for name, one in self._reflectors.items() if one.skipped}
+        return {name: reflector.skipped for name, reflector in self._reflectors.items() if reflector.skipped}
 
     def values(self, kind: str) -> dict[str, Any]:
         """Return all cached objects of one kind.
@@ -510,7 +514,7 @@ class ClusterWatch:
         If nothing has changed since the last snapshot, the two share their objects.
         """
         # Counted before the objects are read, so that a write in between leads to a new snapshot next time.
-        writes = [one.writes for one in self._readable()]
+        writes = [reflector.writes for reflector in self._readable()]
         self._shared_pods = None  # a check must not see older pods than the decision did
         now = self.server_time.now()
         unreadable = self.troubles()
@@ -571,8 +575,8 @@ class ClusterWatch:
 
     def _readable(self) -> list[Reflector[Any]]:
         """Return the caches of a snapshot. The kinds that are read on demand are of use only together."""
-        served = [one for one in self._woken if one.served]
-        failing = any(one.skipped or self._trouble(one) for one in served)
+        served = [reflector for reflector in self._woken if reflector.served]
+        failing = any(reflector.skipped or self._trouble(reflector) for reflector in served)
         return [*self._reflectors.values(), *(() if failing else served)]
 
     def _find(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind

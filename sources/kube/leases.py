@@ -95,7 +95,7 @@ def replicas_without_reservation(api: KubeApi, namespace: str, record: str, *, n
         response = api.request("GET", leases_path(namespace), timeout=_READ_SECONDS)
         now = now if response.date is None else response.date
         live = (raw["metadata"] for raw in response.body["items"] or () if is_live(raw, now))
-        known = {one["name"]: (one.get("annotations") or {}).get(RESERVATIONS) for one in live}
+        known = {metadata["name"]: (metadata.get("annotations") or {}).get(RESERVATIONS) for metadata in live}
         return [name for name, records in known.items() if records is not None and record not in records.split(",")]
     except (ApiError, KeyError, TypeError, ValueError, AttributeError):
         return []

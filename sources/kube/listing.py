@@ -446,8 +446,8 @@ class ClusterLists:
 
     def cluster(self) -> Cluster:
         """Assemble the lists into a `Cluster`."""
-        values = {name: one.values for name, one in self.listed.items()}
-        skipped = {name: one.skipped for name, one in self.listed.items()}
+        values = {name: decoded.values for name, decoded in self.listed.items()}
+        skipped = {name: decoded.skipped for name, decoded in self.listed.items()}
         return assemble_cluster(values, now=self.now, unreadable=self.unreadable, skipped=skipped)
 
 

@@ -25,13 +25,13 @@ def steered_fields(pod: _Raw, preference: Preference) -> dict[str, dict[str, Any
 def with_preference(affinity: _Raw | None, preference: Preference) -> dict[str, Any]:
     """Return a pod's affinity with terms for the preferred nodes."""
     own = _terms_of(affinity)
-    added = preference.terms(beside=sum(one["weight"] for one in own))
+    added = preference.terms(beside=sum(term["weight"] for term in own))
     return _with_terms(affinity or {}, [*own, *map(_encode, added)])
 
 
 def without_preference(affinity: _Raw | None) -> dict[str, Any]:
     """Return a steered pod's affinity as its owner wrote it."""
-    own = [one for one in _terms_of(affinity) if _SIGNATURE not in (one["preference"].get("matchFields") or ())]
+    own = [term for term in _terms_of(affinity) if _SIGNATURE not in (term["preference"].get("matchFields") or ())]
     return _with_terms(affinity or {}, own)
 
 

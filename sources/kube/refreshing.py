@@ -42,7 +42,7 @@ from sources.kube.listing import (
 from sources.kube.workloads import Stores
 
 _UNCOMPARED: Final[Mapping[type, list[str]]] = {
-    kind: [one.name for one in fields(kind) if not one.compare] for kind in (Pod, cluster.Workload)
+    kind: [field.name for field in fields(kind) if not field.compare] for kind in (Pod, cluster.Workload)
 }
 _BY_KIND: Final = {kind: CONTROLLERS[kind] for kind in (*cluster.LISTS_OF, JOB.name)}
 
@@ -99,7 +99,7 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
         kind = part.kind.name
         listed = list_kind(api, part.kind, path=part.path, select=part.select)
         known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
-        read[kind] |= {**dict.fromkeys(key for key, one in known if one and part.covers(one)), **listed.values}
+        read[kind] |= {**dict.fromkeys(key for key, stored in known if stored and part.covers(stored)), **listed.values}
         if part.kind is not PODS:  # those are many to copy, and no later request depends on them
             fresh[kind] = with_changes(stores.get(kind, {}), read[kind])
         skipped.setdefault(kind, {}).update(listed.skipped)
@@ -109,7 +109,9 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
 
 def with_changes(objects: Mapping[str, Any], read: Mapping[str, Any]) -> Mapping[str, Any]:
     """Apply what was read again, in which None is an object that is gone. If nothing differs, all indexes stay."""
-    return as_indexer(objects).updated({key: one for key, one in read.items() if not is_same(objects.get(key), one)})
+    indexer = as_indexer(objects)
+    changes = {key: fresh for key, fresh in read.items() if not is_same(objects.get(key), fresh)}
+    return indexer.updated(changes)
 
 
 def is_same(before: object, after: object) -> bool:
@@ -159,7 +161,7 @@ def _devices(focus: RefreshTarget) -> Iterator[_PartialList]:
     namespace = focus.pod.namespace
 
     def among(templates: Mapping[str, Any]) -> Mapping[str, Any]:
-        return {key: one for key, one in templates.items() if key.startswith(f"{namespace}/")}
+        return {key: template for key, template in templates.items() if key.startswith(f"{namespace}/")}
 
     yield _PartialList(kind=CLAIM_TEMPLATES, select={}, covers=_any, namespace=namespace, among=among)
     if node := focus.destination:
@@ -219,7 +221,9 @@ def sibling_selector(stores: Stores, pod: Pod) -> LabelSelector:
     if controller is None or controller.selector is None:
         return LabelSelector()
     # Controllers other than Deployments prefix the label.
-    return LabelSelector(tuple(one for one in controller.selector.requirements if not one.key.endswith(TEMPLATE_HASH)))
+    requirements = controller.selector.requirements
+    without_hash = (requirement for requirement in requirements if not requirement.key.endswith(TEMPLATE_HASH))
+    return LabelSelector(tuple(without_hash))
 
 
 def selector_query(selector: LabelSelector) -> str:
@@ -254,7 +258,8 @@ def _labelled(namespace: str, selector: LabelSelector, pods: Mapping[str, Pod]) 
     """Return at least the pods that a selector matches."""
     groups = ClusterIndex(cluster.Cluster(now=0.0, pods=pods), ()).by_labels.tagged(selector.needed() or [namespace])
     others = index_by(pods, _namespace_if_on_no_node).get(namespace, {})
-    return {**others, **{uid: pods[uid] for one in groups if one.example.namespace == namespace for uid in one.pods}}
+    in_namespace = {uid: pods[uid] for group in groups if group.example.namespace == namespace for uid in group.pods}
+    return {**others, **in_namespace}
 
 
 def _namespace_if_on_no_node(pod: Pod) -> str | None:
@@ -286,7 +291,7 @@ def _claimed(namespace: str, name: str) -> Callable[[Claim], bool]:
 
 
 def _on(node: str) -> Callable[[Pod | ResourceSlice], bool]:
-    return lambda one: one.node == node
+    return lambda placed: placed.node == node
 
 
 def _any(_one: object) -> bool:

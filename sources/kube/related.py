@@ -59,7 +59,7 @@ class RelatedObjects:
         Raises:
             ApiError: the API server cannot be reached, or does not accept the credentials.
         """
-        new = {key: one for one in queries if (key := (one.kind.name, *one[1:])) not in self._asked}
+        new = {key: query for query in queries if (key := (query.kind.name, *query[1:])) not in self._asked}
         self._asked.update(new)
         for query, found in zip(new.values(), self._pool.map(self._list, new.values()), strict=True):
             if isinstance(found, str):
@@ -79,8 +79,8 @@ class RelatedObjects:
         found = filter(
             None, (self._stores.get(kind.name, {}).get(f"{namespace}/{name}") for kind in CONTROLLERS.values())
         )
-        selectors = [one.selector for one in found if one.selector is not None]
-        self.read(ObjectQuery(listing.PODS, namespace, labels=selector_query(one)) for one in selectors)
+        selectors = [controller.selector for controller in found if controller.selector is not None]
+        self.read(ObjectQuery(listing.PODS, namespace, labels=selector_query(selector)) for selector in selectors)
         self._read_owners(list(self.cluster().pods.values()))
 
     def read_around(self, pods: Collection[Pod], *, scalable: Collection[str]) -> frozenset[str]:
@@ -92,7 +92,7 @@ class RelatedObjects:
         a `scalable` kind, because the pods of other owners are never evicted.
         """
         self._read_owners(pods)
-        queries = [one for pod in pods for one in _referenced(pod)]
+        queries = [query for pod in pods for query in _referenced(pod)]
         unknown = set()
         for pod in pods:
             labels = selector_query(sibling_selector(self._stores, pod))
@@ -116,7 +116,7 @@ class RelatedObjects:
     def read_devices(self) -> None:
         """Read the objects of DRA. Where that fails, devices are not counted."""
         lists = listing.list_kinds(self._api, (listing.DEVICE_CLASSES, *listing.DEVICE_KINDS))
-        self._stores |= {kind: one.values for kind, one in lists.listed.items() if not one.skipped}
+        self._stores |= {kind: decoded.values for kind, decoded in lists.listed.items() if not decoded.skipped}
 
     def _read_owners(self, pods: Collection[Pod]) -> None:
         self.read(_controllers(WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) for pod in pods if pod.owner))
@@ -146,7 +146,7 @@ def _constrained_by(pod: Pod) -> Iterator[ObjectQuery]:
     own = pod.constraints
     if own.node_selector or own.node_terms is not None or own.spread or own.affinity or own.anti_affinity:
         yield ObjectQuery(listing.NODES)
-    for selector in filter(None, (one.counting for one in own.spread)):
+    for selector in filter(None, (constraint.counting for constraint in own.spread)):
         yield ObjectQuery(listing.PODS, pod.namespace, labels=selector_query(selector))
     for term in (*own.affinity, *own.anti_affinity):
         if term.namespace_selector is not None:
@@ -161,5 +161,6 @@ def _referenced(pod: Pod) -> Iterator[ObjectQuery]:
     for claim in pod.claims:
         yield named(listing.CLAIMS, claim, pod.namespace)
         yield ObjectQuery(listing.STORAGE_CLASSES)
-    for kind in (listing.POD_GROUPS, listing.COSCHEDULED) if pod.groups else ():
-        yield ObjectQuery(kind, fields=f"metadata.namespace={pod.namespace}")
+    if pod.groups:
+        for kind in (listing.POD_GROUPS, listing.COSCHEDULED):
+            yield ObjectQuery(kind, fields=f"metadata.namespace={pod.namespace}")

@@ -33,7 +33,7 @@ class RolloutReader:
         now = self._clock.monotonic()
         workloads = dict(cluster.workloads)
         unreadable = dict(cluster.unreadable)
-        cache = {namespace: one for namespace, one in self._cache.items() if now - one[0] < _CACHED_FOR}
+        cache = {namespace: cached for namespace, cached in self._cache.items() if now - cached[0] < _CACHED_FOR}
         namespaces = {ref.namespace for ref in workloads if ref.kind == ROLLOUT.name}
         if only is not None:
             namespaces &= {ref.namespace for ref in only}
@@ -42,7 +42,9 @@ class RolloutReader:
                 cache[namespace] = now, self._list(namespace)
             listed = cache[namespace][1]
             if not isinstance(listed, Exception):
-                workloads |= {ref: _merge(one, workloads[ref]) for ref, one in listed.items() if ref in workloads}
+                workloads |= {
+                    ref: _merge(workload, workloads[ref]) for ref, workload in listed.items() if ref in workloads
+                }
                 continue
             unreadable.setdefault(ROLLOUT.resource, str(listed))
             if not isinstance(listed, StatusError | MalformedObject):
@@ -56,7 +58,7 @@ class RolloutReader:
             workloads = [decode_checked(decode_rollout, raw).workload for raw in items]
         except (ApiError, MalformedObject) as error:
             return error
-        return {one.ref: one for one in workloads}
+        return {workload.ref: workload for workload in workloads}
 
 
 def _merge(read: Workload, derived: Workload) -> Workload:

@@ -24,7 +24,7 @@ _STUCK_AFTER: Final = 900.0  # Karpenter then deletes a claim without a node, bu
 _ASK_RIGHTS_EVERY: Final = 60.0
 _MOST_LISTS: Final = 5  # for more namespaces, one list of all is cheaper
 _COMMON: Final = ("Scheduled", "Pulling", "Pulled", "Created", "Started", "Killing", "Unhealthy", "BackOff")
-_OF_PODS: Final = ",".join(("involvedObject.kind=Pod", *(f"reason!={one}" for one in _COMMON)))
+_OF_PODS: Final = ",".join(("involvedObject.kind=Pod", *(f"reason!={reason}" for reason in _COMMON)))
 _REFUSED: Final = "FailedScheduling"
 # By reason and a pattern in the message. The source is no guide, as a provider may rename it.
 _ANSWERS: Final = {
@@ -53,7 +53,9 @@ class ScaleUpReader:
         Cluster Autoscaler's status is sought in kube-system, then in the namespaces `status_in`.
         """
         if self._clock.monotonic() - self._asked_at >= _ASK_RIGHTS_EVERY:
-            self._rights, self._asked_at = {}, self._clock.monotonic()
+            asked_at = self._clock.monotonic()
+            self._rights = {}
+            self._asked_at = asked_at
         events = dict[str, list[ScaleUpEvent]]()
         refused_at = dict[str, float]()
         unread = set[str]()
@@ -131,7 +133,7 @@ def is_live_status(raw: _Raw, now: float) -> bool:
 
 def _is_starting(claim: _Raw, now: float) -> bool:
     conditions = (claim.get("status") or {}).get("conditions") or ()
-    started = any(one["type"] == "Initialized" and one["status"] == "True" for one in conditions)
+    started = any(condition["type"] == "Initialized" and condition["status"] == "True" for condition in conditions)
     stuck = now - unix_seconds(claim["metadata"]["creationTimestamp"]) >= _STUCK_AFTER
     return not (started or stuck or claim["metadata"].get("deletionTimestamp"))
 

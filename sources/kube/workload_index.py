@@ -96,7 +96,7 @@ class WorkloadIndex:
         """Return the other pods whose workload has the same name."""
         with self._lock:
             uids = list(self._replicas.get((pod.namespace, workload_name(pod)), ()))
-        return (one for uid in uids if uid != pod.uid and (one := self._watch.get(PODS, uid)) is not None)
+        return (sibling for uid in uids if uid != pod.uid and (sibling := self._watch.get(PODS, uid)) is not None)
 
     def find_drained_sibling(self, pod: Pod, own_namespace: str) -> str | None:
         """Return the UID of another pod of the workload that is detached for a drain, or None."""
@@ -111,7 +111,7 @@ class WorkloadIndex:
         watch = self._watch
         now = self._watch.server_time.now()
         if abs(now - self._growing[0]) >= _GROWTH_KEPT_FOR:
-            workloads = (one.workload for one in watch.values(DEPLOYMENTS).values())
+            workloads = (deployment.workload for deployment in watch.values(DEPLOYMENTS).values())
             self._growing = now, may_grow(watch.values(NODES).values(), workloads, now=now)
         return self._growing[1]
 
@@ -144,14 +144,17 @@ class WorkloadIndex:
         pods = {uid: found for uid in uids if (found := watch.get(PODS, uid)) is not None}
         if pod is not None:
             pods.setdefault(pod.uid, pod)
+        claims = pod.claims if pod else ()
         keys = {
             NAMESPACES: {namespace},
             DEPLOYMENTS: {f"{namespace}/{workload}"},
-            REPLICA_SETS: {f"{namespace}/{one.owner.name}" for one in pods.values() if one.owner},
-            NODES: {one.node for one in pods.values() if one.node},
-            CLAIMS: {f"{namespace}/{name}" for name in (pod.claims if pod else ())},
+            REPLICA_SETS: {f"{namespace}/{member.owner.name}" for member in pods.values() if member.owner},
+            NODES: {member.node for member in pods.values() if member.node},
+            CLAIMS: {f"{namespace}/{name}" for name in claims},
         }
-        stores = {kind: {key: one for key in keys[kind] if (one := watch.get(kind, key)) is not None} for kind in keys}
+        stores = {
+            kind: {key: watched for key in keys[kind] if (watched := watch.get(kind, key)) is not None} for kind in keys
+        }
         return assemble_cluster(
             {**stores, PODS: pods, PDBS: pdbs},
             now=watch.server_time.now(),
@@ -162,10 +165,14 @@ class WorkloadIndex:
 
 def _required_labels(pdb: Pdb) -> dict[str, str]:
     """Return labels without which a PDB selects no pod, attached or detached."""
+    if not pdb.selector:
+        return {}
     return {
-        one.key: one.values[0]
-        for one in (pdb.selector.requirements if pdb.selector else ())
-        if one.operator is Operator.IN and len(one.values) == 1 and one.key not in _CHANGED_BY_DETACHING
+        requirement.key: requirement.values[0]
+        for requirement in pdb.selector.requirements
+        if requirement.operator is Operator.IN
+        and len(requirement.values) == 1
+        and requirement.key not in _CHANGED_BY_DETACHING
     }
 
 

@@ -88,7 +88,7 @@ def assemble_cluster(
         csi_nodes=stores.get(cluster.CSI_NODES, {}),
         csi_drivers=stores.get(cluster.CSI_DRIVERS, {}),
         volume_attachments=stores.get(cluster.VOLUME_ATTACHMENTS, {}),
-        dra_resources=frozenset(name for one in classes.values() for name in one.resources),
+        dra_resources=frozenset(name for device_class in classes.values() for name in device_class.resources),
         namespace_labels=stores.get(cluster.NAMESPACES, {}),
         groups={str(group): group for kind in _GROUPS for group in stores.get(kind, {}).values()},
         unreadable=dict(unreadable),
@@ -111,7 +111,11 @@ def assemble_cluster(
 
 
 def _templates(controllers: Mapping[str, PodController]) -> dict[str, PodTemplate]:
-    return {one.workload.uid: one.template for one in controllers.values() if one.template is not None}
+    return {
+        controller.workload.uid: controller.template
+        for controller in controllers.values()
+        if controller.template is not None
+    }
 
 
 def workload_of(pod: Pod, find: Find) -> WorkloadRef | None:
@@ -271,8 +275,8 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
 
 def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
     """Derive a workload of an unwatched kind (an Argo Rollout, a CronJob) from the controllers that it owns."""
-    wanted = [one.wanted for one in controllers if one.wanted is not None]
-    rollouts = [one.rollout for one in controllers if one.rollout is not None]
+    wanted = [controller.wanted for controller in controllers if controller.wanted is not None]
+    rollouts = [controller.rollout for controller in controllers if controller.rollout is not None]
     wanting = sum(count > 0 for count in wanted)
     if wanting > 1:
         rollouts.insert(0, f"{wanting} of its ReplicaSets are scaled above zero")
@@ -281,14 +285,16 @@ def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
         wanted=sum(wanted) if wanted else None,
         rollout=rollouts[0] if rollouts else None,
         annotations=_objective_of_jobs(controllers),
-        node_storage=tuple(sorted({each for one in controllers for each in one.node_storage}, key=str)),
+        node_storage=tuple(
+            sorted({storage for controller in controllers for storage in controller.node_storage}, key=str)
+        ),
     )
 
 
 def _objective_of_jobs(controllers: Iterable[Workload]) -> dict[str, str]:
     """Return the objective that the newest Job has from its template. A scheduled Job's name ends in its minute."""
-    jobs = (one for one in controllers if traits_of(one.ref).finishes)
-    newest = max(jobs, key=lambda one: (one.ref.name.rpartition("-")[2].isdigit(), one.ref.name), default=None)
+    jobs = (controller for controller in controllers if traits_of(controller.ref).finishes)
+    newest = max(jobs, key=lambda job: (job.ref.name.rpartition("-")[2].isdigit(), job.ref.name), default=None)
     annotations = newest.annotations if newest else {}
     return {key: annotations[key] for key in (LATENCY, STRAY_OBJECTIVE) if key in annotations}
 
@@ -339,12 +345,12 @@ class ScaleReader:
         if not named:
             return cluster
         now = self._clock.monotonic()
-        cache = {key: one for key, one in self._cache.items() if now - one.at < _FORGET_AFTER}
+        cache = {key: cached for key, cached in self._cache.items() if now - cached.at < _FORGET_AFTER}
         workloads = dict(cluster.workloads)
         unreadable = dict(cluster.unreadable)
         requests = _ScaleRequests(self._api)
         for ref, pods in _owned(cluster, policy, only).items():
-            kinds = tuple(one for one in named if one.kind == ref.kind)
+            kinds = tuple(owner for owner in named if owner.kind == ref.kind)
             reading = cache.get((ref, kinds))
             uids = frozenset(pod.uid for pod in pods if not pod.terminating)
             if reading is None or fresh or not reading.current(now, uids):
@@ -406,7 +412,7 @@ class _ScaleRequests:
 
 def _owned(cluster: Cluster, policy: Policy, only: Collection[WorkloadRef] | None) -> dict[WorkloadRef, list[Pod]]:
     """Return the owners whose `scale` subresource must be read, each with the live pods that it controls directly."""
-    kinds = {one.kind for one in policy.eviction.scalable_owners}
+    kinds = {owner.kind for owner in policy.eviction.scalable_owners}
     owned: dict[WorkloadRef, list[Pod]] = defaultdict(list)
     for pod in cluster.pods.values():
         if pod.owner is not None and pod.owner.kind in kinds and not pod.ended:
@@ -422,8 +428,7 @@ def _scale_path(kind: ScalableOwner, ref: WorkloadRef) -> str:
 
 
 def _decode_scale(raw: Mapping[str, Any], ref: WorkloadRef) -> Workload:
-    # the spec omits a 0
-    wanted = int(raw["spec"].get("replicas", 0))
+    wanted = int(raw["spec"].get("replicas", 0))  # the spec omits a 0
     existing = int(raw["status"]["replicas"])
     rollout = None if wanted == existing else f"being scaled: {existing} of {wanted} pods exist"
     return Workload(ref=ref, uid=raw["metadata"]["uid"], wanted=wanted, rollout=rollout)

@@ -70,8 +70,8 @@ def list_endpoints(api: KubeApi) -> dict[str, Endpoint]:
 
 def _endpoint(raw: Mapping[str, Any]) -> Endpoint:
     status = raw["status"]
-    known = (one for one in status["addresses"] if one["type"] in _ADDRESS_TYPES)
-    ranked = sorted(known, key=lambda one: _ADDRESS_TYPES.index(one["type"]))
+    known = (address for address in status["addresses"] if address["type"] in _ADDRESS_TYPES)
+    ranked = sorted(known, key=lambda address: _ADDRESS_TYPES.index(address["type"]))
     host = ranked[0]["address"] if ranked else ""
     if not host:
         raise ValueError("the node has no address")
@@ -80,7 +80,7 @@ def _endpoint(raw: Mapping[str, Any]) -> Endpoint:
         node=raw["metadata"]["name"],
         url=f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}",
         cores=float(parse_quantity(status["capacity"]["cpu"])),
-        host_name=next((one["address"] for one in ranked if one["type"] in _NAME_TYPES), ""),
+        host_name=next((address["address"] for address in ranked if address["type"] in _NAME_TYPES), ""),
     )
 
 

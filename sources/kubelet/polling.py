@@ -83,7 +83,7 @@ class KubeletPoller:
         self.errors |= {name: f"no answer within {self._timeout:g} s" for name in awaited if name in self._pending}
         self.errors = {name: words for name, words in self.errors.items() if name in ready}
         self._retried &= ready.keys()
-        return [one for one in answers if one.endpoint.node in nodes]
+        return [answer for answer in answers if answer.endpoint.node in nodes]
 
     def close(self) -> None:
         """Drop the requests that have not begun; the others end at their timeout."""

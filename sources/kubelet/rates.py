@@ -58,7 +58,8 @@ class RateWindow:
     def newest(self) -> Floats:
         """Return the rates of the machine and of all its pods since the previous summary; NaN where unknown."""
         new = self._summaries[-1]
-        old = next((one for one in reversed(self._summaries) if new.at - one.at >= _SHORTEST_FOR_NEWEST), new)
+        old_enough = (summary for summary in reversed(self._summaries) if new.at - summary.at >= _SHORTEST_FOR_NEWEST)
+        old = next(old_enough, new)
         seconds = (new.times[:2] - old.times[:2])[:, None]
         increase = new.counters[:2] - old.counters[:2]
         return np.where((seconds > 0) & (increase >= 0), increase / np.maximum(seconds, 1.0), np.nan)
@@ -84,7 +85,7 @@ class RateWindow:
         old = self._summaries[0]
         new = self._summaries[-1]
         seconds = new.at - old.at
-        if seconds < _SHORTEST or all(one.names == new.names for one in self._summaries):
+        if seconds < _SHORTEST or all(summary.names == new.names for summary in self._summaries):
             return
         first: dict[str, Floats] = {}
         for summary in self._summaries:

@@ -108,13 +108,13 @@ def decode_summary(raw: Mapping[str, Any]) -> Summary:
     node = document.node
     if node.cpu.time is None:
         raise ValueError("the summary has no sample of the node's CPU")
-    together = next((one for one in node.system_containers or () if one.name == ALL_PODS), _Cgroup())
+    together = next((cgroup for cgroup in node.system_containers or () if cgroup.name == ALL_PODS), _Cgroup())
     # A recreated pod may be listed beside its predecessor; the newer one is kept.
     measured = (pod for pod in document.pods or () if pod.cpu.time is not None)
     by_age = sorted(measured, key=lambda pod: pod.start_time.timestamp() if pod.start_time else 0.0)
     pods = {f"{pod.pod_ref.namespace}/{pod.pod_ref.name}": pod for pod in by_age}
     names = sorted(pods)
-    table = np.array([_row(one) for one in (node, together, *map(pods.__getitem__, names))])
+    table = np.array([_row(cgroup) for cgroup in (node, together, *map(pods.__getitem__, names))])
     counters = table[:, 3:6]
     averages = table[:, 6:]
     if not node.cpu.psi.some.total > 0:  # a kernel without PSI is reported as one in which no task has ever waited

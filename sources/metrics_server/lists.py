@@ -120,9 +120,9 @@ def _usage(item: _Item) -> Usage:
     if item.usage is not None:
         return named.name, at, _amount(item.usage.cpu), _amount(item.usage.memory), _seconds(item.window)
     cores = memory = 0.0 if item.containers else math.nan
-    for one in item.containers:
-        cores += _amount(one.usage.cpu)
-        memory += _amount(one.usage.memory)
+    for container in item.containers:
+        cores += _amount(container.usage.cpu)
+        memory += _amount(container.usage.memory)
     return f"{named.namespace}/{named.name}", at, cores, memory, math.nan
 
 

@@ -52,12 +52,15 @@ class NodeSamples:
         old = np.array([self.row[name] if self._uids.get(name) == uid else -1 for name, uid in uids.items()], np.intp)
         cells = np.full((len(self._cells), len(old), self._cells.shape[2]), np.nan)
         cells[:, old >= 0] = self._cells[:, old[old >= 0]]
-        self._cells, self._uids, self.names = cells, uids, tuple(uids)
+        names = tuple(uids)
+        self._cells = cells
+        self._uids = uids
+        self.names = names
         self.row = {name: row for row, name in enumerate(uids)}
 
     def add(self, usages: Iterable[Usage], *, at: float, window: float, keep_from: float) -> None:
         """Store the samples that are new, each with the mean of the `window` that it ends."""
-        known = {self.row[one[0]]: one[1:] for one in usages if one[0] in self.row}
+        known = {self.row[usage[0]]: usage[1:] for usage in usages if usage[0] in self.row}
         rows = np.array([*known], np.intp)
         stamps, cores, memory, windows = np.array([*known.values()]).reshape(-1, 4).T
         if np.isfinite(windows).any():
@@ -80,5 +83,5 @@ class NodeSamples:
         cells = self._cells if names is None else self._cells[:, [self.row[name] for name in names]]
         later = np.stack([(cells[_AT] > time).sum(axis=1) for time in times.tolist()], axis=1)
         columns = cells.shape[2] - 1 - later
-        layers = (np.take_along_axis(cells[one], columns, axis=1) for one in (_AT, _CORES, _MEAN, _BYTES))
-        return _NodeValues(*(np.where(columns >= 0, one, np.nan) for one in layers))
+        layers = (np.take_along_axis(cells[layer], columns, axis=1) for layer in (_AT, _CORES, _MEAN, _BYTES))
+        return _NodeValues(*(np.where(columns >= 0, layer, np.nan) for layer in layers))

@@ -82,7 +82,11 @@ class UsagePast:
             if not math.isnan(used):
                 totals[workload] += used
                 replicas[workload] += 1
-        self.totals, self.replicas = dict(totals), dict(replicas)
+        # Both copies are made before either is stored, so that the totals and the replicas change together.
+        new_totals = dict(totals)
+        new_replicas = dict(replicas)
+        self.totals = new_totals
+        self.replicas = new_replicas
 
     def _find_system_memory(self, pods: list[Pod], sizes: Floats, at: float) -> None:
         nodes = self.nodes
@@ -99,5 +103,5 @@ class UsagePast:
         """Note which pods have left. metrics-server forgets a pod at once, while its node's sample still has it."""
         before = self.bound
         self.bound = {pod.uid: pod for pod in bound}
-        self.left = {key: one for key, one in self.left.items() if one[1] >= keep_from}
+        self.left = {key: departure for key, departure in self.left.items() if departure[1] >= keep_from}
         self.left |= {(str(pod), pod.node or ""): (pod, at) for uid, pod in before.items() if uid not in self.bound}

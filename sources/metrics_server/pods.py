@@ -92,19 +92,19 @@ class PodSamples:
         requests: list[str] = []
         for namespace, pods in by_namespace.items():
             requests += pods if (len(pods) - 1) * _REQUEST_COSTS < self._sizes[namespace] else [namespace]
-        cost = sum(_REQUEST_COSTS + self._sizes[one] for one in requests)
+        cost = sum(_REQUEST_COSTS + self._sizes[request] for request in requests)
         return requests if len(requests) <= _MOST_REQUESTS and cost < self._sizes.total() else []
 
     def forget(self, before: float) -> None:
         """Drop what was read before a time."""
-        if any(one.at < before for one in self._batches):
-            self._batches = [one for one in self._batches if one.at >= before]
+        if any(batch.at < before for batch in self._batches):
+            self._batches = [batch for batch in self._batches if batch.at >= before]
             self._read_at = {name: at for name, at in self._read_at.items() if at >= before}
 
     def of(self, names: Iterable[str], *, read_from: float = -math.inf) -> Floats:
         """Return pods x reads x (TAKEN, CORES, BYTES), oldest first. NaN stands for no sample, or a repeated one."""
         keys = _keys(names)
-        found = [one.find(keys) for one in self._batches if one.at >= read_from]
+        found = [batch.find(keys) for batch in self._batches if batch.at >= read_from]
         cells = np.stack(found, axis=1) if found else np.full((len(keys), 1, BYTES + 1), np.nan)
         cells = np.take_along_axis(cells, np.argsort(np.nan_to_num(cells[..., [TAKEN]]), axis=1), axis=1)
         cells[:, :-1][np.diff(cells[..., TAKEN], axis=1) == 0] = np.nan

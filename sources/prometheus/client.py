@@ -181,8 +181,8 @@ class PrometheusSource:
 
     def _transport_error(self, problem: Exception) -> QueryError:
         wrapped = _chain(problem)
-        connected = not any(isinstance(one, deadlines.NotConnectedError) for one in wrapped)
-        if connected and any(isinstance(one, _TIMEOUTS) for one in wrapped):
+        connected = not any(isinstance(exception, deadlines.NotConnectedError) for exception in wrapped)
+        if connected and any(isinstance(exception, _TIMEOUTS) for exception in wrapped):
             return SourceTimedOut(f"no complete response from {self.url} within {self._seconds:g} s")
         return SourceUnreachable(f"Prometheus at {self.url} cannot be reached: {_cause(wrapped)}")
 
@@ -387,16 +387,16 @@ def _chain(problem: BaseException | None) -> list[BaseException]:
     found: list[BaseException] = []
     waiting = [problem]
     while waiting:
-        one = waiting.pop()
-        if isinstance(one, BaseException) and one not in found:
-            found.append(one)
-            waiting += [one.__cause__, getattr(one, "reason", None), *one.args]
+        exception = waiting.pop()
+        if isinstance(exception, BaseException) and exception not in found:
+            found.append(exception)
+            waiting += [exception.__cause__, getattr(exception, "reason", None), *exception.args]
     return found
 
 
 def _cause(wrapped: list[BaseException]) -> str:
     """Return the operating system's error message without the libraries' wrappers."""
-    told = [one for one in wrapped if isinstance(one, OSError) and one.strerror]
+    told = [exception for exception in wrapped if isinstance(exception, OSError) and exception.strerror]
     return str(told[-1].strerror if told else wrapped[-1])
 
 

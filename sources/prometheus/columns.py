@@ -53,7 +53,7 @@ class ColumnarSeries(UserList[Series]):
         spans = pairwise([0, *columns.counts.cumsum().tolist()])
         times = columns.times.tolist()
         values = columns.values.tolist()
-        made = [Series(one, times[a:b], values[a:b]) for one, (a, b) in zip(columns.labels, spans, strict=True)]
+        made = [Series(labels, times[a:b], values[a:b]) for labels, (a, b) in zip(columns.labels, spans, strict=True)]
         self.columns = None
         return made
 
@@ -120,16 +120,16 @@ def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> Column
     try:
         response = _DECODER.decode(body)
         data = response.data
-        labels = _LABELS.of([one.metric for one in data.result])
+        labels = _LABELS.of([series.metric for series in data.result])
     except (msgspec.DecodeError, UnicodeDecodeError):
         return None
     if without_annotations(response.warnings or ()) or response.is_partial or data.__struct_config__.tag != expected:
         return None
     if isinstance(data, _Vector):
         counts = np.ones(len(data.result), np.int64)
-        samples = [one.value for one in data.result]
+        samples = [series.value for series in data.result]
     else:
-        rows = [one.values for one in data.result]
+        rows = [series.values for series in data.result]
         counts = np.fromiter(map(len, rows), np.int64, len(rows))
         samples = [*chain.from_iterable(rows)]
     flat = np.fromiter(chain.from_iterable(samples), np.float64, 2 * len(samples))

@@ -47,14 +47,14 @@ def _match(service: Mapping[str, Any]) -> Iterator[tuple[int, bool, str]]:
     metadata = service["metadata"]
     spec = service.get("spec") or {}
     labels = metadata.get("labels") or {}
-    ports = [one for one in spec.get("ports") or () if "grpc" not in one.get("name", "")]  # such as Thanos' sidecar
+    ports = [port for port in spec.get("ports") or () if "grpc" not in port.get("name", "")]  # such as Thanos' sidecar
     app = labels.get("app", "")
     name = labels.get(_NAME) or app or metadata["name"]
     if labels.get("operated-prometheus") == "true" or name.endswith(("-prometheus", "prometheus-server")):
         name = "prometheus"  # the operator's own Service, and charts that were installed under another name
     component = labels.get(_COMPONENT) or labels.get("component") or (app if app in {"server", "vmselect"} else "")
-    named = {one.get("name"): one for one in ports}
-    port = next((named[one] for one in _PORTS if one in named), ports[0] if ports else None)
+    named = {port.get("name"): port for port in ports}
+    port = next((named[port_name] for port_name in _PORTS if port_name in named), ports[0] if ports else None)
     for rank, flavour in enumerate(_FLAVOURS):
         if name in flavour.names and component in flavour.components and port is not None:
             host = f"{metadata['name']}.{metadata['namespace']}.svc"

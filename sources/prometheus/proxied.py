@@ -64,7 +64,8 @@ class ProxiedPrometheus:
         self._clock = SystemClock()
         self._lock = threading.Lock()
         self._route: _Route | None = None
-        self._failure, self._retry_at = "", self._clock.monotonic()
+        self._failure = ""
+        self._retry_at = self._clock.monotonic()
         self.dated: DateHeader | None = None
 
     @staticmethod
@@ -126,7 +127,8 @@ class ProxiedPrometheus:
             try:
                 route = self._route = self._choose_route(at)
             except SourceUnreachable as error:
-                self._failure, self._retry_at = str(error), self._clock.monotonic() + _RETRY_AFTER
+                self._failure = str(error)
+                self._retry_at = self._clock.monotonic() + _RETRY_AFTER
                 raise
             return route
 

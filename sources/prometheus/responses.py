@@ -114,7 +114,7 @@ def format_series_labels(labels: Mapping[str, str]) -> str:
 
 def without_annotations(warnings: Iterable[str]) -> list[str]:
     """Return the warnings that indicate a partial response, dropping PromQL's annotations about the query."""
-    return [one for one in warnings if not _ANNOTATION.search(one)]
+    return [warning for warning in warnings if not _ANNOTATION.search(warning)]
 
 
 def vector(result: object) -> list[Series]:
@@ -139,7 +139,7 @@ def _entries(result: object) -> list[dict[str, Any]]:
     if result is None:  # how Google's managed Prometheus says "no series"
         return []
     if isinstance(result, list) and all(
-        isinstance(one, dict) and isinstance(one.get("metric"), dict) for one in result
+        isinstance(series, dict) and isinstance(series.get("metric"), dict) for series in result
     ):
         return result
     raise AnswerMalformed("expected a vector, got a scalar or string")

@@ -49,7 +49,7 @@ class PrometheusService:
     def target_port(self) -> int | str | None:
         """The number or name of the pods' port, or None if that is not known."""
         ports = (self.spec or {}).get("ports") or ()
-        return next((one.get("targetPort") or self.port for one in ports if one["port"] == self.port), None)
+        return next((port.get("targetPort") or self.port for port in ports if port["port"] == self.port), None)
 
     def backends(self, api: KubeApi) -> list[Backend]:
         """Return the Ready pods that serve this port.
@@ -80,7 +80,7 @@ def _named_port(containers: Sequence[Mapping[str, Any]], name: str) -> int | Non
 
 def _is_serving(pod: Mapping[str, Any]) -> bool:
     conditions = (pod.get("status") or {}).get("conditions") or ()
-    ready = any((one["type"], one["status"]) == ("Ready", "True") for one in conditions)
+    ready = any((condition["type"], condition["status"]) == ("Ready", "True") for condition in conditions)
     return ready and not pod["metadata"].get("deletionTimestamp")
 
 

@@ -44,7 +44,9 @@ def _metrics(totals: Totals | None, now: float) -> Iterator[Metric]:
         since.add_metric([], totals.since)
         for (period, days), observed in product(_PERIODS.items(), (False, True)):
             sums = totals.in_all(observed=observed, start=totals.start_of(days * DAY, now=now))
-            for figure, amount in known_figures(sums, observed=observed).items() if sums else ():
+            if not sums:
+                continue
+            for figure, amount in known_figures(sums, observed=observed).items():
                 if amount != 0:
                     labels = [figure.value, "observed" if observed else "done", period]
                     figures.add_metric(labels, amount or float("nan"))

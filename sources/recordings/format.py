@@ -117,8 +117,8 @@ def with_queries(policy: Policy) -> Policy:
     prefix = "kept_usage" if policy.signals.keeps_usage else source.replace("-", "_")
     measured = ("node", "pod", "age", "pod_age") if prefix == "metrics_server" else ("age", "pod_age")
     resources = {
-        name: one.model_copy(update={field: f"{prefix}_{name}_{field}" for field in (*measured, *one.queries())})
-        for name, one in policy.signals.resources.items()
+        name: signal.model_copy(update={field: f"{prefix}_{name}_{field}" for field in (*measured, *signal.queries())})
+        for name, signal in policy.signals.resources.items()
     }
     signals = policy.signals.model_copy(update={"source": "prometheus", "resources": resources})
     return policy.model_copy(update={"signals": signals})
@@ -148,8 +148,10 @@ def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:
     """Return the difference between two snapshots, or None if their objects are equal."""
     old = _collections(before)
     new = _collections(after)
-    changed = {name: {key: one for key, one in new[name].items() if differs(old[name].get(key), one)} for name in new}
-    removed = {name: {key: one for key, one in old[name].items() if key not in new[name]} for name in new}
+    changed = {
+        name: {key: stored for key, stored in new[name].items() if differs(old[name].get(key), stored)} for name in new
+    }
+    removed = {name: {key: stored for key, stored in old[name].items() if key not in new[name]} for name in new}
     if not any(changed.values()) and not any(removed.values()):
         return None
     return ClusterChange(changed=_snapshot(changed, after.cluster.now), removed=_snapshot(removed, after.cluster.now))
@@ -165,7 +167,7 @@ def differs(old: object, new: object) -> bool:
 
 @cache
 def _skipped(kind: type) -> tuple[str, ...]:
-    return tuple(one.name for one in fields(kind) if not one.compare) if is_dataclass(kind) else ()
+    return tuple(field.name for field in fields(kind) if not field.compare) if is_dataclass(kind) else ()
 
 
 def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
@@ -173,7 +175,7 @@ def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
     changed = _collections(change.changed)
     removed = _collections(change.removed)
     after = {
-        name: {**{key: one for key, one in objects.items() if key not in removed[name]}, **changed[name]}
+        name: {**{key: stored for key, stored in objects.items() if key not in removed[name]}, **changed[name]}
         for name, objects in _collections(before).items()
     }
     return _snapshot(after, change.at)
@@ -182,7 +184,7 @@ def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
 def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
     """Return every collection of a snapshot as a mapping by key."""
     cluster = snapshot.cluster
-    return {one.name: getattr(cluster, one.name) for one in fields(cluster) if one.name != "now"} | {
+    return {field.name: getattr(cluster, field.name) for field in fields(cluster) if field.name != "now"} | {
         "pdbs": {str(pdb): pdb for pdb in cluster.pdbs},
         "dra_resources": {name: name for name in cluster.dra_resources},
         "enrolled": {name: name for name in cluster.enrolled},
@@ -216,7 +218,7 @@ def for_recording(snapshot: Snapshot, *, keep_ended: bool = False) -> Snapshot:
         pdbs=tuple(replace(pdb, failure="SyncFailed") if pdb.failure else pdb for pdb in cluster.pdbs),
         unreadable=dict.fromkeys(cluster.unreadable, "unreadable"),
     )
-    records = (_without_text(one) for one in snapshot.records if one.state is not RecordState.OBSERVED)
+    records = (_without_text(record) for record in snapshot.records if record.state is not RecordState.OBSERVED)
     return Snapshot(cluster=cluster, records=tuple(records))
 
 

@@ -29,9 +29,10 @@ def indicator_digests(policy: Policy) -> dict[str, str]:
     if not policy.objectives.enabled or policy.signals.source == "none":
         return {}
     own = sorted(
-        (name, one.family, one.unit_seconds, one.matchers) for name, one in policy.objectives.histograms.items()
+        (name, histogram.family, histogram.unit_seconds, histogram.matchers)
+        for name, histogram in policy.objectives.histograms.items()
     )
-    return {name: digest_of("pod", f"{name} {own}") for one in INDICATORS for name in _names(one).values()}
+    return {name: digest_of("pod", f"{name} {own}") for indicator in INDICATORS for name in _names(indicator).values()}
 
 
 def recorded_rows(goals: Goals, readings: Mapping[str, Reading]) -> Iterator[tuple[str, str, Floats]]:
@@ -53,13 +54,15 @@ class RecordedGoalReader:
 
     def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
         """Return the readings by workload."""
-        wanted = {name for one in goals.values() for name in _names(goal_of(one).indicator).values()}
+        wanted = {
+            name for workload_goal in goals.values() for name in _names(goal_of(workload_goal).indicator).values()
+        }
         tables = {name: self._table(name, times) for name in wanted}
         found = {}
-        for workload, one in goals.items():
-            cells = np.zeros((len(one.pods), len(times), 3))
-            for layer, name in _names(goal_of(one).indicator).items():
-                cells[..., layer] = rows_of(one.pods, *tables[name])
+        for workload, workload_goal in goals.items():
+            cells = np.zeros((len(workload_goal.pods), len(times), 3))
+            for layer, name in _names(goal_of(workload_goal).indicator).items():
+                cells[..., layer] = rows_of(workload_goal.pods, *tables[name])
             found[workload] = Reading(cells, "the recording has no samples of it")
         return found
 

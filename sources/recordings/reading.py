@@ -219,7 +219,8 @@ class _RecordingParser:
 
     def _history(self, moments: Mapping[float, Mapping[str, float]]) -> RecordedSeries:
         times = sorted(moments)
-        row = {name: at for at, name in enumerate(dict.fromkeys(name for one in moments.values() for name in one))}
+        series_names = dict.fromkeys(name for moment in moments.values() for name in moment)
+        row = {name: at for at, name in enumerate(series_names)}
         _check_limits(self._file, samples=len(row) * len(times))
         values = np.full((len(row), len(times)), np.nan)
         for column, time in enumerate(times):

@@ -141,7 +141,9 @@ class MetricsServerSampler:
         if name.startswith("slo/"):
             return {} if self.beside is None else self.beside.sample(name, inventory, times)
         if not is_history(name):
-            self._inventory, self._at = inventory, float(times[-1])
+            newest_time = float(times[-1])
+            self._inventory = inventory
+            self._at = newest_time
         elif times[-1] <= self._at - HISTORY_STEP:
             return {}
         at = self._at
@@ -191,26 +193,28 @@ class ClusterRecorder:
 
     def __post_init__(self) -> None:
         """Collect the distinct queries of all policies."""
-        self._policies = [one.policy for one in self.samplers]
+        self._policies = [sampler.policy for sampler in self.samplers]
         self._queries = {
-            digest: (name, one) for one in self.samplers for name, digest in query_digests(one.policy).items()
+            digest: (name, sampler)
+            for sampler in self.samplers
+            for name, digest in query_digests(sampler.policy).items()
         }
-        self._step = max(1.0, min(one.signals.step for one in self._policies))
+        self._step = max(1.0, min(policy.signals.step for policy in self._policies))
         self._scales = [ScaleReader(self.api, self.clock) for _ in self._policies]
         self._salt = secrets.token_hex()
         self.name_in_file: Callable[[str], str] = name_masker(self._salt) if self.masked else str
         self._series: dict[str, set[str]] = {digest: set() for digest in self._queries}
-        asking = (one.beside if isinstance(one, MetricsServerSampler) else one for one in self.samplers)
+        asking = (sampler.beside if isinstance(sampler, MetricsServerSampler) else sampler for sampler in self.samplers)
         self._latencies = [
-            (one.policy, one.latency_reader(self._step), digests)
-            for one in asking
-            if isinstance(one, PrometheusSampler) and (digests := indicator_digests(one.policy))
+            (sampler.policy, sampler.latency_reader(self._step), digests)
+            for sampler in asking
+            if isinstance(sampler, PrometheusSampler) and (digests := indicator_digests(sampler.policy))
         ]
         self._latency_series: set[tuple[str, str]] = set()
         self._warned: set[str] = set()
         self._workloads: set[str] = set()
         self._columns = 0
-        self._stepped = {digest: one for digest, one in self._queries.items() if not is_history(one[0])}
+        self._stepped = {digest: query for digest, query in self._queries.items() if not is_history(query[0])}
         self.state = Snapshot(cluster=Cluster(now=0.0))
         self.start = self.end = self._read_at = 0.0
 
@@ -233,8 +237,8 @@ class ClusterRecorder:
         self.state = self._snapshot(cluster)
         self.start = self.end = align_to_step(cluster.now, self._step)
         header = self._header(align_to_step(cluster.now - past, self._step))
-        has_past = all(one.signals.source != "metrics-server" for one in self._policies)
-        span = past + max(one.history_span for one in self._policies) if has_past else 0.0
+        has_past = all(policy.signals.source != "metrics-server" for policy in self._policies)
+        span = past + max(policy.history_span for policy in self._policies) if has_past else 0.0
         times = self.end - self._step * np.arange(math.ceil(span / self._step), -1, -1, dtype=np.float64)
         self._columns = len(times)
         for chunk in reversed([*_chunks(times)]):
@@ -338,7 +342,9 @@ class ClusterRecorder:
                 continue
             # orjson writes NaN as null. Single precision halves the file and is finer than any measurement.
             with np.errstate(over="ignore"):
-                known = {one: row.astype(np.float32) for one, row in rows.items() if np.isfinite(row).any()}
+                known = {
+                    series_name: row.astype(np.float32) for series_name, row in rows.items() if np.isfinite(row).any()
+                }
             values[digest] = self._by_name_in_file(name, known)
             self._series[digest].update(known)
         if failed and not values and not self.size:
@@ -359,14 +365,14 @@ class ClusterRecorder:
             for name, pod, row in recorded_rows(goals, readings):
                 values.setdefault(digests[name], {})[self.name_in_file(pod)] = row.astype(np.float32)
                 self._latency_series.add((digests[name], pod))
-            for workload, one in readings.items():
-                if not one.measured and times[-1] >= self.end:
-                    self._warn_once(f"the objective of {workload} is not measured", one.lack)
+            for workload, reading in readings.items():
+                if not reading.measured and times[-1] >= self.end:
+                    self._warn_once(f"the objective of {workload} is not measured", reading.lack)
         return values
 
     def _add_history(self, moments: Floats) -> None:
         """Record the `history` queries, newest moment first. A query that fails is not asked for older moments."""
-        asked = {digest: one for digest, one in self._queries.items() if digest not in self._stepped}
+        asked = {digest: query for digest, query in self._queries.items() if digest not in self._stepped}
         inventory = Inventory(nodes=self.state.cluster.nodes)
         for at in moments[::-1].tolist():
             values: dict[str, dict[str, float]] = {}
@@ -377,7 +383,9 @@ class ClusterRecorder:
                     self._warn_once(f"query {name} failed", str(error))
                     del asked[digest]
                     continue
-                known = {one: float(f"{row[0]:.6g}") for one, row in rows.items() if np.isfinite(row[0])}
+                known = {
+                    series_name: float(f"{row[0]:.6g}") for series_name, row in rows.items() if np.isfinite(row[0])
+                }
                 values[digest] = self._by_name_in_file(name, known)
                 self._series[digest].update(known)
             if values:
@@ -389,7 +397,11 @@ class ClusterRecorder:
         """Rename a query's series. Once masked, a cut name no longer tells its workload, so it is completed first."""
         of_workloads = query.endswith((".workload", ".history"))
         full = full_names(self._workloads, measured=values) if self.masked and of_workloads else {}
-        return {self.name_in_file(name): value for one, value in values.items() if (name := full.get(one, one))}
+        return {
+            self.name_in_file(name): value
+            for series_name, value in values.items()
+            if (name := full.get(series_name, series_name))
+        }
 
     def _write(self, *lines: object) -> None:
         content = b"".join(orjson.dumps(line, option=orjson.OPT_SERIALIZE_NUMPY) + b"\n" for line in lines)

@@ -62,7 +62,7 @@ class CombinedReader:
         load = self._load.history(at, span=span)
         goals = in_force(inventory.goals)
         if self._policy.signals.source == "kubelet":  # they have the pods' pressure themselves
-            goals = {name: one for name, one in goals.items() if goal_of(one).percentile}
+            goals = {name: workload_goal for name, workload_goal in goals.items() if goal_of(workload_goal).percentile}
         if not (goals or self._policy.slos):
             return load
         self._asked = replace(inventory, goals=goals, age=inventory.age + self._clock.monotonic() - began)

@@ -296,7 +296,7 @@ def tabulate(
     else:
         listed = list(series)
         columns = _columns_of(listed)
-        sound = not any(one.fault for one in listed)
+        sound = not any(single_series.fault for single_series in listed)
     objects = (resolved or ResolvedNames()).distinct(columns.labels, resolver) if sound else None
     if objects is not None:  # the usual case: one series for each object, and some of objects that are gone
         values, counts = _cells(objects.rows, columns, times=times)
@@ -308,8 +308,8 @@ def tabulate(
 def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats, *, merge: bool) -> SampleTable:
     """Tabulate series when some have no object, share an object or have no numeric values."""
     rows = _Rows(resolver)
-    for one in series:
-        rows.add(resolver.known(one.labels), one)
+    for single_series in series:
+        rows.add(resolver.known(single_series.labels), single_series)
     row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
     values, counts = _cells(row_of, _columns_of([*chain.from_iterable(rows.of.values())]), times=times)
     if merge:

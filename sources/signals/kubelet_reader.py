@@ -125,19 +125,29 @@ class KubeletReader:
 
     def _with_sensitive(self, history: SignalHistory) -> SignalHistory:
         """Add the CPU pressure of the workloads whose objective it is. A summary does not count throttled time."""
-        goals = {name: one for name, one in in_force(self._inventory().goals).items() if not goal_of(one).percentile}
+        goals = {
+            name: workload_goal
+            for name, workload_goal in in_force(self._inventory().goals).items()
+            if not goal_of(workload_goal).percentile
+        }
         if not goals:
             return history
-        wanted = Inventory(pods={pod for one in goals.values() for pod in one.pods})
-        limited = Inventory(pods={name for one in goals.values() for name, pod in one.pods.items() if pod.limits[CPU]})
+        wanted = Inventory(pods={pod for workload_goal in goals.values() for pod in workload_goal.pods})
+        with_cpu_limit = {
+            name for workload_goal in goals.values() for name, pod in workload_goal.pods.items() if pod.limits[CPU]
+        }
+        limited = Inventory(pods=with_cpu_limit)
         waits = self._traces(CPU_PRESSURE, history.times, wanted).use
         use = self._traces(CPU_USAGE, history.times, limited).use
         cells = np.dstack([waits.values, waits.ages, np.full_like(waits.ages, self._window)])
         readings = {
             name: pressure_reading(
-                one, rows_of(one.pods, waits.row, cells), cores=rows_of(one.pods, use.row, use.values), throttled=np.nan
+                workload_goal,
+                rows_of(workload_goal.pods, waits.row, cells),
+                cores=rows_of(workload_goal.pods, use.row, use.values),
+                throttled=np.nan,
             )
-            for name, one in goals.items()
+            for name, workload_goal in goals.items()
         }
         return with_readings(history, goals, readings)
 
@@ -163,7 +173,7 @@ class KubeletReader:
         """Return live pods' usage of one resource, in cores, bytes or as a share of time."""
         live = self._inventory().pods
         cells = dict[str, tuple[float, float]]()
-        for sample in sorted(self._samples(at), key=lambda one: one.at):  # a name may be reused on another node
+        for sample in sorted(self._samples(at), key=lambda sample: sample.at):  # a name may be reused on another node
             for row, pod in enumerate(sample.pods[: sample.present]):
                 if live is None or pod in live:
                     cells[pod] = _cell(sample, row, _COLUMNS[resource], at)
@@ -302,7 +312,9 @@ class KubeletReader:
     def _pressures(self) -> list[int]:
         """The columns of the pressures that the policy asks for."""
         resources = self._signals.resources
-        return [IO_PRESSURE] * (IO in resources) + [CPU_PRESSURE for one in resources.values() if one.pressure]
+        io_columns = [IO_PRESSURE] if IO in resources else []
+        cpu_columns = [CPU_PRESSURE for signal in resources.values() if signal.pressure]
+        return io_columns + cpu_columns
 
     def _record_use(self, at: float) -> None:
         """Add the workloads' usage per replica to their history, once for each of its moments."""
@@ -326,7 +338,7 @@ class KubeletReader:
             return with_cause(why, RemarkCause.KUBELETS_UNREADABLE)
         needed = self._pressures
         newest = ((name, log.before(at)) for name, log in self._logs.items() if name not in self._by_use)
-        lacking = sorted(name for name, one in newest if one is not None and np.isnan(one.node[needed]).any())
+        lacking = sorted(name for name, sample in newest if sample is not None and np.isnan(sample.node[needed]).any())
         if len(lacking) <= tolerated:
             return None
         fix = "" if self._signals.estimate_pressure else "; to go by use there, set signals.estimatePressure: true"
@@ -347,10 +359,12 @@ class KubeletReader:
         """Return the workloads with their total usage, their number of pods, and the age of their oldest sample."""
         samples = self._samples(at)
         row = dict[str, int]()
-        rows = np.array([row.setdefault(_workload(pod), len(row)) for one in samples for pod in one.pods], np.intp)
-        used = np.concatenate([np.empty(0), *(one.values[:, _COLUMNS[resource]] for one in samples)])
+        rows = np.array(
+            [row.setdefault(_workload(pod), len(row)) for sample in samples for pod in sample.pods], np.intp
+        )
+        used = np.concatenate([np.empty(0), *(sample.values[:, _COLUMNS[resource]] for sample in samples)])
         ages = np.zeros(len(row))
-        np.maximum.at(ages, rows, np.concatenate([np.empty(0), *(at - one.at + one.lags for one in samples)]))
+        np.maximum.at(ages, rows, np.concatenate([np.empty(0), *(at - sample.at + sample.lags for sample in samples)]))
         replicas = np.bincount(rows, minlength=len(row)).astype(np.float64)
         return tuple(row), np.bincount(rows, used, len(row)).astype(np.float64), replicas, ages
 

@@ -63,7 +63,7 @@ class MetricsServerReader:
         resources = {name: ResourceReadings(node=self._nodes(name, times)) for name in self._policy.signals.resources}
         failures = self.failures()
         with self._lock:
-            fresh = any(at - one.newest <= self._policy.signals.stale_after for one in self._past.values())
+            fresh = any(at - log.newest <= self._policy.signals.stale_after for log in self._past.values())
         if fresh and not self._is_answered:  # a failed poll is no trouble while the last samples are fresh
             failures.pop(_NODES, None)
         lost = "" if fresh else failures.get(_NODES, "")
@@ -116,7 +116,7 @@ class MetricsServerReader:
                 self._measured_since = min(self._measured_since, use.at)
             nodes = self._inventory().nodes
             # As in Prometheus, a series that has ended is stale first and missing later.
-            self._past = {name: one for name, one in self._past.items() if name in nodes and one.newest >= keep_from}
+            self._past = {name: log for name, log in self._past.items() if name in nodes and log.newest >= keep_from}
 
     def _nodes(self, resource: str, times: Floats) -> Grid:
         nodes = self._inventory().nodes

@@ -233,9 +233,9 @@ class KeptUsageReader:
     def _watch_busy_nodes(self, resources: Mapping[str, ResourceReadings], at: float) -> None:
         """Sample the pods of nodes that may soon give one. Once a pod has left, its use can no longer be asked for."""
         busy = {
-            one.node.objects[row]
-            for name, one in resources.items()
-            for row in np.flatnonzero(one.node.values[:, -1] >= _WATCH_FROM * self._signals.resources[name].full)
+            readings.node.objects[row]
+            for name, readings in resources.items()
+            for row in np.flatnonzero(readings.node.values[:, -1] >= _WATCH_FROM * self._signals.resources[name].full)
         }
         if busy:
             names = [str(pod) for pod in self._past.bound.values() if pod.node in busy]

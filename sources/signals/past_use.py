@@ -156,7 +156,7 @@ class PrometheusUse:
 
     def _measured_by(self, query: str) -> set[str]:
         series = self._source.instant(self._selected(query), self._cluster.now)
-        return self._cluster.nodes.keys() & {self._resolver.known(one.labels) for one in series}
+        return self._cluster.nodes.keys() & {self._resolver.known(single_series.labels) for single_series in series}
 
     def _selected(self, query: str) -> str:
         return with_matcher(query, self.selector) if self.selector else query
@@ -214,7 +214,11 @@ class PrometheusUse:
         """Return the nodes' shares, and add the labels of CPU series that name none of them to `strangers`."""
         column = {name: at for at, name in enumerate(nodes)}
         shares = np.full((len(times), len(nodes)), np.nan)
-        answers = ((query, one) for query in self._queries[resource] for one in self._sample(query.text, times))
+        answers = (
+            (query, single_series)
+            for query in self._queries[resource]
+            for single_series in self._sample(query.text, times)
+        )
         for query, (labels, values) in answers:
             if (node := self._resolver.known(labels)) in column:
                 full = 1.0 if query.is_share else capacity(self._cluster.nodes[str(node)], resource)
@@ -247,12 +251,13 @@ class PrometheusUse:
             if not too_much or len(times) <= _FEWEST_STEPS:
                 raise
             half = len(times) // 2
-            early, late = self._sample(query, times[:half]), self._sample(query, times[half:])
+            early = self._sample(query, times[:half])
+            late = self._sample(query, times[half:])
             gap = np.full(len(times), np.nan)
             return [(labels, np.r_[values, gap[half:]]) for labels, values in early] + [
                 (labels, np.r_[gap[:half], values]) for labels, values in late
             ]
-        return [(one.labels, _on_grid(one, times, step)) for one in series]
+        return [(single_series.labels, _on_grid(single_series, times, step)) for single_series in series]
 
 
 def _on_grid(series: Series, times: Floats, step: float) -> Floats:
@@ -347,9 +352,9 @@ class PresentUse:
 def _sum_usage(parts: Mapping[str, Sequence[Mapping[str, Any]]]) -> dict[str, dict[str, float]]:
     return {
         resource: {
-            name: float(sum(parse_quantity(one["usage"][resource]) for one in listed))
+            name: float(sum(parse_quantity(container["usage"][resource]) for container in listed))
             for name, listed in parts.items()
-            if listed and all(resource in one["usage"] for one in listed)
+            if listed and all(resource in container["usage"] for container in listed)
         }
         for resource in RESOURCES
     }

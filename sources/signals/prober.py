@@ -59,7 +59,7 @@ class Prober:
     def findings(self) -> list[str] | None:
         """Return the findings for the active policy, or None if it has not been checked yet."""
         policy = self._policy()
-        (probed, findings) = self._last
+        probed, findings = self._last
         if self._run_probes is None or not _has_queries(policy):
             return []
         return findings if probed is policy else None

@@ -188,17 +188,17 @@ class Report:
         """The findings that make a signal unusable or wrong."""
         if self.lost:
             return [self.lost]
-        return [*self.troubles, *_grouped((one.name, one.trouble) for one in self.probes if one.trouble)]
+        return [*self.troubles, *_grouped((result.name, result.trouble) for result in self.probes if result.trouble)]
 
     @property
     def warnings(self) -> list[str]:
         """The findings about gaps in signals that are still usable."""
-        return _grouped((one.name, warning) for one in self.probes for warning in one.warnings)
+        return _grouped((result.name, warning) for result in self.probes for warning in result.warnings)
 
     @property
     def notes(self) -> list[str]:
         """The signals that this cluster cannot give, and that Bayplan does without."""
-        return _grouped((one.name, one.note) for one in self.probes if one.note)
+        return _grouped((result.name, result.note) for result in self.probes if result.note)
 
 
 def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
@@ -206,15 +206,15 @@ def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
     names: dict[str, list[str]] = {}
     for name, message in findings:
         names.setdefault(message, []).append(name)
-    return [prefixed(", ".join(each), message) for message, each in names.items()]
+    return [prefixed(", ".join(query_names), message) for message, query_names in names.items()]
 
 
 def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> tuple[Probe, ...]:
     """Run every query once and log those that return nothing usable."""
     found = probe_prometheus(policy, source, Targets(at=at, inventory=inventory)).probes
-    for one in found:
-        if one.trouble is not None:
-            _LOG.warning("query %s: %s (%s)", one.name, one.trouble, one.query)
+    for result in found:
+        if result.trouble is not None:
+            _LOG.warning("query %s: %s (%s)", result.name, result.trouble, result.query)
     return found
 
 
@@ -309,10 +309,12 @@ class _Probing:
         """Return the probes, and the targets that they were compared with."""
         asked = [self._ask(name, query) for name, query in self._queries.items()]
         tables = {name: self._tables.get(f"{name}.node") for name in self._policy.signals.resources}
-        resources = {name: ResourceReadings(node=grid_of(one, None)) for name, one in tables.items() if one is not None}
+        resources = {
+            name: ResourceReadings(node=grid_of(table, None)) for name, table in tables.items() if table is not None
+        }
         history = SignalHistory(times=np.array([self._targets.at]), step=self._policy.signals.step, resources=resources)
         self._targets = self._targets.given(history, self._policy)
-        return tuple(self._judge(one) if one.name in self._tables else one for one in asked), self._targets
+        return tuple(self._judge(result) if result.name in self._tables else result for result in asked), self._targets
 
     def _expected(self, name: str) -> Collection[str] | None:
         key = name.removesuffix(".age") if _of_slo(name) else self._namings.of(name).what
@@ -372,7 +374,7 @@ class _Probing:
         return narrowed(query) or ask(query)  # without any match, the whole answer shows which labels are wrong
 
     def _empty(self, query: str) -> str:
-        absent = [one for one in self._sampling.absent(query) if one != query]
+        absent = [selector for selector in self._sampling.absent(query) if selector != query]
         return "gave 0 series" + (f": nothing matches {first_and_count(absent)}" if absent else "")
 
     def _judge(self, found: Probe) -> Probe:
@@ -405,7 +407,7 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
     if not gaps or found.trouble or _of_slo(found.name) or queries.is_optional(found.name):
         return replace(found, warnings=gaps)
     least = policy.signals.min_coverage
-    cause = next((_CAUSES[one] for one in _CAUSES if one in by_state), None)
+    cause = next((_CAUSES[state] for state in _CAUSES if state in by_state), None)
     if found.kind == "node" and fresh / len(expected) < least:
         gaps = (*gaps, f"signals.minCoverage requires {least:.0%} fresh")
     elif fresh:

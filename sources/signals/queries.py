@@ -77,7 +77,9 @@ def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | N
 def newest_queries(policy: Policy, resource: str) -> dict[str, str]:
     """Return a resource's queries for nodes with `irate` for each counter's rate; nothing if they have no such rate."""
     given = resource_queries(policy, ("node", "available", "pressure"), resource=resource)
-    newest = {name: _RATE.sub(lambda one: "irate" if one["rate"] else one[0], text) for name, text in given.items()}
+    newest = {
+        name: _RATE.sub(lambda match: "irate" if match["rate"] else match[0], text) for name, text in given.items()
+    }
     return {} if newest == given else newest
 
 
@@ -185,7 +187,7 @@ def without_any_value(query: str, label: str) -> str:
     matcher = re.compile(rf'{STRING_LITERAL}|(?<=[{{,])(?P<any>{re.escape(label)}!=""(?:,|(?=}})))')
 
     def shortened(token: re.Match[str]) -> str:
-        return matcher.sub(lambda one: "" if one["any"] else one[0], token[0]) if token["selector"] else token[0]
+        return matcher.sub(lambda match: "" if match["any"] else match[0], token[0]) if token["selector"] else token[0]
 
     return _TOKENS.sub(shortened, query)
 
@@ -194,7 +196,7 @@ def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> 
     """Build a query for the combinations of `labels` seen on a query's raw series in the last `window` seconds."""
     by = _label_list(labels)
     seconds = max(1, round(window))
-    return " or ".join(f"count by ({by}) (count_over_time({one}[{seconds}s]))" for one in selectors(query))
+    return " or ".join(f"count by ({by}) (count_over_time({selector}[{seconds}s]))" for selector in selectors(query))
 
 
 def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterable[str]) -> str:
@@ -204,8 +206,8 @@ def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterab
     """
     same = _label_list(objects)
     every = _label_list((*objects, *by))
-    each = f"count by ({every}) ({selector})"
-    return f"{each} and on ({same}) (count by ({same}) ({each}) > 1)"
+    counted = f"count by ({every}) ({selector})"
+    return f"{counted} and on ({same}) (count by ({same}) ({counted}) > 1)"
 
 
 def _label_list(labels: Iterable[str]) -> str:
@@ -220,10 +222,12 @@ def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> 
     seen: dict[tuple[str, str], set[str]] = {}
     for series in found:
         name = resolver.known(series.labels)
-        for label in CLUSTER_LABELS if name else ():
+        if not name:
+            continue
+        for label in CLUSTER_LABELS:
             if series.labels.get(label):
                 seen.setdefault((str(name), label), set()).add(series.labels[label])
-    for (name, label), values in sorted(seen.items(), key=lambda one: CLUSTER_LABELS.index(one[0][1])):
+    for (name, label), values in sorted(seen.items(), key=lambda finding: CLUSTER_LABELS.index(finding[0][1])):
         if len(values) > 1:
             first, second, *_ = sorted(values)
             return (

@@ -121,7 +121,7 @@ class SlackPoller:
             self._end_child()
             self._troubles.tell("slack folding", f"the worker failed and will be restarted: {error}")
             return
-        objectives = {name: SloCompliance(*each) for name, each in answer["objectives"].items()}
+        objectives = {name: SloCompliance(*figures) for name, figures in answer["objectives"].items()}
         self._newest = NodeSlacks(
             any=answer["any"], verified=answer["verified"], objectives=objectives, workloads=answer.get("workloads", ())
         )
@@ -186,7 +186,9 @@ class _SlackProcess:
             self._settings, placement_messages(self._sent, places), [{"fold": at, "windows": self._windows()}]
         )
         result = self._worker.request(messages, timeout=self._timeout * (START_UP_FACTOR if self._settings else 1))
-        self._settings, self._sent = [], dict(places)
+        sent = dict(places)
+        self._settings = []
+        self._sent = sent
         return result
 
     def end(self) -> None:

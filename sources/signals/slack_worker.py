@@ -149,7 +149,7 @@ class SlackColumns:
         for pod, workload in self._workload.items():
             members.setdefault(workload, []).append((averages.item(self._row[pod]), pod))
         for workload, pods in members.items():
-            known = sorted(one for one in pods if math.isfinite(one[0]))
+            known = sorted(pod_average for pod_average in pods if math.isfinite(pod_average[0]))
             yield WorkloadSlack(
                 name=workload,
                 slo=slo.name,
@@ -274,9 +274,13 @@ def _lowest_workloads(workloads: list[WorkloadSlack]) -> list[WorkloadSlack]:
 
     Each workload's list of pods is truncated to an equal share of `_MAX_PODS`.
     """
-    workloads.sort(key=lambda one: (math.inf if one["slack"] is None else one["slack"], one["name"]))
+    workloads.sort(
+        key=lambda workload: (math.inf if workload["slack"] is None else workload["slack"], workload["name"])
+    )
     lowest = workloads[:_MAX_WORKLOADS]
-    return [{**one, "pods": dict(islice(one["pods"].items(), _MAX_PODS // len(lowest)))} for one in lowest]
+    return [
+        {**workload, "pods": dict(islice(workload["pods"].items(), _MAX_PODS // len(lowest)))} for workload in lowest
+    ]
 
 
 def _lower(totals: dict[str, float], least: Mapping[str, float]) -> None:

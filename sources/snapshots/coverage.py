@@ -99,7 +99,7 @@ def describe_lost(files: Sequence[str]) -> str:
 
 
 def _broken_off(saved: _Saved) -> str | None:
-    if any(one["isPage"] for one in saved.objects.get(POD_LISTS, ())[-1:]):
+    if any(pod_list["isPage"] for pod_list in saved.objects.get(POD_LISTS, ())[-1:]):
         return "their list breaks off after a page"
     if any(map(_NO_MORE_PODS.search, saved.texts(ERRORS, "message"))):
         return "kubectl reported an error in place of others"
@@ -107,16 +107,16 @@ def _broken_off(saved: _Saved) -> str | None:
 
 
 def _cut_in_log(saved: _Saved) -> str | None:
-    lines = [one["cutLogLine"] for one in saved.objects.get(POD_LISTS, ()) if "cutLogLine" in one]
+    lines = [pod_list["cutLogLine"] for pod_list in saved.objects.get(POD_LISTS, ()) if "cutLogLine" in pod_list]
     return f"end in the log that begins on line {lines[0]}, which other namespaces may have followed" if lines else None
 
 
 def _too_few_lists(saved: _Saved) -> str | None:
     """Count the lists of pods. Dumps and bundles have one for each namespace that they cover, even for an empty one."""
-    lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
-    empty = sum(not one for one in lists)
+    lists = [pod_list["namespaces"] for pod_list in saved.objects.get(POD_LISTS, ())]
+    empty = sum(not namespaces for namespaces in lists)
     covered = len(saved.with_pods) + empty
-    if covered == 1 or empty == len(lists) or any(len(one) > 1 for one in lists):
+    if covered == 1 or empty == len(lists) or any(len(namespaces) > 1 for namespaces in lists):
         return None
     if saved.listed:
         total = len(saved.listed)
@@ -167,7 +167,7 @@ def _counting_controllers(saved: _Saved) -> Iterator[tuple[str, Raw, int, bool]]
     for kind in (replicated, STATEFUL_SET, DAEMON_SET):
         fields = ("currentNumberScheduled", "numberReady") if kind.per_node else ("replicas", "readyReplicas")
         for raw in saved.objects.get(f"{kind.name}.apps", ()):
-            counted, ready = (field_at(raw, "status", one) for one in fields)
+            counted, ready = (field_at(raw, "status", field) for field in fields)
             if isinstance(counted, int) and counted > 0 and not raw["metadata"].get("deletionTimestamp"):
                 yield kind.name, raw, counted, bool(ready)
 
@@ -179,7 +179,7 @@ def _metrics_without_pods(saved: _Saved) -> str | None:
         if (name := text_at(raw, "metadata", "name"))
     }
     missing = measured - set(map(str, saved.cluster.pods.values()))
-    elsewhere = [one for one in missing if one.partition("/")[0] not in saved.with_pods]
+    elsewhere = [key for key in missing if key.partition("/")[0] not in saved.with_pods]
     if len(missing) > max(1, _METRICS_CHURN * len(measured)) or len(elsewhere) > max(1, _CHURN * len(measured)):
         return f"lack {len(missing):,} that the saved metrics name, such as {min(elsewhere or missing)}"
     return None
@@ -198,7 +198,7 @@ def _one_namespace(saved: _Saved) -> str | None:
         return None
     if saved.is_written_by_hand() and not saved.listed and _SYSTEM not in saved.with_pods:
         return None
-    lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
+    lists = [pod_list["namespaces"] for pod_list in saved.objects.get(POD_LISTS, ())]
     return None if lists.count([]) > 1 else "seem to have been saved without -A"
 
 
@@ -249,7 +249,8 @@ def _has_all_counts(saved: _Saved) -> bool:
         for kind, raw, _, _ in _counting_controllers(saved)
     }
     owners = {(pod.owner.kind, pod.namespace) for pod in saved.cluster.pods.values() if pod.owner}
-    return all(one in counted for one in owners if one[0] in {REPLICA_SET.name, STATEFUL_SET.name, DAEMON_SET.name})
+    counted_kinds = {REPLICA_SET.name, STATEFUL_SET.name, DAEMON_SET.name}
+    return all(owner in counted for owner in owners if owner[0] in counted_kinds)
 
 
 _SIGNS: Final = (

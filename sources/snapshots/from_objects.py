@@ -90,7 +90,7 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
         kind: f"{why}, so pods with claims stay" for kind, why in unreadable.items()
     }
     absent = [kind for kind in _FOR_DEVICES if kind not in stores]
-    if absent and any(one.template for pod in stores.get(cluster.PODS, {}).values() for one in pod.device_claims):
+    if absent and any(claim.template for pod in stores.get(cluster.PODS, {}).values() for claim in pod.device_claims):
         lacks[",".join(absent)] = f"{_ABSENT}, so DRA devices are not counted"
     if ageless:
         lacks["timestamps"] = "stripped from nodes or pods, which are taken to be a day old"
@@ -109,7 +109,7 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
 def _tolerances(objects: ObjectsByKind) -> Tolerances:
     reports = objects.get("DeschedulerReport.bayplan.dev", ())
     found = (decode_tolerances(raw) for raw in reports if text_at(raw, "metadata", "annotations", TOLERANCES))
-    return max(found, key=lambda one: one.at, default=NO_TOLERANCES)
+    return max(found, key=lambda tolerances: tolerances.at, default=NO_TOLERANCES)
 
 
 def _decode(objects: ObjectsByKind) -> dict[str, dict[str, Any]]:
@@ -146,7 +146,9 @@ def _malformed(faults: list[tuple[str, Raw, BaseException | None]]) -> Malformed
         f"{kind} {name_of(raw)}: {why_nameless(raw) if fault is None else locate_fault(raw, kind, fault)}"
         for kind, raw, fault in first
     ]
-    return MalformedObjectsError(problems + [f"and {rest:,} more objects"] * bool(rest), [raw for _, raw, _ in first])
+    if rest:
+        problems.append(f"and {rest:,} more objects")
+    return MalformedObjectsError(problems, [raw for _, raw, _ in first])
 
 
 def _missing_storage(stores: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
@@ -188,27 +190,28 @@ def _missing_nodes(stores: Mapping[str, Mapping[str, Any]]) -> tuple[str, ...]:
 def _taken_at(objects: ObjectsByKind, saved_at: float) -> float:
     """Estimate when objects were listed. Copying a file changes its time, but the nodes' heartbeats stay."""
     conditions = [
-        one
+        condition
         for kind in ("Node", "Pod")
         for raw in objects.get(kind, ())
-        for one in mappings_at(raw, "status", "conditions")
+        for condition in mappings_at(raw, "status", "conditions")
     ]
-    heartbeat = _newest(one.get("lastHeartbeatTime") for one in conditions) or _newest(_last_crashes(objects))
+    heartbeats = (condition.get("lastHeartbeatTime") for condition in conditions)
+    heartbeat = _newest(heartbeats) or _newest(_last_crashes(objects))
     created = _newest(field_at(raw, "metadata", "creationTimestamp") for raw in objects.get("Pod", ()))
-    changed = max(created, _newest(one.get("lastTransitionTime") for one in conditions))
+    changed = max(created, _newest(condition.get("lastTransitionTime") for condition in conditions))
     return max(changed, heartbeat, min(saved_at, max(changed, heartbeat) + _HEARTBEAT) if heartbeat else saved_at)
 
 
 def _last_crashes(objects: ObjectsByKind) -> Iterator[object]:
     """Yield when containers in a crash loop last ended. They do so every few minutes, so that serves as a heartbeat."""
     for raw in objects.get("Pod", ()):
-        for one in mappings_at(raw, "status", "containerStatuses"):
-            if text_at(one, "state", "waiting", "reason") == "CrashLoopBackOff":
-                yield field_at(one, "lastState", "terminated", "finishedAt")
+        for container_status in mappings_at(raw, "status", "containerStatuses"):
+            if text_at(container_status, "state", "waiting", "reason") == "CrashLoopBackOff":
+                yield field_at(container_status, "lastState", "terminated", "finishedAt")
 
 
 def _newest(times: Iterable[object]) -> float:
-    return max([0.0, *map(seconds_of, {one for one in times if isinstance(one, str)})])
+    return max([0.0, *map(seconds_of, {timestamp for timestamp in times if isinstance(timestamp, str)})])
 
 
 def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
@@ -225,7 +228,8 @@ def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     made: ObjectsByKind = {
         "Node": [_node(name, nodes[name]) for name in sorted(nodes)],
         "Namespace": [
-            {"metadata": {"labels": {"kubernetes.io/metadata.name": one}, "name": one}} for one in namespaces
+            {"metadata": {"labels": {"kubernetes.io/metadata.name": namespace}, "name": namespace}}
+            for namespace in namespaces
         ],
     }
     for (kind, namespace, name, uid), owned in _by_controller(pods).items():
@@ -234,7 +238,7 @@ def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     sets = [*objects.get(replica_sets, ()), *_unlisted(replica_sets, made.get(replica_sets, []), objects)]
     for (kind, namespace, name, uid), owned in _by_controller(sets).items():
         if traits_named(kind).through is REPLICA_SET:
-            sizes = [int((one.get("status") or {}).get("replicas") or 0) for one in owned]
+            sizes = [int((controller.get("status") or {}).get("replicas") or 0) for controller in owned]
             made.setdefault(CONTROLLERS[kind], []).append(_scaled(namespace, name, uid, sum(sizes), max(sizes)))
     return {kind: kept for kind, listed in made.items() if (kept := _unlisted(kind, listed, objects))}
 
@@ -248,7 +252,7 @@ def _unlisted(kind: str, guessed: list[Raw], objects: ObjectsByKind) -> list[Raw
 
 def _node(name: str, hosts: set[str]) -> Raw:
     metadata = {"name": name, "creationTimestamp": _LONG_AGO, "labels": {"kubernetes.io/hostname": name}}
-    addresses = [{"type": "InternalIP", "address": one} for one in sorted(hosts)]
+    addresses = [{"type": "InternalIP", "address": host} for host in sorted(hosts)]
     return {
         "metadata": metadata,
         "status": {"addresses": addresses, "conditions": [{"type": "Ready", "status": "True"}]},

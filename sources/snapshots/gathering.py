@@ -46,7 +46,7 @@ class Gathered:
 
     def describe_passed_over(self) -> str:
         """Count the files that were passed over, and name the first."""
-        names = sorted(_short(PurePath(one)) for one in self.passed_over)
+        names = sorted(_short(PurePath(path)) for path in self.passed_over)
         listed = f"{', such as' if names[_MOST_NAMED:] else ':'} {', '.join(names[:_MOST_NAMED])}"
         return f"{format_count(len(names), 'file')} without objects of the cluster{listed}"
 
@@ -80,7 +80,7 @@ def gather(paths: Sequence[Path], read: Callable[[Path], bytes | Archive]) -> Ga
                 _add_file(found, read(path), path)
     if found.unread:
         named = members.named_for_namespaces(found.unread, found.file_of.values(), found.objects)
-        found.lost = sorted({*found.lost, *(found.unread[one] for one in named)})
+        found.lost = sorted({*found.lost, *(found.unread[named_path] for named_path in named)})
     return found
 
 

@@ -62,7 +62,7 @@ def text_at(raw: object, *path: str) -> str:
 def mappings_at(raw: object, *path: str) -> list[Raw]:
     """Return the mappings in a field that should be a list of them."""
     value = field_at(raw, *path)
-    return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
+    return [member for member in value if isinstance(member, dict)] if isinstance(value, list) else []
 
 
 def kind_by_path(path: PurePath) -> str:
@@ -88,11 +88,11 @@ def objects_in(printed: Printed, *, default_kind: str = "") -> ObjectsByKind:
     """Do what `parse_objects` does. Objects that do not name their kind are of `default_kind`."""
     found: ObjectsByKind = defaultdict(list)
     for document in printed.documents():
-        if isinstance(document, list) and not any(field_at(one, "items") is not None for one in document):
+        if isinstance(document, list) and not any(field_at(element, "items") is not None for element in document):
             _add_items(document, found, kind=default_kind)
         else:
-            for one in document if isinstance(document, list) else [document]:
-                _add_document(one, found, default_kind=default_kind)
+            for member in document if isinstance(document, list) else [document]:
+                _add_document(member, found, default_kind=default_kind)
     if LISTINGS not in found and len(found.get("Node", ())) + len(found.get("Pod", ())) > 1:
         found[LISTINGS].append({"nodes": found.get("Node", []), "pods": found.get("Pod", []), "isPage": False})
     if printed.cut_log_line is not None:
@@ -128,7 +128,7 @@ def _add_items(items: list[object], found: ObjectsByKind, *, kind: str, is_page:
     if kind and not items:
         found.setdefault(kind, [])
     if (pods := found.get("Pod", [])[before:]) or (kind == "Pod" and not items):
-        namespaces = sorted({text_at(one, "metadata", "namespace") for one in pods})
+        namespaces = sorted({text_at(pod, "metadata", "namespace") for pod in pods})
         found[POD_LISTS].append({"namespaces": namespaces, "isPage": is_page})
     if (nodes := found.get("Node", [])[nodes_before:]) or pods:
         found[LISTINGS].append({"nodes": nodes, "pods": pods, "isPage": is_page})

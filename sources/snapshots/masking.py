@@ -193,7 +193,7 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     snapshot = replace(snapshot, cluster=replace(snapshot.cluster, pods=pods, templates=templates))
     plain = ADAPTER.dump_python(document(snapshot), mode="json")
     owned = ((pod.owner.name, workload_of(pod).partition("/")[2]) for pod in pods.values() if pod.owner)
-    served = any(one.for_services for one in snapshot.records)
+    served = any(record.for_services for record in snapshot.records)
     workloads = {workload_of(pod) for pod in pods.values() if served}
     masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload}, workloads)
     masked = {key: masker.value(value, member=key) for key, value in plain.items() if key != "kind"}
@@ -202,14 +202,16 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
 
 def _state_sign(pod: Pod) -> str | None:
     """Return a sign that also stands for the pod's volumes, whose masked names no longer suggest data."""
-    kept = (one for one in pod.node_volumes if not _scratch_space().cover(one, owner_kind=DEPLOYMENT.name))
+    kept = (volume for volume in pod.node_volumes if not _scratch_space().cover(volume, owner_kind=DEPLOYMENT.name))
     return SOME_STATE if pod.state_sign in {"", NO_PORT} and any(map(may_hold_data, kept)) else pod.state_sign
 
 
 def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
     if not ignored:
         return parts
-    containers = tuple(replace(one, requests=one.requests.without(ignored)) for one in parts.containers)
+    containers = tuple(
+        replace(container, requests=container.requests.without(ignored)) for container in parts.containers
+    )
     return replace(parts, containers=containers, overhead=parts.overhead.without(ignored))
 
 
@@ -242,12 +244,12 @@ def _scratch_space() -> EmptyDirs:
 
 @cache
 def _scratch_names() -> frozenset[str]:
-    return frozenset(name for one in _scratch_space().matching for name in one.names)
+    return frozenset(name for match in _scratch_space().matching for name in match.names)
 
 
 @cache
 def _scratch_segments() -> frozenset[str]:
-    return frozenset(part for one in _scratch_space().matching for path in one.paths for part in path.split("/"))
+    return frozenset(part for match in _scratch_space().matching for path in match.paths for part in path.split("/"))
 
 
 class _Mask:
@@ -264,7 +266,7 @@ class _Mask:
         if isinstance(value, str):
             return self._text_of(value, member)
         if isinstance(value, list):
-            return [self.value(one, member=member) for one in value]
+            return [self.value(element, member=member) for element in value]
         if isinstance(value, dict):
             return self._object(value, member)
         return value
@@ -311,8 +313,8 @@ class _Mask:
     def _members(self, value: Mapping[str, Any], member: str) -> dict[str, Any]:
         named = member in _BELOW  # such an object has names for keys
         return {
-            self.text(key) if named else key: self.value(one, member=_BELOW.get(member, key))
-            for key, one in value.items()
+            self.text(key) if named else key: self.value(inner, member=_BELOW.get(member, key))
+            for key, inner in value.items()
         }
 
     def _text_of(self, value: str, member: str) -> str:

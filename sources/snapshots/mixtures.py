@@ -34,7 +34,7 @@ class _Mixture:
 
 def find_mixture(objects: ObjectsByKind) -> _Mixture | None:
     """Return the first sign of a mixture, or None. The objects may have any shape."""
-    listings = [one for one in objects.get(LISTINGS, ()) if not one["isPage"]]
+    listings = [listing for listing in objects.get(LISTINGS, ()) if not listing["isPage"]]
     return _two_uids(objects) or _heartbeats_apart(listings) or _other_nodes(listings) or _other_pods(listings)
 
 
@@ -42,7 +42,7 @@ def describe_time_gap(objects: ObjectsByKind) -> str | None:
     """Say so if pods were saved long after the nodes. Nothing is then counted twice, but the nodes may have changed."""
     if (beat := _heartbeat(objects.get("Node", ()))) <= 0:
         return None
-    pods = (raw for one in objects.get(LISTINGS, ()) if not one["nodes"] for raw in one["pods"])
+    pods = (raw for listing in objects.get(LISTINGS, ()) if not listing["nodes"] for raw in listing["pods"])
     if (later := _newest(text_at(raw, "metadata", "creationTimestamp") for raw in pods) - beat) > _LONGEST_SAVE:
         return f"the pods seem to have been saved {format_duration(later)} after the nodes"
     return None
@@ -83,7 +83,9 @@ def _two_uids(objects: ObjectsByKind) -> _Mixture | None:
 
 
 def _heartbeats_apart(listings: list[Raw]) -> _Mixture | None:
-    dated = sorted(((at, one) for one in listings if (at := _heartbeat(one["nodes"])) > 0), key=itemgetter(0))
+    dated = sorted(
+        ((at, listing) for listing in listings if (at := _heartbeat(listing["nodes"])) > 0), key=itemgetter(0)
+    )
     if not dated or (apart := dated[-1][0] - dated[0][0]) <= _LONGEST_SAVE:
         return None
     found = f"two dates: the nodes' heartbeats are {format_duration(apart)} later in the second"
@@ -91,9 +93,11 @@ def _heartbeats_apart(listings: list[Raw]) -> _Mixture | None:
 
 
 def _heartbeat(nodes: Iterable[Raw]) -> float:
-    conditions = (one for raw in nodes for one in mappings_at(raw, "status", "conditions"))
-    ready = (one for one in conditions if (one.get("type"), one.get("status")) == ("Ready", "True"))
-    return _newest(text_at(one, "lastHeartbeatTime") for one in ready)
+    conditions = (condition for raw in nodes for condition in mappings_at(raw, "status", "conditions"))
+    ready = (
+        condition for condition in conditions if (condition.get("type"), condition.get("status")) == ("Ready", "True")
+    )
+    return _newest(text_at(condition, "lastHeartbeatTime") for condition in ready)
 
 
 def _newest(times: Iterable[str]) -> float:
@@ -102,7 +106,11 @@ def _newest(times: Iterable[str]) -> float:
 
 def _other_nodes(listings: list[Raw]) -> _Mixture | None:
     """Compare the listings that have both nodes and pods, since each is a cluster by itself."""
-    by_names = {frozenset(map(name_of, one["nodes"])): one for one in listings if one["nodes"] and one["pods"]}
+    by_names = {
+        frozenset(map(name_of, listing["nodes"])): listing
+        for listing in listings
+        if listing["nodes"] and listing["pods"]
+    }
     if len(by_names) <= 1:
         return None
     first, second, *_ = by_names
@@ -112,7 +120,7 @@ def _other_nodes(listings: list[Raw]) -> _Mixture | None:
 
 def _other_pods(listings: list[Raw]) -> _Mixture | None:
     """Count by how many pods workloads would grow if the listings were joined. Those of one node add up rightly."""
-    wide = [one for one in listings if one["pods"] and (one["nodes"] or _spans_nodes(one["pods"]))]
+    wide = [listing for listing in listings if listing["pods"] and (listing["nodes"] or _spans_nodes(listing["pods"]))]
     if len(wide) <= 1:
         return None
     pods: dict[str, dict[int, set[str]]] = defaultdict(lambda: defaultdict(set))  # by workload and listing

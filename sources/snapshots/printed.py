@@ -78,7 +78,7 @@ def separate(content: bytes) -> Printed:
         # Names are ASCII. Other text, which PowerShell may have saved in a code page, decides nothing.
         content = b"".join(_as_utf8(content)).replace(b"\n" + _BOM, b"\n")
     messages = _MESSAGE.findall(content)
-    errors = tuple(one.decode().strip() for one in messages if _ERROR.match(one))
+    errors = tuple(message.decode().strip() for message in messages if _ERROR.match(message))
     if messages:
         content = _MESSAGE.sub(b"\n", content)
         if content.isspace() and not errors and not messages[-1].startswith((b"No resources found", b"#")):
@@ -137,11 +137,15 @@ def _find_logs(content: bytes) -> Iterator[tuple[int, int | None]]:
 def _yaml_documents(content: bytes) -> list[object]:
     quoted = _BARE_STARS.sub(rb"redacted", content) if b" **" in content else content
     documents = parse_foreign_yaml(quoted, appended=True)  # `>>` puts no `---` between two lists
-    for one in documents:
+    for document in documents:
         # Most beginnings of a YAML file are valid YAML, but kubectl prints a list's kind after its items.
-        if isinstance(one, dict) and [*one] == ["apiVersion", "items"] and isinstance(one["items"] or [], list):
+        if (
+            isinstance(document, dict)
+            and [*document] == ["apiVersion", "items"]
+            and isinstance(document["items"] or [], list)
+        ):
             last = f"line {line_at(content, len(content.rstrip()))}: the file ends in the middle of a list"
-            where = last if one is documents[-1] else "a list is cut off"
+            where = last if document is documents[-1] else "a list is cut off"
             raise InputError(f"{where}; expected `kind: List` after its items")
     return documents
 

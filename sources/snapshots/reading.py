@@ -312,7 +312,7 @@ def _check_one_cluster(files: Gathered, *, whole: bool) -> Iterator[tuple[str, s
     """Refuse a mixture, drop the use of other times, and yield what to note."""
     if mixture := find_mixture(files.objects):
         if mixture.is_certain or not whole:
-            mixed = [*dict.fromkeys(files.file_of[id(one)] for one in mixture.witnesses)]
+            mixed = [*dict.fromkeys(files.file_of[id(witness)] for witness in mixture.witnesses)]
             advice = "pass only the files of one" if mixed[1:] else "save each to a file of its own"
             advice += "" if mixture.is_certain else ", or pass --whole if they are pieces of one"
             raise _refused(name_some(mixed), f"expected one cluster at one time, got {mixture.found}; {advice}")
@@ -406,10 +406,14 @@ def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProble
     Allocatable is not checked, because reservations can make it negative.
     """
     pods = given.get("pods")
-    for at, pod in enumerate(pods if isinstance(pods, list) else ()):
+    if not isinstance(pods, list):
+        return
+    for at, pod in enumerate(pods):
         requests = pod.get("requests") if isinstance(pod, dict) else None
         amounts = requests.get("amounts") if isinstance(requests, dict) else None
-        for name, amount in amounts.items() if isinstance(amounts, dict) else ():
+        if not isinstance(amounts, dict):
+            continue
+        for name, amount in amounts.items():
             if isinstance(amount, int) and amount < 0:
                 place = path_text(("pods", at, "requests", "amounts", name))
                 yield SnapshotProblem(file, place, f"expected 0 or more, got {amount}")
@@ -420,9 +424,12 @@ def _invalid_times(given: Mapping[str, object], file: str) -> Iterator[SnapshotP
     objects: list[tuple[Location, object]] = [((), given)]
     for member in ("nodes", "pods", "records"):
         listed = given.get(member)
-        objects += [((member, at), one) for at, one in enumerate(listed if isinstance(listed, list) else ())]
-    for at, one in objects:
-        for name, value in one.items() if isinstance(one, dict) else ():
+        if isinstance(listed, list):
+            objects += [((member, at), raw) for at, raw in enumerate(listed)]
+    for at, raw in objects:
+        if not isinstance(raw, dict):
+            continue
+        for name, value in raw.items():
             # A huge integer is reported as such.
             is_number = isinstance(value, float) or (isinstance(value, int) and abs(value) <= LARGEST_AMOUNT)
             if name in _TIMES and is_number and MAX_TIME < abs(value) < math.inf:
@@ -433,8 +440,8 @@ def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[Snaps
     """Yield an error for each object that is listed more than once."""
     for member, keys in _IDENTITY_FIELDS.items():
         listed = given.get(member)
-        objects = [one for one in listed if isinstance(one, dict)] if isinstance(listed, list) else []
-        names = Counter("/".join(_name(one.get(key)) for key in keys) for one in objects)
+        objects = [raw for raw in listed if isinstance(raw, dict)] if isinstance(listed, list) else []
+        names = Counter("/".join(_name(raw.get(key)) for key in keys) for raw in objects)
         for name, count in names.items():
             if count > 1:
                 yield SnapshotProblem(file, member, f"{name} is listed {count} times")

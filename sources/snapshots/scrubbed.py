@@ -25,7 +25,11 @@ def restore_uids(objects: ObjectsByKind) -> None:
         for owner in mappings_at(raw, "metadata", "ownerReferences")
     ]
     # A reference may go without a UID, so only those that have one count.
-    stated = [(name, one) for name, one in references if one.get("uid") and text_at(one, "kind") in CONTROLLERS]
+    stated = [
+        (name, reference)
+        for name, reference in references
+        if reference.get("uid") and text_at(reference, "kind") in CONTROLLERS
+    ]
     if not all(map(_are_distinct, (pods, controllers, stated))) or _are_unrelated(controllers, stated):
         for name, holder in (*pods, *controllers, *references):
             holder["uid"] = name
@@ -44,13 +48,13 @@ def _identity(kind: str, beside: Raw, name: str) -> str:
 
 def _are_distinct(holders: list[tuple[str, Raw]]) -> bool:
     names: dict[str, str] = {}
-    return all((uid := text_at(one, "uid")) and names.setdefault(uid, name) == name for name, one in holders)
+    return all((uid := text_at(holder, "uid")) and names.setdefault(uid, name) == name for name, holder in holders)
 
 
 def _are_unrelated(controllers: list[tuple[str, Raw]], references: list[tuple[str, Raw]]) -> bool:
     """Return whether no reference has its controller's UID. One alone may have been deleted and created again."""
-    uids = {name: one["uid"] for name, one in controllers}
-    known = {(name, one["uid"]) for name, one in references if name in uids}
+    uids = {name: metadata["uid"] for name, metadata in controllers}
+    known = {(name, reference["uid"]) for name, reference in references if name in uids}
     return len({name for name, _ in known}) > 1 and known.isdisjoint(uids.items())
 
 
@@ -64,7 +68,7 @@ def restore_times(objects: ObjectsByKind, *, now: float) -> int:
         if not (isinstance(metadata, dict) and status) or _is_time(metadata.get("creationTimestamp")):
             continue
         conditions = mappings_at(status, "conditions")
-        times = (field_at(status, "startTime"), *(one.get("lastTransitionTime") for one in conditions))
+        times = (field_at(status, "startTime"), *(condition.get("lastTransitionTime") for condition in conditions))
         created = min(filter(_is_time, times), key=seconds_of, default=earlier)
         metadata["creationTimestamp"] = created
         assumed += created is earlier
@@ -78,8 +82,9 @@ def _replace_times(value: object, time: object, *, depth: int) -> None:
     if isinstance(value, dict):
         value.update({key: time for key in _STATUS_TIMES.intersection(value) if not _is_time(value[key])})
         value = [*value.values()]
-    for inner in value if isinstance(value, list) and depth else ():
-        _replace_times(inner, time, depth=depth - 1)
+    if isinstance(value, list) and depth:
+        for inner in value:
+            _replace_times(inner, time, depth=depth - 1)
 
 
 def _is_time(value: object) -> bool:
@@ -98,5 +103,5 @@ def drop_redacted_addresses(objects: ObjectsByKind) -> None:
     for raw in objects.get("Node", ()):
         if addresses := mappings_at(raw, "status", "addresses"):
             raw["status"]["addresses"] = [
-                one for one in addresses if (text := text_at(one, "address")) and not REDACTED.search(text)
+                address for address in addresses if (text := text_at(address, "address")) and not REDACTED.search(text)
             ]

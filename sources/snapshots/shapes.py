@@ -61,8 +61,10 @@ def _type_at(at: Location) -> type | None:
 
 
 def _fields(value: object, at: Location) -> Iterator[tuple[Location, object]]:
+    if len(at) >= _DEEPEST:
+        return
     members = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
-    for key, member in members if len(at) < _DEEPEST else ():
+    for key, member in members:
         place = (*at, str(key) if isinstance(value, dict) else key)
         yield place, member
         yield from _fields(member, place)

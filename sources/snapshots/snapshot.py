@@ -51,7 +51,7 @@ class Snapshot:
     @property
     def is_measured(self) -> bool:
         """Whether any node has a score."""
-        return any(one.scores for one in self.standings.values())
+        return any(standing.scores for standing in self.standings.values())
 
     def as_whole(self) -> "Snapshot":
         """Return it for a user who says that no pod is missing, whatever the signs."""
@@ -148,7 +148,7 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         storage_classes={storage.name: storage for storage in saved.storage_classes},
         csi_nodes={node.name: node for node in saved.csi_nodes},
         csi_drivers={driver.name: driver for driver in saved.csi_drivers},
-        volume_attachments={each.name: each for each in saved.volume_attachments},
+        volume_attachments={attachment.name: attachment for attachment in saved.volume_attachments},
         dra_resources=frozenset(saved.dra_resources),
         namespace_labels=saved.namespace_labels,
         enrolled=frozenset(saved.enrolled),

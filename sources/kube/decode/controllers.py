@@ -78,7 +78,7 @@ def decode_template(
     if not spec or not spec.get("containers"):
         return None
     labels = labels_of({**((template.get("metadata") or _EMPTY).get("labels") or _EMPTY), **added_labels})
-    claims = (one.get("persistentVolumeClaim") for one in spec.get("volumes") or ())
+    claims = (volume.get("persistentVolumeClaim") for volume in spec.get("volumes") or ())
     return PodTemplate(
         controller_uid=metadata["uid"],
         selector=selector,
@@ -97,7 +97,7 @@ def decode_template(
         claims=tuple(claim["claimName"] for claim in claims if claim),
         device_claims=decode_device_claims(spec, _EMPTY) if "resourceClaims" in spec else (),
         probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
-        empty_dirs=tuple(intern_text(one["name"]) for one in spec.get("volumes") or () if "emptyDir" in one),
+        empty_dirs=tuple(intern_text(volume["name"]) for volume in spec.get("volumes") or () if "emptyDir" in volume),
     )
 
 
@@ -140,8 +140,8 @@ def _as_in_pod(spec: _Raw, labels: Mapping[str, str]) -> _Raw:
         if terms := affinity.get(name):
             required = [_narrowed(term, labels) for term in terms.get(_REQUIRED) or ()]
             preferred = [
-                {**one, "podAffinityTerm": _narrowed(one["podAffinityTerm"], labels)}
-                for one in terms.get(_PREFERRED) or ()
+                {**term, "podAffinityTerm": _narrowed(term["podAffinityTerm"], labels)}
+                for term in terms.get(_PREFERRED) or ()
             ]
             spec = {**spec, "affinity": {**affinity, name: {_REQUIRED: required, _PREFERRED: preferred}}}
     return spec
@@ -149,7 +149,8 @@ def _as_in_pod(spec: _Raw, labels: Mapping[str, str]) -> _Raw:
 
 def _on_host_network(container: _Raw) -> _Raw:
     ports = container.get("ports") or ()
-    return {**container, "ports": [{**one, "hostPort": one.get("hostPort") or one["containerPort"]} for one in ports]}
+    on_host = [{**port, "hostPort": port.get("hostPort") or port["containerPort"]} for port in ports]
+    return {**container, "ports": on_host}
 
 
 def _narrowed(term: _Raw, labels: Mapping[str, str]) -> _Raw:
@@ -311,9 +312,9 @@ def _node_storage(kind: WorkloadKind, raw: _Raw) -> tuple[NodeStorage, ...]:
     spec = (own.get("template") or _EMPTY).get("spec") or _EMPTY
     volumes = spec.get("volumes") or ()
     series = (own.get("volumeClaimTemplates") or ()) if kind is STATEFUL_SET else ()
-    host_path = any(one.get("hostPath") for one in volumes)
-    claims = [claim["claimName"] for one in volumes if (claim := one.get("persistentVolumeClaim"))]
-    claims += [f"{one['metadata']['name']}-{raw['metadata']['name']}" for one in series]
+    host_path = any(volume.get("hostPath") for volume in volumes)
+    claims = [claim["claimName"] for volume in volumes if (claim := volume.get("persistentVolumeClaim"))]
+    claims += [f"{claim_template['metadata']['name']}-{raw['metadata']['name']}" for claim_template in series]
     terms = _selected_nodes(spec) if host_path or claims else ()
     return (NodeStorage(node_terms=terms, host_path=host_path, claims=tuple(claims)),) if terms else ()
 

@@ -24,7 +24,9 @@ def decode_class(raw: _Raw) -> DeviceClass:
 
 
 def _selectors(raw: _Raw) -> tuple[str, ...]:
-    return tuple(intern_text((one.get("cel") or {}).get("expression") or "") for one in raw.get("selectors") or ())
+    return tuple(
+        intern_text((selector.get("cel") or {}).get("expression") or "") for selector in raw.get("selectors") or ()
+    )
 
 
 def decode_slice(raw: _Raw) -> ResourceSlice:
@@ -36,16 +38,18 @@ def decode_slice(raw: _Raw) -> ResourceSlice:
         pool=pool,
         generation=int(spec["pool"].get("generation") or 0),
         parts=int(spec["pool"]["resourceSliceCount"]),
-        devices=tuple(_device(one, pool) for one in spec.get("devices") or ()),
+        devices=tuple(_device(device, pool) for device in spec.get("devices") or ()),
     )
 
 
 def _device(raw: _Raw, pool: tuple[str, str]) -> Device:
-    taints = (f"the taint {one['key']}" for one in raw.get("taints") or () if one.get("effect") in _HARD_EFFECTS)
+    taints = (f"the taint {taint['key']}" for taint in raw.get("taints") or () if taint.get("effect") in _HARD_EFFECTS)
     return Device(
         id=DeviceId(*pool, intern_text(raw["name"])),
-        attributes={intern_text(name): _ATTRIBUTES.of(one) for name, one in (raw.get("attributes") or {}).items()},
-        capacity={intern_text(name): str(one["value"]) for name, one in (raw.get("capacity") or {}).items()},
+        attributes={
+            intern_text(name): _ATTRIBUTES.of(attribute) for name, attribute in (raw.get("attributes") or {}).items()
+        },
+        capacity={intern_text(name): str(capacity["value"]) for name, capacity in (raw.get("capacity") or {}).items()},
         problem=_other_field(raw, _PLAIN_DEVICE) or next(taints, ""),
     )
 
@@ -71,13 +75,19 @@ def decode_resource_claim(raw: _Raw) -> ResourceClaim:
     """Decode a ResourceClaim. A device with `adminAccess` is still given to others, so it is left out."""
     status = raw.get("status") or {}
     results = ((status.get("allocation") or {}).get("devices") or {}).get("results") or ()
-    taken = ((one["driver"], one["pool"], one["device"]) for one in results if not one.get("adminAccess"))
-    owners = (one.get("uid") for one in raw["metadata"].get("ownerReferences") or () if one["kind"] == "Pod")
+    taken = (
+        (allocation["driver"], allocation["pool"], allocation["device"])
+        for allocation in results
+        if not allocation.get("adminAccess")
+    )
+    owners = (
+        reference.get("uid") for reference in raw["metadata"].get("ownerReferences") or () if reference["kind"] == "Pod"
+    )
     owner = intern_text(next(owners, "") or "")
     return ResourceClaim(
         spec=_SPECS.of(raw["spec"].get("devices") or {}),
         devices=tuple(DeviceId(*map(intern_text, parts)) for parts in taken),
-        owner=owner if all(one.get("uid") == owner for one in status.get("reservedFor") or ()) else "",
+        owner=owner if all(consumer.get("uid") == owner for consumer in status.get("reservedFor") or ()) else "",
         deleted_at=unix_seconds_or_none(raw["metadata"].get("deletionTimestamp")),
     )
 
@@ -86,9 +96,9 @@ def _spec(raw: _Raw) -> ClaimSpec:
     for constraint in raw.get("constraints") or ():
         return ClaimSpec(problem=_other_field(constraint, frozenset({"requests"})) or "constraints")
     requests: list[tuple[Selection, int | None]] = []
-    for one in raw.get("requests") or ():
-        if not (exactly := one.get("exactly")):
-            return ClaimSpec(problem="firstAvailable" if "firstAvailable" in one else "an API version before v1")
+    for request in raw.get("requests") or ():
+        if not (exactly := request.get("exactly")):
+            return ClaimSpec(problem="firstAvailable" if "firstAvailable" in request else "an API version before v1")
         if other := _other_field(exactly, _PLAIN_REQUEST):
             return ClaimSpec(problem=other)
         if (mode := exactly.get("allocationMode") or "ExactCount") not in {"ExactCount", "All"}:

@@ -269,8 +269,8 @@ def topology_terms(raw: list[_Raw] | None) -> tuple[NodeSelectorTerm, ...] | Non
     return tuple(
         NodeSelectorTerm(
             tuple(
-                Requirement(intern_text(one["key"]), Operator.IN, tuple(map(intern_text, one["values"])))
-                for one in term.get("matchLabelExpressions") or ()
+                Requirement(intern_text(expression["key"]), Operator.IN, tuple(map(intern_text, expression["values"])))
+                for expression in term.get("matchLabelExpressions") or ()
             )
         )
         for term in raw
@@ -280,9 +280,11 @@ def topology_terms(raw: list[_Raw] | None) -> tuple[NodeSelectorTerm, ...] | Non
 def _requirements(raw: list[_Raw] | None) -> tuple[Requirement, ...]:
     return tuple(
         Requirement(
-            intern_text(one["key"]), Operator(one["operator"]), tuple(map(intern_text, one.get("values") or ()))
+            intern_text(expression["key"]),
+            Operator(expression["operator"]),
+            tuple(map(intern_text, expression.get("values") or ())),
         )
-        for one in raw or ()
+        for expression in raw or ()
     )
 
 
@@ -301,7 +303,7 @@ IN_TREE_SOURCES: Final[Mapping[str, _Migrated]] = {
     "cinder": _Migrated("kubernetes.io/cinder", "cinder.csi.openstack.org", "volumeID"),
     "portworxVolume": _Migrated("kubernetes.io/portworx-volume", "pxd.portworx.com", "volumeID"),
 }
-_DRIVERS: Final = {each.provisioner: each.driver for each in IN_TREE_SOURCES.values()}
+_DRIVERS: Final = {source.provisioner: source.driver for source in IN_TREE_SOURCES.values()}
 
 
 def driver_of(provisioner: str | None) -> str | None:
@@ -323,7 +325,9 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
 
 def in_tree_source(disk: Attachment) -> dict[str, Any]:
     """Encode a disk as an in-tree volume source, or return {} if its driver has no in-tree equivalent."""
-    return {name: {one.identity: disk.volume} for name, one in IN_TREE_SOURCES.items() if one.driver == disk.driver}
+    return {
+        name: {source.identity: disk.volume} for name, source in IN_TREE_SOURCES.items() if source.driver == disk.driver
+    }
 
 
 def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
@@ -338,7 +342,7 @@ def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) ->
         spec.get("nodeSelector"),
         spec.get("tolerations"),
         [affinity, namespace if affinity else None],
-        [spread, labels if spread and any("matchLabelKeys" in one for one in spread) else None],
+        [spread, labels if spread and any("matchLabelKeys" in constraint for constraint in spread) else None],
         _host_ports(spec),
         _node_features(spec),
     )
@@ -347,7 +351,7 @@ def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) ->
 def has_soft_spread(spec: _Raw) -> bool:
     """Return whether a pod spec has a soft (`ScheduleAnyway`) topology spread constraint."""
     spread = spec.get("topologySpreadConstraints")
-    return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
+    return spread is not None and any(constraint.get("whenUnsatisfiable") != "DoNotSchedule" for constraint in spread)
 
 
 def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
@@ -368,7 +372,7 @@ def _host_ports(spec: _Raw) -> list[_Raw]:
     """Return the host ports used by a pod's containers and sidecars."""
     running = spec["containers"]
     if init := spec.get("initContainers"):
-        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+        running = [*running, *(container for container in init if container.get("restartPolicy") == "Always")]
     return [port for container in running for port in container.get("ports") or () if port.get("hostPort")]
 
 
@@ -405,15 +409,15 @@ def _decode_constraints(
     return Constraints(
         node_selector=tuple((intern_text(key), intern_text(value)) for key, value in (node_selector or {}).items()),
         node_terms=node_terms((affinity.get("nodeAffinity") or {}).get(_REQUIRED)),
-        tolerations=tuple(_toleration(one) for one in tolerations or ()),
+        tolerations=tuple(_toleration(toleration) for toleration in tolerations or ()),
         affinity=_pod_terms(affinity.get("podAffinity"), namespace),
         anti_affinity=_pod_terms(affinity.get("podAntiAffinity"), namespace),
         spread=tuple(
-            _spread(one, spread_for[1] or {})
-            for one in spread_for[0] or ()
-            if one.get("whenUnsatisfiable") == "DoNotSchedule"
+            _spread(constraint, spread_for[1] or {})
+            for constraint in spread_for[0] or ()
+            if constraint.get("whenUnsatisfiable") == "DoNotSchedule"
         ),
-        host_ports=tuple(_host_port(one) for one in ports),
+        host_ports=tuple(_host_port(port) for port in ports),
         node_features=tuple(features),
         preferences=_preferences(affinity, namespace, spread_for[0] or (), spread_for[1] or {}),
     )
@@ -426,16 +430,18 @@ def _preferences(
         return (affinity.get(kind) or {}).get(_PREFERRED) or ()
 
     nodes = tuple(
-        (int(one["weight"]), term)
-        for one in preferred("nodeAffinity")
-        for term in node_terms({"nodeSelectorTerms": [one.get("preference") or {}]}) or ()
+        (int(preferred_term["weight"]), term)
+        for preferred_term in preferred("nodeAffinity")
+        for term in node_terms({"nodeSelectorTerms": [preferred_term.get("preference") or {}]}) or ()
     )
     pods = tuple(
-        (sign * int(one["weight"]), _pod_term(one["podAffinityTerm"], namespace))
+        (sign * int(preferred_term["weight"]), _pod_term(preferred_term["podAffinityTerm"], namespace))
         for kind, sign in (("podAffinity", 1), ("podAntiAffinity", -1))
-        for one in preferred(kind)
+        for preferred_term in preferred(kind)
     )
-    soft = tuple(_spread(one, labels) for one in spread if one.get("whenUnsatisfiable") != "DoNotSchedule")
+    soft = tuple(
+        _spread(constraint, labels) for constraint in spread if constraint.get("whenUnsatisfiable") != "DoNotSchedule"
+    )
     return Preferences(nodes=nodes, pods=pods, spread=soft) if nodes or pods or soft else None
 
 
@@ -449,7 +455,7 @@ def _toleration(raw: _Raw) -> Toleration:
 
 
 def _pod_terms(raw: _Raw | None, namespace: str) -> tuple[PodTerm, ...]:
-    return tuple(_pod_term(one, namespace) for one in (raw or {}).get(_REQUIRED) or ())
+    return tuple(_pod_term(term, namespace) for term in (raw or {}).get(_REQUIRED) or ())
 
 
 def _pod_term(raw: _Raw, namespace: str) -> PodTerm:
@@ -483,7 +489,8 @@ def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, st
     if selector is None:
         return None
     own = tuple(Requirement(key, Operator.IN, (labels[key],)) for key in keys if key in labels)
-    return LabelSelector(selector.requirements + tuple(one for one in own if one not in selector.requirements))
+    added = tuple(requirement for requirement in own if requirement not in selector.requirements)
+    return LabelSelector(selector.requirements + added)
 
 
 def _host_port(raw: _Raw) -> HostPort:

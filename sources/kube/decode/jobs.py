@@ -55,7 +55,7 @@ def _count(status: _Raw, outcome: str) -> int:
 def _phase(raw: _Raw, succeeded: int) -> JobPhase:
     spec = raw["spec"]
     conditions = (raw.get("status") or {}).get("conditions") or ()
-    decided = any(one.get("type") in _DECIDED and one.get("status") == "True" for one in conditions)
+    decided = any(condition.get("type") in _DECIDED and condition.get("status") == "True" for condition in conditions)
     if decided or spec.get("suspend") or raw["metadata"].get("deletionTimestamp"):
         return JobPhase.ENDING
     if (spec.get("managedBy") or _BUILT_IN) != _BUILT_IN:
@@ -67,7 +67,7 @@ def _on_eviction(rules: Iterable[_Raw]) -> OnEviction:
     """Return the worst action up to the first rule that surely matches. A program may answer SIGTERM with any code."""
     worst = OnEviction.IGNORE
     for rule in rules:
-        patterns = {(one["type"], one.get("status") or "True") for one in rule.get("onPodConditions") or ()}
+        patterns = {(pattern["type"], pattern.get("status") or "True") for pattern in rule.get("onPodConditions") or ()}
         matches = (_DISRUPTED, "True") in patterns
         if not matches and {name for name, _ in patterns} == {_DISRUPTED}:
             continue

@@ -47,15 +47,20 @@ def decode_node(raw: _Raw) -> Node:
     spec = raw.get("spec") or {}
     status = raw.get("status") or {}
     conditions = status.get("conditions") or ()
-    ready = next((one for one in conditions if one.get("type") == "Ready" and one.get("status") == "True"), None)
+    ready_conditions = (
+        condition for condition in conditions if condition.get("type") == "Ready" and condition.get("status") == "True"
+    )
+    ready = next(ready_conditions, None)
     allocatable = resources(status.get("allocatable"))
     return Node(
         name=intern_text(metadata["name"]),
         uid=metadata.get("uid") or "",
         labels=labels_of(metadata.get("labels")),
         annotations=relevant_annotations(metadata.get("annotations")),
-        addresses=tuple(dict.fromkeys(one["address"] for one in status.get("addresses") or ())),
-        taints=tuple(Taint(one["key"], one.get("value") or "", one["effect"]) for one in spec.get("taints") or ()),
+        addresses=tuple(dict.fromkeys(address["address"] for address in status.get("addresses") or ())),
+        taints=tuple(
+            Taint(taint["key"], taint.get("value") or "", taint["effect"]) for taint in spec.get("taints") or ()
+        ),
         allocatable=allocatable,
         reserved=_reserved(status.get("capacity") or {}, allocatable),
         cordoned=bool(spec.get("unschedulable")),
@@ -64,7 +69,7 @@ def decode_node(raw: _Raw) -> Node:
         declared_features=tuple(map(intern_text, status.get("declaredFeatures") or ())),
         terminating=metadata.get("deletionTimestamp") is not None,
         created_at=unix_seconds(metadata["creationTimestamp"]),
-        conditions=tuple(_node_condition(one) for one in conditions if _is_notable(one)),
+        conditions=tuple(_node_condition(condition) for condition in conditions if _is_notable(condition)),
     )
 
 
@@ -78,8 +83,8 @@ def _reserved(capacity: _Raw, allocatable: Resources) -> Resources:
 def decode_cordoner(raw: _Raw) -> str:
     """Return the field manager of a node's `spec.unschedulable`, or ""."""
     entries = raw["metadata"].get("managedFields") or ()
-    own = (one for one in entries if "f:unschedulable" in one.get("fieldsV1", {}).get("f:spec", ()))
-    return next((one.get("manager", "") for one in own), "")
+    own = (managed for managed in entries if "f:unschedulable" in managed.get("fieldsV1", {}).get("f:spec", ()))
+    return next((managed.get("manager", "") for managed in own), "")
 
 
 def _is_notable(condition: _Raw) -> bool:
@@ -172,7 +177,9 @@ def decode_claim(raw: _Raw) -> Claim:
         node=intern_or_none((metadata.get("annotations") or {}).get(_SELECTED_NODE)),
         storage_class=intern_or_none(spec.get("storageClassName")),
         access_modes=frozenset(map(intern_text, spec.get("accessModes") or ())),
-        owners=frozenset(one["uid"] for one in metadata.get("ownerReferences") or () if one["kind"] == "Pod"),
+        owners=frozenset(
+            reference["uid"] for reference in metadata.get("ownerReferences") or () if reference["kind"] == "Pod"
+        ),
         terminating=metadata.get("deletionTimestamp") is not None,
     )
 
@@ -232,9 +239,9 @@ def _names_one_node(terms: tuple[NodeSelectorTerm, ...] | None) -> bool:
 
 
 def _is_one_node(term: NodeSelectorTerm) -> bool:
-    named = [one for one in term.expressions if one.key == _HOST_NAME]
-    named += [one for one in term.fields if one.key == "metadata.name"]
-    return any(one.operator is Operator.IN and len(one.values) == 1 for one in named)
+    named = [requirement for requirement in term.expressions if requirement.key == _HOST_NAME]
+    named += [requirement for requirement in term.fields if requirement.key == "metadata.name"]
+    return any(requirement.operator is Operator.IN and len(requirement.values) == 1 for requirement in named)
 
 
 def decode_storage_class(raw: _Raw) -> StorageClass:
@@ -259,7 +266,7 @@ def decode_csi_node(raw: _Raw) -> CsiNode:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     drivers = (raw.get("spec") or {}).get("drivers") or ()
-    counts = {intern_text(one["name"]): (one.get("allocatable") or {}).get("count") for one in drivers}
+    counts = {intern_text(driver["name"]): (driver.get("allocatable") or {}).get("count") for driver in drivers}
     return CsiNode(
         name=intern_text(raw["metadata"]["name"]),
         attachable={driver: int(count) for driver, count in counts.items() if count is not None},

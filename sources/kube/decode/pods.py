@@ -72,7 +72,7 @@ _phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
 # `Pod` with the same slots, but not frozen: a frozen class sets each of its fields through a call, which was a
 # quarter of the time to decode a pod.
 _PodDraft: Final = make_dataclass(
-    "_PodDraft", [(one.name, one.type, copy(one)) for one in fields(Pod)], slots=True, eq=False, repr=False
+    "_PodDraft", [(field.name, field.type, copy(field)) for field in fields(Pod)], slots=True, eq=False, repr=False
 )
 
 STATUS_LISTS: Final[Mapping[Role, str]] = {
@@ -154,7 +154,7 @@ def _total_requests(
     infeasible = rest[1]
     extra = resources(rest[2])
     statuses = {name: (actuated, allocated) for name, actuated, allocated in (*init_granted, *granted)}
-    stages = [_stages(one, statuses, infeasible=infeasible) for one in (*containers, *init)]
+    stages = [_stages(container, statuses, infeasible=infeasible) for container in (*containers, *init)]
     # Summed stage by stage before the largest is taken: what one container gives up in a resize, another may take.
     requests = NOTHING
     # Actuated requests are read from the cgroups, which already have what DRA hands out.
@@ -254,11 +254,11 @@ def _read_protections(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: AN
     if pod.terminating:
         pod.grace_ends_at = unix_seconds(metadata["deletionTimestamp"])
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
-    if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
-        pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
+    if volumes := [volume for volume in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(volume)]:
+        pod.local_storage = tuple(volume["name"] for volume in volumes if _is_left_behind(volume))
         pod.node_volumes = _node_volumes(volumes, spec)
-        pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
-        pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
+        pod.claims = tuple(claim for volume in volumes if (claim := _claim(volume, pod.name)) is not None)
+        pod.disks = tuple(disk for volume in volumes if (disk := disk_of(volume)) is not None)
         if len(volumes) > len(pod.local_storage):
             _read_write_access(pod, volumes, spec)
 
@@ -284,22 +284,25 @@ def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # no
 def _running_containers(spec: _Raw) -> list[_Raw]:
     running: list[_Raw] = spec["containers"]
     if init := spec.get("initContainers"):
-        return [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+        return [*running, *(container for container in init if container.get("restartPolicy") == "Always")]
     return running
 
 
 def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
-    given = [(one.get("resources") or _EMPTY).get("limits") for one in running]
+    given = [(container.get("resources") or _EMPTY).get("limits") for container in running]
     whole = (spec.get("resources") or _EMPTY).get("limits")
     return _LIMITS.of(given, whole, handed_out(status, "limits")) if whole or (given and all(given)) else NOTHING
 
 
 def _total_limits(containers: list[_Raw | None], whole: _Raw | None, extra: _Raw | None) -> Resources:
-    each = [*map(resources, containers)]
+    per_container = [*map(resources, containers)]
     amounts = {}
-    together = total(each) + resources(extra)
+    together = total(per_container) + resources(extra)
     for name in (CPU, MEMORY):
-        amounts[name] = resources(whole)[name] or (together[name] if all(one[name] for one in each) else 0)
+        if pod_level := resources(whole)[name]:
+            amounts[name] = pod_level
+        elif all(limits[name] for limits in per_container):
+            amounts[name] = together[name]
     return Resources({name: amount for name, amount in amounts.items() if amount})
 
 
@@ -399,7 +402,7 @@ def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
 
 def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
     """Return a mutable pod with the fields that `decode_pod` and `decode_lean_pod` both need."""
-    conditions = {one["type"]: one for one in status.get("conditions") or ()}
+    conditions = {condition["type"]: condition for condition in status.get("conditions") or ()}
     scheduled = conditions.get("PodScheduled")
     ready = conditions.get("Ready")
     pod = _PodDraft(
@@ -436,7 +439,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod.preempts = spec.get("preemptionPolicy") != "Never"
     if pod.priority < 0:
         containers = (*spec["containers"], *(spec.get("initContainers") or ()))
-        pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
+        images = (container.get("image") or "" for container in containers)
+        pod.pauses = bool(containers) and all(map(_PAUSE_IMAGE.search, images))
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
     if "resourceClaims" in spec or "extendedResourceClaimStatus" in status:
         pod.devices = _devices(spec, status)
@@ -448,9 +452,9 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
 
 def _adopter(labels: Mapping[str, str], metadata: _Raw) -> Owner | None:
     """Return the ReplicaSet that a pod was given back to, and that is about to adopt it."""
-    for one in metadata.get("ownerReferences") or ():
-        if one["kind"] == REPLICA_SET.name and kind_by_hash(labels).name_from(one["name"], labels):
-            return controller_of({"ownerReferences": [{**one, "controller": True}]})
+    for reference in metadata.get("ownerReferences") or ():
+        if reference["kind"] == REPLICA_SET.name and kind_by_hash(labels).name_from(reference["name"], labels):
+            return controller_of({"ownerReferences": [{**reference, "controller": True}]})
     return None
 
 
@@ -468,7 +472,10 @@ def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  #
         template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline, controlled=controlled
     )
     pod.labels = labels_of({MARKS[mark]: template_hash, **labels})
-    former = [{**one, "controller": one["kind"] == REPLICA_SET.name} for one in metadata.get("ownerReferences") or ()]
+    former = [
+        {**reference, "controller": reference["kind"] == REPLICA_SET.name}
+        for reference in metadata.get("ownerReferences") or ()
+    ]
     if controlled or pod.owner is None:
         pod.owner = controller_of({"ownerReferences": former})
 
@@ -484,9 +491,11 @@ def controller_of(metadata: _Raw) -> Owner | None:
     Raises:
         KeyError, TypeError, AttributeError: a reference is malformed.
     """
-    for one in metadata.get("ownerReferences") or ():
-        if one.get("controller"):
-            return _OWNERS.of(one["kind"], one["name"], one.get("uid") or "", one.get("apiVersion"))
+    for reference in metadata.get("ownerReferences") or ():
+        if reference.get("controller"):
+            return _OWNERS.of(
+                reference["kind"], reference["name"], reference.get("uid") or "", reference.get("apiVersion")
+            )
     return None
 
 
@@ -506,19 +515,22 @@ def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
     claims = spec.get("resourceClaims") or ()
     if not claims and not mappings:
         return ()
-    return (*(one["name"] for one in claims), *sorted({one["resourceName"] for one in mappings}))
+    return (*(claim["name"] for claim in claims), *sorted({mapping["resourceName"] for mapping in mappings}))
 
 
 def decode_device_claims(spec: _Raw, status: _Raw) -> tuple[DeviceClaim, ...]:
     """Return the DRA claims of a pod or a template."""
-    made = {one["name"]: one.get("resourceClaimName") for one in status.get("resourceClaimStatuses") or ()}
+    made = {
+        claim_status["name"]: claim_status.get("resourceClaimName")
+        for claim_status in status.get("resourceClaimStatuses") or ()
+    }
     claims = tuple(
         DeviceClaim(
-            intern_text(one["name"]),
-            intern_text(one.get("resourceClaimTemplateName") or ""),
-            intern_text(one.get("resourceClaimName") or made.get(one["name"]) or ""),
+            intern_text(claim["name"]),
+            intern_text(claim.get("resourceClaimTemplateName") or ""),
+            intern_text(claim.get("resourceClaimName") or made.get(claim["name"]) or ""),
         )
-        for one in spec.get("resourceClaims") or ()
+        for claim in spec.get("resourceClaims") or ()
     )
     extended = (status.get("extendedResourceClaimStatus") or _EMPTY).get("resourceClaimName")
     return (*claims, DeviceClaim("", claim=intern_text(extended))) if extended else claims
@@ -562,8 +574,8 @@ def _is_left_behind(volume: _Raw) -> bool:
 
 def _node_volumes(volumes: list[_Raw], spec: _Raw) -> tuple[NodeVolume, ...]:
     """Decode a pod's emptyDir and hostPath volumes. Pods from the same template share the result."""
-    on_node = [one for one in volumes if "emptyDir" in one or "hostPath" in one]
-    names = [one["name"] for one in on_node if "emptyDir" in one]
+    on_node = [volume for volume in volumes if "emptyDir" in volume or "hostPath" in volume]
+    names = [volume["name"] for volume in on_node if "emptyDir" in volume]
     containers = (*spec["containers"], *(spec.get("initContainers") or ())) if names else ()
     mounts = [
         (mount["name"], mount["mountPath"])
@@ -575,7 +587,7 @@ def _node_volumes(volumes: list[_Raw], spec: _Raw) -> tuple[NodeVolume, ...]:
 
 
 def _decode_node_volumes(volumes: list[_Raw], mounts: list[tuple[str, str]]) -> tuple[NodeVolume, ...]:
-    return tuple(_node_volume(one, [path for name, path in mounts if name == one["name"]]) for one in volumes)
+    return tuple(_node_volume(volume, [path for name, path in mounts if name == volume["name"]]) for volume in volumes)
 
 
 _NODE_VOLUMES: Final = DecodeCache(_decode_node_volumes)
@@ -614,8 +626,8 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
     containers = [
         state
         for role, key in STATUS_LISTS.items()
-        for one in status.get(key) or ()
-        if (state := _container_state(role, one)) is not None
+        for container_status in status.get(key) or ()
+        if (state := _container_state(role, container_status)) is not None
     ]
     if ready:
         return _WHILE_READY.of(containers)
@@ -628,11 +640,11 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
 
 def _has_restarted(status: _Raw) -> bool:
     # Plain loops, because this runs for every pod.
-    for one in status.get("containerStatuses") or ():
-        if one.get("restartCount"):
+    for container_status in status.get("containerStatuses") or ():
+        if container_status.get("restartCount"):
             return True
-    for one in status.get("initContainerStatuses") or ():  # noqa: SIM110
-        if one.get("restartCount"):
+    for container_status in status.get("initContainerStatuses") or ():  # noqa: SIM110
+        if container_status.get("restartCount"):
             return True
     return False
 

@@ -45,17 +45,17 @@ def decode_consolidation(status: Mapping[str, Any]) -> ConsolidationReport | Non
             node_count=int(raw.get("nodeCount", 0)),
             moves=int(raw.get("moves", 0)),
             bound=raw.get("bound"),
-            removable={one["name"]: int(one["moves"]) for one in raw.get("removable") or ()},
+            removable={node["name"]: int(node["moves"]) for node in raw.get("removable") or ()},
             staying=tuple(
                 StayingNode(
-                    name=one["name"], reason=one["reason"], message=one.get("message", ""), pod=one.get("pod", "")
+                    name=node["name"], reason=node["reason"], message=node.get("message", ""), pod=node.get("pod", "")
                 )
-                for one in raw.get("staying") or ()
+                for node in raw.get("staying") or ()
             ),
             staying_by_reason=dict(raw.get("stayingByReason") or {}),
             closed=tuple(
-                ClosedNode(name=one["name"], deadline=unix_seconds(one["deadline"]), pods=int(one["pods"]))
-                for one in raw.get("closed") or ()
+                ClosedNode(name=node["name"], deadline=unix_seconds(node["deadline"]), pods=int(node["pods"]))
+                for node in raw.get("closed") or ()
             ),
             waiting=raw.get("waiting", ""),
         )

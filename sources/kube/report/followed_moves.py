@@ -11,15 +11,15 @@ def encode_followed(followed: Followed) -> dict[str, Any]:
     """Return them as JSON values."""
     moves = {
         name: {
-            "times": [round(one.at), round(one.settled_at), round(one.measured_at)],
-            "observed": one.observed,
-            "way": [one.source, one.destination],
-            "overloaded": one.was_overloaded,
-            "pod": one.pod,
-            "use": one.use,
-            "misses": one.misses,
+            "times": [round(move.at), round(move.settled_at), round(move.measured_at)],
+            "observed": move.observed,
+            "way": [move.source, move.destination],
+            "overloaded": move.was_overloaded,
+            "pod": move.pod,
+            "use": move.use,
+            "misses": move.misses,
         }
-        for name, one in followed.moves.items()
+        for name, move in followed.moves.items()
     }
     return {"at": followed.at, "moves": moves, "ended": {key: round(at) for key, at in followed.ended.items()}}
 
@@ -29,7 +29,7 @@ def decode_followed(stored: Mapping[str, Any]) -> Followed:
     try:
         return Followed(
             at=_number(stored["at"]),
-            moves={name: _move(one) for name, one in stored["moves"].items()},
+            moves={name: _move(move) for name, move in stored["moves"].items()},
             ended={key: _number(at) for key, at in stored["ended"].items()},
         )
     except (ValueError, TypeError, KeyError, AttributeError, OverflowError):

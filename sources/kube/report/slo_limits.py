@@ -41,7 +41,7 @@ def encode_tolerances(known: Tolerances, use: Mapping[str, float] | None = None)
 def _packed(known: Tolerances, services: Mapping[str, Service], use: Mapping[str, float] | None = None) -> str:
     document = {
         "at": known.at,
-        "services": {name: _encode_service(one) for name, one in services.items()},
+        "services": {name: _encode_service(service) for name, service in services.items()},
         "kinds": {name: kind for name, kind in known.kinds.items() if name in services},
         "suspects": known.suspects,
         "slowSince": known.slow_since,
@@ -70,7 +70,7 @@ def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
         document = _unpacked(report)
         return Tolerances(
             at=_number(document["at"]),
-            services={name: _decode_service(one) for name, one in document["services"].items()},
+            services={name: _decode_service(service) for name, service in document["services"].items()},
             kinds={name: str(kind) for name, kind in document.get("kinds", {}).items()},
             suspects={node: _number(until) for node, until in document["suspects"].items()},
             slow_since={node: _number(since) for node, since in document["slowSince"].items()},

@@ -45,8 +45,8 @@ def decode_account(text: str) -> Account | None:
     try:
         unpacker = zlib.decompressobj()
         stored = json.loads(unpacker.decompress(base64.b64decode(text), _LARGEST))
-        rows = {Row(int(day), bool(seen), str(name)): _figures(one) for day, seen, name, one in stored["rows"]}
-        marks = (Mark(int(minute), bool(seen), _figures(one)) for minute, seen, one in stored["marks"])
+        rows = {Row(int(day), bool(seen), str(name)): _figures(figures) for day, seen, name, figures in stored["rows"]}
+        marks = (Mark(int(minute), bool(seen), _figures(figures)) for minute, seen, figures in stored["marks"])
         done, observed = map(int, stored["closed"])
         account = Account(
             totals=Totals(since=int(stored["since"]), rows=rows),

@@ -30,7 +30,7 @@ def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
     spec = raw["spec"]
     targets = _of_memory(spec.get("metrics") or ())
     measured = _of_memory((raw.get("status") or {}).get("currentMetrics") or ())
-    ratios = (_ratio(measured.get(key, {}).get("current") or {}, one["target"]) for key, one in targets.items())
+    ratios = (_ratio(measured.get(key, {}).get("current") or {}, metric["target"]) for key, metric in targets.items())
     scales_up = ((spec.get("behavior") or {}).get("scaleUp") or {}).get("selectPolicy") != "Disabled"
     autoscaler = Autoscaler(
         name=raw["metadata"]["name"],
@@ -42,8 +42,8 @@ def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
 
 def _of_memory(metrics: Iterable[_Raw]) -> dict[str, _Raw]:
     """Return the metrics of memory by container. That of the whole pod has the empty name."""
-    sources = (one.get("resource") or one.get("containerResource") or {} for one in metrics)
-    return {one.get("container") or "": one for one in sources if one.get("name") == "memory"}
+    sources = (metric.get("resource") or metric.get("containerResource") or {} for metric in metrics)
+    return {source.get("container") or "": source for source in sources if source.get("name") == "memory"}
 
 
 def _ratio(current: _Raw, target: _Raw) -> float:

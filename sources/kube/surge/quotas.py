@@ -25,7 +25,7 @@ def quota_shortfall(quota: _Raw, pod: _Raw, *, copies: int = 1) -> str | None:
     if not all(_in_scope(scope, pod["spec"], _sum_of(pod["spec"], "requests", {})) for scope in scopes):
         return None
     for key, hard in (status.get("hard") or spec.get("hard") or {}).items():
-        prefix = next((one for one in _PREFIXES if key.startswith(one)), "")
+        prefix = next((known for known in _PREFIXES if key.startswith(known)), "")
         name = key.removeprefix(prefix)
         used = (status.get("used") or {}).get(key, "0")
         needed = copies * needs[_PREFIXES.get(prefix, "requests")][name]

@@ -56,7 +56,11 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
     sets = listing.list_kind(api, listing.REPLICA_SETS, path=ObjectQuery(listing.REPLICA_SETS, namespace).path)
     return Surroundings(
         selectors=selectors,
-        controllers={str(one.workload.ref): one.selector for one in sets.values.values() if one.selector is not None},
+        controllers={
+            str(controller.workload.ref): controller.selector
+            for controller in sets.values.values()
+            if controller.selector is not None
+        },
         full_quota=find_full_quota(api, pod),
         has_network_policies=bool(network_policies),
     )
@@ -133,7 +137,9 @@ class MoveReader:
         replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)
         if replica_set is not None:  # another workload's ReplicaSets may have the same labels
             sets = stores[listing.REPLICA_SETS.name].items()
-            stores[listing.REPLICA_SETS.name] = {key: one for key, one in sets if one.owner == replica_set.owner}
+            stores[listing.REPLICA_SETS.name] = {
+                key: controller for key, controller in sets if controller.owner == replica_set.owner
+            }
         cluster = assemble_cluster(stores, now=self._server_time.now(), unreadable=unreadable, skipped={})
         return cluster, None if replica_set is None else replica_set.failure
 

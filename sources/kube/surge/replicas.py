@@ -36,20 +36,22 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     with suppress(Forbidden):
         query = named(kind, name, pod.namespace)
         sets = listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values
-    for one in sets.values():  # it may have been made anew, and would adopt the pod all the same
-        pod = replace(pod, owner=Owner(REPLICA_SET.name, name, one.workload.uid))
+    for replica_set in sets.values():  # it may have been made anew, and would adopt the pod all the same
+        pod = replace(pod, owner=Owner(REPLICA_SET.name, name, replica_set.workload.uid))
     labels = selector_query(sibling_selector({kind.name: sets}, pod)) or kind_by_hash(pod.labels).hash_label
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
     replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
-    others = [one for one in replicas if one.pod.uid != pod.uid and _is_related(one.pod, name)]
+    others = [replica for replica in replicas if replica.pod.uid != pod.uid and _is_related(replica.pod, name)]
     return ReplicaSetState(
         old=replace(old, pod=pod),
-        related=tuple(one for one in others if one.pod.detached is None),
-        wanted=next((one.workload.wanted for one in sets.values()), None),
+        related=tuple(replica for replica in others if replica.pod.detached is None),
+        wanted=next((replica_set.workload.wanted for replica_set in sets.values()), None),
         now=now,
         size=size,
         least=least,
-        surging=tuple(one.pod for one in others if one.pod.detached is not None and one.pod.owner == pod.owner),
+        surging=tuple(
+            replica.pod for replica in others if replica.pod.detached is not None and replica.pod.owner == pod.owner
+        ),
     )
 
 
@@ -88,19 +90,31 @@ def _is_related(pod: Pod, replica_set: str) -> bool:
 
 def _decode_replica(raw: _Raw) -> Replica:
     status = raw.get("status") or {}
-    ready = (one for one in status.get("conditions") or () if (one["type"], one["status"]) == ("Ready", "True"))
-    sidecars = {one["name"] for one in raw["spec"].get("initContainers") or () if one.get("restartPolicy") == "Always"}
+    ready = (
+        condition
+        for condition in status.get("conditions") or ()
+        if (condition["type"], condition["status"]) == ("Ready", "True")
+    )
+    sidecars = {
+        container["name"]
+        for container in raw["spec"].get("initContainers") or ()
+        if container.get("restartPolicy") == "Always"
+    }
     return Replica(
         pod=decode_pod(raw),
         cost=int((raw["metadata"].get("annotations") or {}).get(DELETION_COST) or 0),
-        ready_at=next((unix_seconds_or_none(one.get("lastTransitionTime")) for one in ready), None),
+        ready_at=next((unix_seconds_or_none(condition.get("lastTransitionTime")) for condition in ready), None),
         adopted=controller_of(raw["metadata"]) is not None,
         restarts=(
             _most_restarts(status.get("containerStatuses") or ()),
-            _most_restarts(one for one in status.get("initContainerStatuses") or () if one["name"] in sidecars),
+            _most_restarts(
+                container_status
+                for container_status in status.get("initContainerStatuses") or ()
+                if container_status["name"] in sidecars
+            ),
         ),
     )
 
 
 def _most_restarts(containers: Iterable[_Raw]) -> int:
-    return max((int(one.get("restartCount") or 0) for one in containers), default=0)
+    return max((int(container.get("restartCount") or 0) for container in containers), default=0)

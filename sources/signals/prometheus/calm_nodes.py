@@ -90,16 +90,16 @@ class ScreeningReader(PrometheusReader):
         kept = self._kept.workloads
         of_workloads = [name for name in texts if name.endswith(".workload")]
         recent = {
-            name: one
+            name: earlier
             for name in of_workloads
-            if (one := kept.get(name)) and not self._policy.signals.is_survey_due(at, last=one.times.item(0))
+            if (earlier := kept.get(name)) and not self._policy.signals.is_survey_due(at, last=earlier.times.item(0))
         }
         found = self._read_newest({name: text for name, text in texts.items() if name not in recent}, at)
         for name in of_workloads:
-            if one := recent.get(name):
+            if earlier := recent.get(name):
                 found.texts[name] = texts[name]
-                found.tables[name] = one.tables[name]
-                found.carried[name] = at - one.times.item(0), ()
+                found.tables[name] = earlier.tables[name]
+                found.carried[name] = at - earlier.times.item(0), ()
             elif name not in found.errors:
                 kept[name] = found
         return found
@@ -149,9 +149,13 @@ class ScreeningReader(PrometheusReader):
             if survey.uids and survey.uids != uids:
                 survey.flag([name for name, _ in uids.items() - survey.uids.items()])
         due = [resource for resource in own if self._is_due(surveys[resource], own[resource], at)]
-        paced = {one: some for one, some in own.items() if not self._are_many(surveys[one].watched)}
-        ages = {one: at - surveys[one].at for one in paced if one not in due}
-        screens = {screen: one for one, age in ages.items() for screen in screens_of(signals, one, survey_age=age)}
+        paced = {resource: some for resource, some in own.items() if not self._are_many(surveys[resource].watched)}
+        ages = {resource: at - surveys[resource].at for resource in paced if resource not in due}
+        screens = {
+            screen: resource
+            for resource, age in ages.items()
+            for screen in screens_of(signals, resource, survey_age=age)
+        }
         found = self._ask_widely(texts, at, paced=paced, screens=screens)
         for resource in due:
             if failed := own[resource].keys() - found.tables.keys():
@@ -170,7 +174,7 @@ class ScreeningReader(PrometheusReader):
         for resource in own.keys() - {*paced, *due}:  # read exactly, so no screen was needed
             if own[resource].keys() <= found.tables.keys():
                 surveys[resource].flag(self._not_calm(found, resource))
-        exact = {name for one in due for name, text in own[one].items() if lighter_form(text) == text}
+        exact = {name for resource in due for name, text in own[resource].items() if lighter_form(text) == text}
         inexact = (name for some in paced.values() for name in some if name not in exact)
         self._add_watched(found, [name for name in inexact if name in found.tables])
         return found
@@ -191,7 +195,7 @@ class ScreeningReader(PrometheusReader):
             for names in paced.values()
             for name in names
         }
-        of_screens = {f"{one.signal}.screen": one.query(nodes) for one in screens}
+        of_screens = {f"{screen.signal}.screen": screen.query(nodes) for screen in screens}
         refused = set[str]()
 
         def run(text: str) -> Sequence[Series]:
@@ -242,7 +246,7 @@ class ScreeningReader(PrometheusReader):
         nodes = self._inventory().nodes
         at = found.times.item(0)
         surveys = {name: self._kept.surveys[_resource(name)] for name in names}
-        wanted = {name: one.watched & nodes.keys() for name, one in surveys.items()}
+        wanted = {name: survey.watched & nodes.keys() for name, survey in surveys.items()}
         exact = self._ask_for(found.texts, wanted, found.times)
         for name, survey in surveys.items():
             if name in exact.errors:
@@ -286,7 +290,11 @@ class ScreeningReader(PrometheusReader):
             unread = known[name] if name in between.errors else frozenset()
             unread |= fresh[name] if name in whole.errors else frozenset()
             parts = [(pasts[name].table.only(known[name]), pasts[name].times)] if known[name] else []
-            parts += [(one.tables[name], one.times) for one in (between, whole) if name in one.tables]
+            parts += [
+                (query_round.tables[name], query_round.times)
+                for query_round in (between, whole)
+                if name in query_round.tables
+            ]
             table = found.tables[name] = last.with_past(parts, times)
             if unread:
                 found.fail_for(unread, name, between.errors.get(name) or whole.errors[name])
@@ -304,7 +312,8 @@ class ScreeningReader(PrometheusReader):
             return
         last = found.times[-1:]
         newest = self._round({name: query}, last, self._for_nodes(nodes, self._over(last)))
-        found.add(replace(newest, tables={key: one.with_past((), found.times) for key, one in newest.tables.items()}))
+        without_past = {key: table.with_past((), found.times) for key, table in newest.tables.items()}
+        found.add(replace(newest, tables=without_past))
 
     def _ask_for(self, texts: Mapping[str, str], wanted: Mapping[str, Collection[str]], times: Floats) -> QueryRound:
         """Run each query for its wanted nodes. That they have no series is no error."""

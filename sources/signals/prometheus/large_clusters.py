@@ -62,7 +62,9 @@ class SparingSource:
         self._source.close()
 
     def _answer(self, query: str, ask: RunQuery, *, at: float, steps: int) -> Sequence[Series]:
-        self._now, nodes = max(self._now, at), len(self._inventory().nodes)
+        now = max(self._now, at)
+        nodes = len(self._inventory().nodes)
+        self._now = now
         fewest = _FEWEST_NODES_IF_CALM if self._fallbacks else FEWEST_NODES
         if nodes < fewest or self._now < self._rests_until or not _OF_EXPORTERS.search(query):
             return ask(query)
@@ -91,7 +93,7 @@ class SparingSource:
 
     def _check_server(self) -> None:
         if self._now >= self._checked_until:
-            found = {one.labels.get("pod") for one in self._source.instant(self._trial, self._now)}
+            found = {series.labels.get("pod") for series in self._source.instant(self._trial, self._now)}
             if found - {"bare"} != {"kept"}:
                 raise _OtherDialectError
             self._namespaced = "bare" not in found

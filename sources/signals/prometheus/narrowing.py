@@ -188,7 +188,8 @@ class NarrowingReader(ScreeningReader):
             return ask(selector)
         # Pods' rows are read on the nodes that may give a pod. Elsewhere the kubelet's own row stands for them.
         age = self._policy.signals.queries(name.rpartition(".")[0]).get("age", "")
-        if (kubelets := next((one for one in selectors(age) if one.startswith("machine_")), None)) is None:
+        kubelets = next((candidate for candidate in selectors(age) if candidate.startswith("machine_")), None)
+        if kubelets is None:
             return ask(selector)
         return [*self._only(name, inventory.traces.nodes, ask)(selector), *ask(kubelets)]
 
@@ -257,7 +258,7 @@ class _Selection:
         self._objects = objects
         self._most = MOST_OBJECTS if self._kind == "node" else _most_pods(inventory)
         self._labels = [
-            one for one in resolver.labels if one not in (*policy.signals.namespace_label, CADVISOR_NAMESPACE)
+            label for label in resolver.labels if label not in (*policy.signals.namespace_label, CADVISOR_NAMESPACE)
         ]
 
     @property
@@ -295,7 +296,7 @@ class _Selection:
 
     def _pattern(self, names: Collection[str]) -> str:
         if self._kind == "node":
-            return node_pattern(self._nodes[one] for one in names if one in self._nodes)
+            return node_pattern(self._nodes[name] for name in names if name in self._nodes)
         return _pod_pattern(names)
 
 
@@ -307,8 +308,8 @@ def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:
     """Merge the results of several batches, dropping duplicate series."""
     found: list[Series] = []
     for answer in answers:
-        seen = {frozenset(one.labels.items()) for one in found}
-        found += [one for one in answer if frozenset(one.labels.items()) not in seen]
+        seen = {frozenset(series.labels.items()) for series in found}
+        found += [series for series in answer if frozenset(series.labels.items()) not in seen]
     return found
 
 
@@ -330,9 +331,9 @@ def _witnesses(recent: QueryRound) -> Iterator[tuple[str, str]]:
             yield name, table.objects[0]
 
 
-def _agree(one: SampleTable, other: SampleTable, objects: Collection[str]) -> bool:
+def _agree(first: SampleTable, second: SampleTable, objects: Collection[str]) -> bool:
     """Return whether two tables have the same latest values for some objects, up to rounding errors."""
-    newest = (dict(zip(table.objects, table.values[:, -1].tolist(), strict=True)) for table in (one, other))
+    newest = (dict(zip(table.objects, table.values[:, -1].tolist(), strict=True)) for table in (first, second))
     ours, theirs = ([values.get(name, np.nan) for name in objects] for values in newest)
     return np.allclose(ours, theirs, rtol=1e-9, atol=1e-12, equal_nan=True)
 

@@ -198,7 +198,8 @@ class PrometheusReader:
                 # With the rows of the present, the workloads' names are sent to the extender only once.
                 past = replace(past, row=readings.workload.row, values=past.of(readings.workload.objects))
                 resources[name] = replace(readings, history=past)
-                failures |= {one: words for one, words in self._troubles.now().items() if one == query}
+                troubles = self._troubles.now()
+                failures |= {failed: words for failed, words in troubles.items() if failed == query}
         return replace(latest, resources=resources, failures=failures)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
@@ -368,10 +369,10 @@ class PrometheusReader:
         namings = self._resolvers()
         fields = ("pod",) if only_pods else _SUMMED
         checks = {
-            f"{name} {one}": (name, one)
+            f"{name} {selector}": (name, selector)
             for resource in resources
             for name, query in queries.resource_queries(self._policy, fields, resource=resource).items()
-            for one in selectors(query)
+            for selector in selectors(query)
         }
 
         def query_of(name: str, selector: str) -> str:
@@ -452,7 +453,10 @@ class PrometheusReader:
         """Adapt the queries' rate windows to the measured scrape intervals."""
         windows = self._sampling.windows(at, provisional=provisional)
         if windows != self._windows:
-            self._windows, self._policy = windows, with_rate_windows(self._given, windows)
+            # Another thread may be reading. Build the policy first, so that it changes together with the windows.
+            policy = with_rate_windows(self._given, windows)
+            self._windows = windows
+            self._policy = policy
 
     def _instant(self, texts: dict[str, str], at: float) -> QueryRound:
         return self._round(texts, np.array([at]), self._at(at))
@@ -575,10 +579,10 @@ def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> Sig
     if earlier is None or not 0 <= (age := latest.times.item(-1) - earlier.times.item(-1)) <= _OLDEST_WORKLOADS:
         return latest
     resources = dict(latest.resources)
-    for name, one in earlier.resources.items():
-        if one.workload is not None:
-            workload = replace(one.workload, carried=one.workload.carried + age)
-            resources[name] = replace(resources[name], workload=workload, history=one.history)
+    for name, readings in earlier.resources.items():
+        if readings.workload is not None:
+            workload = replace(readings.workload, carried=readings.workload.carried + age)
+            resources[name] = replace(resources[name], workload=workload, history=readings.history)
     return replace(latest, resources=resources, failures={**latest.failures, **earlier.failures})
 
 

@@ -15,7 +15,7 @@ class NameResolvers:
         self._nodes = nodes or NodeNameResolver(inventory.nodes, signals.node_label)
         self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
         self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
-        summed = (name for name, one in signals.resources.items() if one.node_per == "allocatable")
+        summed = (name for name, signal in signals.resources.items() if signal.node_per == "allocatable")
         self._summed = {f"{name}.{field}" for name in summed for field in ("node", "cache", "age")}
         self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}
 

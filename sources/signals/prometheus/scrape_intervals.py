@@ -65,7 +65,9 @@ class ScrapeIntervals:
         self._sample = sample
         self._beside = BackgroundTask() if beside else None
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
-        self._due = {one: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for one in some}
+        self._due = {
+            selector: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for selector in some
+        }
         self._known = dict.fromkeys(self._due, _Known())
         self._answered_at = dict(self._due)  # in this process
         self._begun = False
@@ -84,16 +86,16 @@ class ScrapeIntervals:
                 self._restore(at)
             self._measure_if_due(at, provisional=provisional)
         known = self._known
-        longest = {name: _longest(known[one] for one in wanted) for name, wanted in self._selectors.items()}
+        longest = {name: _longest(known[selector] for selector in wanted) for name, wanted in self._selectors.items()}
         return {name: rate_window(interval) for name, interval in longest.items() if interval}
 
     def interval_of(self, query: str) -> float | None:
         """Return the longest time between samples of a query's metrics, as `windows` last measured it."""
-        return _longest(self._known[one] for one in selectors(query) if one in self._known)
+        return _longest(self._known[selector] for selector in selectors(query) if selector in self._known)
 
     def absent(self, query: str) -> list[str]:
         """Return the selectors of a query that matched no series when last measured."""
-        return [one for one in selectors(query) if one in self._known and self._known[one].absent]
+        return [selector for selector in selectors(query) if selector in self._known and self._known[selector].absent]
 
     def close(self) -> None:
         """Send no further query."""
@@ -101,14 +103,14 @@ class ScrapeIntervals:
 
     def _measure_if_due(self, at: float, *, provisional: bool) -> None:
         now = self._clock.monotonic()
-        if not (due := [one for one, when in self._due.items() if when <= now]):
+        if not (due := [selector for selector, when in self._due.items() if when <= now]):
             return
-        measure = partial(self._measure, {one: self._sample(one) for one in due}, at)
+        measure = partial(self._measure, {selector: self._sample(selector) for selector in due}, at)
         if self._beside is None:
             measure()
             return
         self._beside.run(measure)
-        if not provisional and any(self._is_needed(one, now) for one in due):
+        if not provisional and any(self._is_needed(selector, now) for selector in due):
             self._beside.join()
 
     def _is_needed(self, selector: str, now: float) -> bool:
@@ -123,16 +125,16 @@ class ScrapeIntervals:
             pod_labels=self._policy.signals.pod_label,
             cancelled=self._closed.is_set,
         )
-        found = measurement.run(narrower, failed={one for one in narrower if self._known[one].failed})
+        found = measurement.run(narrower, failed={selector for selector in narrower if self._known[selector].failed})
         if self._closed.is_set():
             return
         answers: dict[str, JobIntervals | QueryError] = {**found, **measurement.errors}
-        news = {one: replace(self._after(one, answer), at=at) for one, answer in answers.items()}
+        news = {selector: replace(self._after(selector, answer), at=at) for selector, answer in answers.items()}
         now = self._clock.monotonic()
         self._known = self._known | news  # replaced as a whole, because another thread reads them
-        self._answered_at |= {one: now for one, known in news.items() if not known.failed}
-        self._due = self._due | {one: now + known.holds for one, known in news.items()}
-        if problems := [error for one, error in measurement.errors.items() if news[one].failed]:
+        self._answered_at |= {selector: now for selector, known in news.items() if not known.failed}
+        self._due = self._due | {selector: now + known.holds for selector, known in news.items()}
+        if problems := [error for selector, error in measurement.errors.items() if news[selector].failed]:
             _LOG.warning("cannot measure scrape intervals: %s", problems[0])
         if self.store is not None:
             self.store.save(_STORED_AS, msgspec.json.encode({origin_key(self._policy): self._known}))
@@ -160,7 +162,7 @@ class ScrapeIntervals:
     def _is_awaited(self, selector: str) -> bool:
         """Return whether a query that can cause an eviction has no window without this selector."""
         return any(
-            selector in some and not any(self._known[one].jobs for one in some)
+            selector in some and not any(self._known[sibling].jobs for sibling in some)
             for name, some in self._selectors.items()
             if name.startswith("slo/") or name.endswith((".node", ".pressure"))
         )
@@ -177,4 +179,4 @@ class ScrapeIntervals:
 
 
 def _longest(known: Iterable[_Known]) -> float | None:
-    return max((interval for one in known for interval in one.jobs.values()), default=None)
+    return max((interval for measured in known for interval in measured.jobs.values()), default=None)

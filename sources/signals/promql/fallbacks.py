@@ -133,7 +133,7 @@ def _survey(shape: re.Match[str], ask: RunQuery, *, at: float, nodes: int) -> _S
         found.roots = int(sum(_sums(ask(f"count({shape['root']} and {_kubelets(shape)})")).values()))
     if not _roots_suffice(found, nodes):
         by = "by (node, instance, namespace, pod)"
-        containers, own = (f"max {by} ({_recent(shape, shape[one])})" for one in ("containers", "own"))
+        containers, own = (f"max {by} ({_recent(shape, shape[part])})" for part in ("containers", "own"))
         # A row far below a container's is the sandbox's. A kubelet that `_kubelets` lacks could not be missed later.
         covering = f'label_replace(-1 - 2 * {own} and on (node, instance) {_kubelets(shape)}, "of", "pod", "", "")'
         found.gaps = _instances(ask(f"count by (instance) (sum {by} ({containers} or {covering}) >= 0)"))
@@ -163,9 +163,12 @@ def _half_window(shape: re.Match[str]) -> int:
 
 
 def _instances(answer: Sequence[Series]) -> set[str]:
-    return {one.labels.get("instance", "") for one in answer}
+    return {series.labels.get("instance", "") for series in answer}
 
 
 def _sums(answer: Sequence[Series]) -> dict[tuple[str, str], float]:
-    valued = (one for one in answer if len(one.values))
-    return {(one.labels.get("node", ""), one.labels.get("instance", "")): float(one.values[-1]) for one in valued}
+    valued = (series for series in answer if len(series.values))
+    return {
+        (series.labels.get("node", ""), series.labels.get("instance", "")): float(series.values[-1])
+        for series in valued
+    }

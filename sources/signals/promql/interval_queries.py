@@ -45,51 +45,66 @@ class IntervalMeasurement:
         first = self._one_of_each_job(narrower, failed)
         found: dict[str, JobIntervals] = {selector: {} for selector in first}
         self._lower(found, first)
-        rare = {
-            selector: some
-            for selector, series in first.items()
-            if selector not in self.errors
-            if (some := [one for one in series if "instance" in one and _is_rare(found[selector][one.get("job", "")])])
-        }
+        rare: dict[str, list[_Labels]] = {}
+        for selector, series in first.items():
+            if selector in self.errors:
+                continue
+            intervals = found[selector]
+            sparse = [
+                labels for labels in series if "instance" in labels and _is_rare(intervals[labels.get("job", "")])
+            ]
+            if sparse:
+                rare[selector] = sparse
         self._lower(found, self._of_other_targets(rare, narrower))
         return {selector: jobs for selector, jobs in found.items() if selector not in self.errors}
 
     def _one_of_each_job(
         self, narrower: Mapping[str, Sequence[str]], failed: Container[str]
     ) -> dict[str, list[_Labels]]:
-        answers = self._ask({one: self._top(some) for one, some in narrower.items() if some}, self._instant)
-        sampled = self._labels({one: answer for one, answer in answers.items() if not _is_unfit(answer)})
+        answers = self._ask({selector: self._top(some) for selector, some in narrower.items() if some}, self._instant)
+        sampled = self._labels({selector: answer for selector, answer in answers.items() if not _is_unfit(answer)})
         # A job may scrape none of the sampled nodes.
-        others = {one: self._top([_without_jobs(one, series)]) for one, series in sampled.items()}
+        others = {selector: self._top([_without_jobs(selector, series)]) for selector, series in sampled.items()}
         answers = self._ask(others, self._instant, apart=failed)
-        rest = self._labels({one: answer for one, answer in answers.items() if not _is_unfit(answer)})
-        plain = {one: f"topk by (job) (1, {one})" for one in narrower if one not in rest and one not in self.errors}
+        rest = self._labels({selector: answer for selector, answer in answers.items() if not _is_unfit(answer)})
+        plain = {
+            selector: f"topk by (job) (1, {selector})"
+            for selector in narrower
+            if selector not in rest and selector not in self.errors
+        }
         whole = self._labels(self._ask(plain, self._instant, apart=plain))
-        return {one: sampled[one] + series for one, series in rest.items()} | whole
+        return {selector: sampled[selector] + series for selector, series in rest.items()} | whole
 
     def _of_other_targets(
         self, rare: Mapping[str, Sequence[_Labels]], narrower: Mapping[str, Sequence[str]]
     ) -> dict[str, list[_Labels]]:
         """Pick more series of the same jobs: on the sampled nodes or, for a job that has none there, anywhere."""
         texts = {
-            one: " or ".join(
-                _other_targets_query(_filtered_afterwards(form, self._pod_labels), series) for form in narrower[one]
+            selector: " or ".join(
+                _other_targets_query(_filtered_afterwards(form, self._pod_labels), series)
+                for form in narrower[selector]
             )
-            for one, series in rare.items()
-            if narrower[one]
+            for selector, series in rare.items()
+            if narrower[selector]
         }
-        near = self._labels({one: it for one, it in self._ask(texts, self._instant).items() if not _is_unfit(it)})
-        covered = {(one, labels.get("job")) for one, series in near.items() for labels in series}
+        answers = self._ask(texts, self._instant)
+        near = self._labels({selector: answer for selector, answer in answers.items() if not _is_unfit(answer)})
+        covered = {(selector, labels.get("job")) for selector, series in near.items() for labels in series}
         texts = {
-            one: _other_targets_query(one, left)
-            for one, series in rare.items()
-            if one not in self.errors and (left := [it for it in series if (one, it.get("job")) not in covered])
+            selector: _other_targets_query(selector, left)
+            for selector, series in rare.items()
+            if selector not in self.errors
+            and (left := [labels for labels in series if (selector, labels.get("job")) not in covered])
         }
         far = self._labels(self._ask(texts, self._instant, apart=texts))
-        return {one: near.get(one, []) + far.get(one, []) for one in rare}
+        return {selector: near.get(selector, []) + far.get(selector, []) for selector in rare}
 
     def _top(self, selectors: Iterable[str]) -> str:
-        forms = (_filtered_afterwards(form, self._pod_labels) for one in selectors for form in by_cgroup_ending(one))
+        forms = (
+            _filtered_afterwards(form, self._pod_labels)
+            for selector in selectors
+            for form in by_cgroup_ending(selector)
+        )
         return f"topk by (job) (1, {' or '.join(forms)})"
 
     def _lower(self, found: Mapping[str, JobIntervals], series: Mapping[str, Sequence[_Labels]]) -> None:
@@ -99,29 +114,42 @@ class IntervalMeasurement:
             jobs = found[selector]
             for labels in series[selector]:
                 jobs.setdefault(labels.get("job", ""), None)
-            for one in answer:
-                job = one.labels.get("job", "")
-                jobs[job] = min(filter(None, (scrape_interval(one.values), jobs.get(job))), default=None)
+            for single_series in answer:
+                job = single_series.labels.get("job", "")
+                jobs[job] = min(filter(None, (scrape_interval(single_series.values), jobs.get(job))), default=None)
 
     def _labels(self, answers: _Answers) -> dict[str, list[_Labels]]:
         return {
-            selector: [{name: value for name, value in one.labels.items() if name != _PART} for one in answer]
+            selector: [
+                {name: value for name, value in single_series.labels.items() if name != _PART}
+                for single_series in answer
+            ]
             for selector, answer in self._answered(answers).items()
         }
 
     def _answered(self, answers: _Answers) -> dict[str, Sequence[Series]]:
-        self.errors |= {one: answer for one, answer in answers.items() if isinstance(answer, QueryError)}
-        return {one: answer for one, answer in answers.items() if not isinstance(answer, QueryError)}
+        self.errors |= {selector: answer for selector, answer in answers.items() if isinstance(answer, QueryError)}
+        return {selector: answer for selector, answer in answers.items() if not isinstance(answer, QueryError)}
 
     def _ask(self, texts: Mapping[str, str], run: RunQuery, *, apart: Container[str] = ()) -> _Answers:
         """Run each selector's query, in few requests. The parts of one that is refused are then sent singly."""
         if not texts or self._cancelled():
             return {}
-        groups = [*_grouped({one: text for one, text in texts.items() if one not in apart})]
-        groups += [{one: text} for one, text in texts.items() if one in apart]
+        groups = [*_grouped({selector: text for selector, text in texts.items() if selector not in apart})]
+        groups += [{selector: text} for selector, text in texts.items() if selector in apart]
         with ThreadPoolExecutor(_WORKERS, thread_name_prefix="sampling") as pool:
-            found = {one: answer for some in pool.map(partial(_together, run), groups) for one, answer in some.items()}
-        refused = {one: texts[one] for group in groups if len(group) > 1 for one in group if _is_unfit(found[one])}
+            found = {
+                selector: answer
+                for some in pool.map(partial(_together, run), groups)
+                for selector, answer in some.items()
+            }
+        refused = {
+            selector: texts[selector]
+            for group in groups
+            if len(group) > 1
+            for selector in group
+            if _is_unfit(found[selector])
+        }
         return found | self._ask(refused, run, apart=refused)
 
 
@@ -135,7 +163,7 @@ def _grouped(texts: Mapping[str, str]) -> Iterator[dict[str, str]]:
             group = {}
             length = 0
         group[selector] = text
-        length = length + more
+        length += more
     if group:
         yield group
 
@@ -151,7 +179,9 @@ def _together(run: RunQuery, group: Mapping[str, str]) -> _Answers:
         answer = run(" or ".join(_numbered(part, text) for part, text in enumerate(group.values())))
     except QueryError as problem:
         return dict.fromkeys(group, problem)
-    return {name: [one for one in answer if one.labels.get(_PART) == str(part)] for part, name in enumerate(group)}
+    return {
+        name: [series for series in answer if series.labels.get(_PART) == str(part)] for part, name in enumerate(group)
+    }
 
 
 def _is_unfit(answer: Sequence[Series] | QueryError) -> bool:
@@ -160,7 +190,7 @@ def _is_unfit(answer: Sequence[Series] | QueryError) -> bool:
 
 
 def _without_jobs(selector: str, series: Sequence[_Labels]) -> str:
-    matchers = ",".join(f"job!={_quoted(one.get('job', ''))}" for one in series)
+    matchers = ",".join(f"job!={_quoted(labels.get('job', ''))}" for labels in series)
     return with_matcher(selector, matchers) if matchers else selector
 
 
@@ -178,8 +208,8 @@ def _filtered_afterwards(selector: str, labels: Iterable[str]) -> str:
 
 def _other_targets_query(selector: str, series: Iterable[Mapping[str, str]]) -> str:
     """Build a query that picks a series from each of two other scrape targets in the same jobs as `series`."""
-    matchers = (f"job={_quoted(one.get('job', ''))},instance!={_quoted(one['instance'])}" for one in series)
-    return " or ".join(f"topk(2, topk by (instance) (1, {with_matcher(selector, one)}))" for one in matchers)
+    matchers = (f"job={_quoted(labels.get('job', ''))},instance!={_quoted(labels['instance'])}" for labels in series)
+    return " or ".join(f"topk(2, topk by (instance) (1, {with_matcher(selector, matcher)}))" for matcher in matchers)
 
 
 def _quoted(value: str) -> str:
@@ -188,5 +218,5 @@ def _quoted(value: str) -> str:
 
 def _timestamps_query(series: Iterable[Mapping[str, str]]) -> str:
     """Build a query for the sample timestamps of these series."""
-    matchers = (",".join(f"{label_name(name)}={_quoted(value)}" for name, value in one.items()) for one in series)
-    return " or ".join(f"timestamp({{{one}}})" for one in matchers)
+    matchers = (",".join(f"{label_name(name)}={_quoted(value)}" for name, value in labels.items()) for labels in series)
+    return " or ".join(f"timestamp({{{matcher}}})" for matcher in matchers)

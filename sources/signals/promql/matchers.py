@@ -45,7 +45,7 @@ def by_cgroup_ending(rows: str) -> list[str]:
 
 def one_of(values: Iterable[str]) -> str:
     """Return a quoted regular expression for some values, in the form that Prometheus looks up in its index."""
-    return json.dumps("|".join(_SPECIAL.sub(r"\\\g<0>", one) for one in sorted(values)), ensure_ascii=False)
+    return json.dumps("|".join(_SPECIAL.sub(r"\\\g<0>", value) for value in sorted(values)), ensure_ascii=False)
 
 
 def between(low: str, high: str | None) -> str:

@@ -48,9 +48,9 @@ def find_own_series(source: SampleSource, cluster: Cluster, resolver: NodeNameRe
 def _find(source: SampleSource, cluster: Cluster, resolver: NodeNameResolver) -> OwnSeries:
     by = ", ".join((*CLUSTER_LABELS, *resolver.labels))
     seen = [
-        _Sighting(one.labels, metric, resolver.known(one.labels) or None)
+        _Sighting(series.labels, metric, resolver.known(series.labels) or None)
         for metric in _OF_NODES
-        for one in source.instant(f"count by ({by}) ({metric})", cluster.now)
+        for series in source.instant(f"count by ({by}) ({metric})", cluster.now)
     ]
     if not any(len(_values(seen, label)) > 1 for label in CLUSTER_LABELS):
         return OwnSeries()
@@ -61,14 +61,14 @@ def _find(source: SampleSource, cluster: Cluster, resolver: NodeNameResolver) ->
         own, rival = _own_values(seen, label)
         if own and own != _values(seen, label):
             matchers.append(_matcher(label, own))
-            seen = [one for one in seen if one.labels.get(label, "") in own]
+            seen = [sighting for sighting in seen if sighting.labels.get(label, "") in own]
             if rival is not None:
                 doubt = f"whether this cluster is {matchers[-1]}, as assumed, or {_matcher(label, [rival])}"
     return OwnSeries(",".join(matchers) or None, doubt)
 
 
 def _values(seen: Sequence[_Sighting], label: str) -> set[str]:
-    return {one.labels.get(label, "") for one in seen}
+    return {sighting.labels.get(label, "") for sighting in seen}
 
 
 def _pod_sightings(source: SampleSource, cluster: Cluster) -> Iterator[_Sighting]:
@@ -76,7 +76,9 @@ def _pod_sightings(source: SampleSource, cluster: Cluster) -> Iterator[_Sighting
     pods = [pod for pod in live_pods(cluster.pods.values()) if pod.node is not None]
     if names := {pod.name for pod in pods[:: len(pods) // _PODS_ASKED + 1]}:
         query = f"count by ({', '.join(CLUSTER_LABELS)}, {_POD}) ({_OF_CADVISOR}{{{_matcher(_POD, names)}}})"
-        yield from (_Sighting(one.labels, _POD, one.labels.get(_POD)) for one in source.instant(query, cluster.now))
+        yield from (
+            _Sighting(series.labels, _POD, series.labels.get(_POD)) for series in source.instant(query, cluster.now)
+        )
 
 
 def _own_values(seen: Sequence[_Sighting], label: str) -> tuple[set[str], str | None]:
@@ -85,10 +87,10 @@ def _own_values(seen: Sequence[_Sighting], label: str) -> tuple[set[str], str | 
     There are several if shards or exporters are labelled differently. These complete each other, and do not overlap.
     """
     known: dict[str, set[tuple[str, str]]] = defaultdict(set)
-    strangers = Counter(one.labels.get(label, "") for one in seen if one.name is None)
-    for one in seen:
-        if one.name is not None:
-            known[one.labels.get(label, "")].add((one.kind, one.name))
+    strangers = Counter(sighting.labels.get(label, "") for sighting in seen if sighting.name is None)
+    for sighting in seen:
+        if sighting.name is not None:
+            known[sighting.labels.get(label, "")].add((sighting.kind, sighting.name))
 
     def fit(value: str) -> tuple[int, int]:
         return sum(kind == _POD for kind, _ in known[value]), len(known[value]) - strangers[value]
@@ -101,7 +103,7 @@ def _own_values(seen: Sequence[_Sighting], label: str) -> tuple[set[str], str | 
     ranked = sorted(sorted(known), key=fit, reverse=True)
     own = set(ranked[:1])
     for value in ranked[1:]:
-        if len(known[value]) > strangers[value] and all(completes(value, one) for one in own):
+        if len(known[value]) > strangers[value] and all(completes(value, own_value) for own_value in own):
             own.add(value)
     return own, next((value for value in ranked if value not in own and fit(value) == fit(ranked[0])), None)
 
@@ -109,5 +111,5 @@ def _own_values(seen: Sequence[_Sighting], label: str) -> tuple[set[str], str | 
 def _matcher(label: str, values: Collection[str]) -> str:
     if len(values) == 1:
         return f"{label}={json.dumps(min(values), ensure_ascii=False)}"
-    escaped = (re.sub(r"[][\\.+*?(){}|^$]", r"\\\g<0>", one) for one in sorted(values))
+    escaped = (re.sub(r"[][\\.+*?(){}|^$]", r"\\\g<0>", value) for value in sorted(values))
     return f"{label}=~{json.dumps('|'.join(escaped), ensure_ascii=False)}"

@@ -41,7 +41,7 @@ def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
 def _kept_labels(expr: promql.Expr, labels: frozenset[str], *, kept: frozenset[str]) -> Iterator[frozenset[str]]:
     """Yield the subset of `labels` that reaches the result from each selector and each `by` clause."""
     if isinstance(expr, promql.VectorSelector):
-        if expr.matchers.or_matchers or all(one.name != _PROBE for one in expr.matchers.matchers):
+        if expr.matchers.or_matchers or all(matcher.name != _PROBE for matcher in expr.matchers.matchers):
             raise _MixesObjectsError
         yield kept
         return

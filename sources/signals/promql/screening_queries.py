@@ -63,7 +63,7 @@ class Screen:
         before = f"(\n{self.before}\n)"
         if self.resource is None:
             return f"{_TITLE}{self.signal}\n{now} - {before} > {self.change:g}"
-        least = min((one for one in map(self.limit, nodes.values()) if one > 0), default=0.0)
+        least = min((limit for limit in map(self.limit, nodes.values()) if limit > 0), default=0.0)
         # With only one value, any change is possible. Memory's two screens read one exporter, so each takes one case.
         alone = f"{before} unless {now}" if self.signal.endswith(".free") else f"{now} unless {before}"
         return f"{_TITLE}{self.signal}\n{before} - {now} > {least:g} or ({alone}) + Inf"
@@ -78,12 +78,13 @@ def screens_of(signals: Signals, resource: str, *, survey_age: float | None = No
     offsets = {"free": signals.calm_step + signals.stale_after}
     if survey_age is not None:
         offsets["available"] = max(1, round(survey_age))
-    for field, now in _cheap_signals(signals, resource) if signal.full > signal.zero else ():
-        if (before := with_offset(now, window_text(offsets.get(field, signals.calm_step)))) is None:
-            return ()
-        change = _RISE * (signal.full - signal.zero)
-        of = resource if signal.node_per else None
-        found.append(Screen(signal=f"{resource}.{field}", now=now, before=before, change=change, resource=of))
+    if signal.full > signal.zero:
+        for field, now in _cheap_signals(signals, resource):
+            if (before := with_offset(now, window_text(offsets.get(field, signals.calm_step)))) is None:
+                return ()
+            change = _RISE * (signal.full - signal.zero)
+            of = resource if signal.node_per else None
+            found.append(Screen(signal=f"{resource}.{field}", now=now, before=before, change=change, resource=of))
     return tuple(found)
 
 
@@ -98,8 +99,9 @@ def _cheap_signals(signals: Signals, resource: str) -> Iterator[tuple[str, str]]
     elif signal.available is not None and signal.pressure is None:
         yield "available", texts["available"]
         # The kernel's own memory counts in the pods' working set, but not in `available`.
-        if total := next((one for one in selectors(texts["available"]) if one.startswith(_TOTAL)), None):
-            yield "free", " + ".join(total.replace("MemTotal", one, 1) for one in ("MemFree", "Inactive_file"))
+        if total := next((selector for selector in selectors(texts["available"]) if selector.startswith(_TOTAL)), None):
+            free_parts = (total.replace("MemTotal", field_name, 1) for field_name in ("MemFree", "Inactive_file"))
+            yield "free", " + ".join(free_parts)
 
 
 def screened_signal(query: str) -> str | None:

@@ -81,8 +81,12 @@ class Splitter:
         If only a few parts of a query for nodes fail, the error carries the answers of the others.
         """
         if now >= self._until:
-            self._known, self._part, self._until = {}, min(_PART, 2 * self._part), now + _KEPT_FOR
-        work = sum(query.count(one) * self._work(one, nodes) for one in selectors(query))
+            # Queries run in several threads. Compute the size first, so that the three fields change together.
+            part_size = min(_PART, 2 * self._part)
+            self._known = {}
+            self._part = part_size
+            self._until = now + _KEPT_FOR
+        work = sum(query.count(selector) * self._work(selector, nodes) for selector in selectors(query))
         work *= (_SUBQUERY if re.search(r"\[\w+:\w*\]", query) else 1) * (1 + _FURTHER_STEP * (steps - 1))
         count = min(_MOST_PARTS, math.ceil(work / self._part))
         if work < _SMALLEST_PART:
@@ -102,7 +106,7 @@ class Splitter:
         """Send the parts, until more than `spare` of them have failed."""
         problems: list[QueryError] = []
 
-        def one(part: str) -> Sequence[Series]:
+        def ask_part(part: str) -> Sequence[Series]:
             with self._open:
                 try:
                     return [] if len(problems) > spare else ask(part)
@@ -111,7 +115,7 @@ class Splitter:
                     return []
 
         with ThreadPoolExecutor(_OPEN_PARTS, thread_name_prefix="query-part") as pool:
-            answers = [*pool.map(one, parts)]
+            answers = [*pool.map(ask_part, parts)]
         if 0 < len(problems) <= spare:
             problems[0].answered = _joined([answer for answer in answers if answer])
         if problems:
@@ -130,21 +134,22 @@ class Splitter:
         return nodes if selector.startswith(("node_", "machine_")) else 0
 
     def _parts(self, query: str, count: int) -> list[str]:
-        if (named := _NAMED_PODS.search(query)) and all(named[0] in one for one in selectors(query)):
+        if (named := _NAMED_PODS.search(query)) and all(named[0] in selector for selector in selectors(query)):
             names = sorted(set(named[1].split("|")))
             lists = ("|".join(names[first::count]) for first in range(min(count, len(names))))
-            return [query.replace(named[0], f'pod=~"{one}"') for one in lists] if _keeps(query, "pod") else []
+            return [query.replace(named[0], f'pod=~"{pattern}"') for pattern in lists] if _keeps(query, "pod") else []
         if _keeps(query, "instance"):
-            matchers = [f"instance=~{one}" for one in _ranges(self._instances(query), count)]
+            matchers = [f"instance=~{pattern}" for pattern in _ranges(self._instances(query), count)]
         elif "container_" in query and _keeps(query, "namespace"):
             matchers = [*self._of_pods(query, count)]
         else:
             return []
-        return [with_matcher(query, one) for one in matchers]
+        return [with_matcher(query, matcher) for matcher in matchers]
 
     def _instances(self, query: str) -> list[str]:
-        one_each = "machine_memory_bytes{" if re.search(r"\b(container|machine)_", query) else _FIRST_CPU
-        return sorted(one.get("instance", "") for one in self._labels("instance", f"{one_each}{self._selector}}}"))
+        once_per_node = "machine_memory_bytes{" if re.search(r"\b(container|machine)_", query) else _FIRST_CPU
+        targets = self._labels("instance", f"{once_per_node}{self._selector}}}")
+        return sorted(labels.get("instance", "") for labels in targets)
 
     def _of_pods(self, query: str, count: int) -> Iterator[str]:
         """Yield matchers for ranges of namespaces, and for ranges of pods in each namespace that exceeds a part."""
@@ -161,11 +166,11 @@ class Splitter:
         divisible = _keeps(by_workload["pods"] if by_workload else query, "pod")
         large = [name for name, some in pods.items() if divisible and len(some) > size]
         for name in large:
-            for one in _ranges(pods[name], math.ceil(len(pods[name]) / size)):
-                yield f"namespace={json.dumps(name)},pod=~{one}"
+            for pattern in _ranges(pods[name], math.ceil(len(pods[name]) / size)):
+                yield f"namespace={json.dumps(name)},pod=~{pattern}"
         others = [name for name, some in pods.items() if name not in large for _ in some]
-        for one in _ranges(others, math.ceil(len(others) / size)):
-            yield f"namespace=~{one}" + (f",namespace!~{one_of(large)}" if large else "")
+        for pattern in _ranges(others, math.ceil(len(others) / size)):
+            yield f"namespace=~{pattern}" + (f",namespace!~{one_of(large)}" if large else "")
 
     def _labels(self, by: str, selector: str) -> Sequence[Mapping[str, str]]:
         query = f"count by ({by}) ({selector})"
@@ -194,7 +199,7 @@ def _workload_of(pod: str, pattern: str) -> str:
 
 def _ranges(values: Sequence[str], count: int) -> list[str]:
     """Return up to `count` patterns, of which any value matches exactly one, and each about as many of `values`."""
-    ordered = sorted(one for one in values if one and one.isascii() and one.isprintable())
+    ordered = sorted(text for text in values if text and text.isascii() and text.isprintable())
     bounds = set[str]()
     for part in range(1, count if ordered else 0):
         value = ordered[len(ordered) * part // count]
@@ -209,25 +214,27 @@ def _with_whole_workloads(answer: Sequence[Series], query: str, ask: RunQuery) -
     def name(labels: Mapping[str, str]) -> tuple[str, str]:
         return labels.get("namespace", ""), labels.get("workload", "")
 
-    cut = [one for one, parts in Counter(map(name, _labels_of(answer))).items() if parts > 1]
+    cut = [workload for workload, parts in Counter(map(name, _labels_of(answer))).items() if parts > 1]
     for whole in cut:
         pods = one_of([whole[1]]).removesuffix('"') + '[^-]*(-[^-]*){0,2}"'
         again = ask(with_matcher(query, f"namespace={json.dumps(whole[0])},pod=~{pods}"))
-        answer = [one for one in answer if name(one.labels) != whole]
-        answer += [one for one in again if name(one.labels) == whole]
+        answer = [series for series in answer if name(series.labels) != whole]
+        answer += [series for series in again if name(series.labels) == whole]
     return answer
 
 
 def _labels_of(answer: Sequence[Series]) -> Sequence[Mapping[str, str]]:
     if isinstance(answer, ColumnarSeries) and answer.columns is not None:
         return answer.columns.labels
-    return [one.labels for one in answer]
+    return [series.labels for series in answer]
 
 
 def _joined(answers: Sequence[Sequence[Series]]) -> Sequence[Series]:
     """Join answers, as columns if all of them are."""
-    each = [one.columns for one in answers if isinstance(one, ColumnarSeries) and one.columns is not None]
-    if not each or len(each) < len(answers):
+    columns = [
+        answer.columns for answer in answers if isinstance(answer, ColumnarSeries) and answer.columns is not None
+    ]
+    if not columns or len(columns) < len(answers):
         return [*chain.from_iterable(answers)]
-    labels, *arrays = zip(*each, strict=True)
+    labels, *arrays = zip(*columns, strict=True)
     return ColumnarSeries.of(Columns([*chain.from_iterable(labels)], *map(np.concatenate, arrays)))

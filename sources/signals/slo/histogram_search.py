@@ -174,8 +174,9 @@ class HistogramFinder:
             for labels, pod, series in _by_pod(answer.series, labels_used):
                 if pod in workloads:
                     listings[workloads[pod]].sightings.add((name_in(series), labels, is_joined))
-            for name in answer.lacks if self._dotted or not dotted else ():
-                listings[name].unlisted.add(is_joined)
+            if self._dotted or not dotted:
+                for name in answer.lacks:
+                    listings[name].unlisted.add(is_joined)
         return set(map(name_in, (*direct.series, *joined.series))), len(direct.lacks) < len(goals)
 
     def _read_bounds(

@@ -62,16 +62,18 @@ class LatencyReader:
             return self._read(goals, times)
         found = self._read(goals, recent)
         missing = {}
-        for name, one in found.items():
-            if one.cells is not None:
-                unread = np.full((len(one.cells), len(times) - len(recent), 3), np.nan)
-                found[name] = replace(one, cells=np.concatenate([unread, one.cells], axis=1))
-                if (one.cells[..., VALUE] > goal_of(goals[name]).limit).any():
+        for name, reading in found.items():
+            if reading.cells is not None:
+                unread = np.full((len(reading.cells), len(times) - len(recent), 3), np.nan)
+                found[name] = replace(reading, cells=np.concatenate([unread, reading.cells], axis=1))
+                if (reading.cells[..., VALUE] > goal_of(goals[name]).limit).any():
                     missing[name] = goals[name]
         return found | self._read(missing, times)
 
     def _read(self, goals: Goals, times: Floats) -> dict[str, Reading]:
-        sensitive = {name: one for name, one in goals.items() if not goal_of(one).percentile}
+        sensitive = {
+            name: workload_goal for name, workload_goal in goals.items() if not goal_of(workload_goal).percentile
+        }
         found = self._read_pressure(sensitive, times) if sensitive else {}
         return found | self._read_latency({name: goals[name] for name in goals if name not in sensitive}, times)
 
@@ -171,10 +173,10 @@ class LatencyReader:
             f"{waits.name} times": SharedQuery(waits.sampled_at, goals, self._with_past(times)),
             # A kernel without PSI reports that no task has ever waited.
             f"{waits.name} rate": SharedQuery(partial(waits.rate, counting=True), goals, times),
-            **{f"{one.name} rate": SharedQuery(one.rate, goals, times) for one in others},
+            **{f"{metric.name} rate": SharedQuery(metric.rate, goals, times) for metric in others},
         }
         answers = [*self._queries.ask(queries).values()]
-        cells, periods, cores = (_cells(one.series, waits, goals, times) for one in answers[1:])
+        cells, periods, cores = (_cells(answer.series, waits, goals, times) for answer in answers[1:])
         sampled_at = _table(answers[0].series, waits, goals, self._with_past(times))
         self._add_ages(cells, sampled_at, times)
         doubts = _drop_doubtful(cells, goals, {}, sampled_at=sampled_at, times=times)
@@ -206,9 +208,9 @@ class LatencyReader:
 def _blocks(goals: Goals) -> Iterator[tuple[str, slice]]:
     """Yield each workload with its rows in a `_table`."""
     first = 0
-    for name, one in goals.items():
-        yield name, slice(first, first + len(one.pods))
-        first += len(one.pods)
+    for name, workload_goal in goals.items():
+        yield name, slice(first, first + len(workload_goal.pods))
+        first += len(workload_goal.pods)
 
 
 def _table(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Floats, *, merge: bool = False) -> Floats:
@@ -216,12 +218,12 @@ def _table(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Flo
     resolver = PodNameResolver(None, namespaces=metric.labels[:1], pods=metric.labels[1:])
     table = tabulate(answer, resolver, times, merge=merge)
     row = {name: at for at, name in enumerate(table.objects)}
-    return rows_of((pod for one in goals.values() for pod in one.pods), row, table.values)
+    return rows_of((pod for workload_goal in goals.values() for pod in workload_goal.pods), row, table.values)
 
 
 def _cells(answer: Sequence[Series], metric: PodMetric, goals: Goals, times: Floats) -> Floats:
     """Return the pods' values with the range behind each."""
-    cells = np.full((sum(len(one.pods) for one in goals.values()), len(times), 3), np.nan)
+    cells = np.full((sum(len(workload_goal.pods) for workload_goal in goals.values()), len(times), 3), np.nan)
     by_range = defaultdict[str | None, list[Series]](list)
     for series in answer:
         by_range[series.labels.get(RANGE_LABEL)].append(series)

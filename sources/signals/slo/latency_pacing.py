@@ -46,23 +46,33 @@ class PacedGoalReader:
         """
         now = times.item(-1)
         known = {
-            name: one
-            for name, one in self._known.items()
-            if name in goals and one.workload.goal == goals[name].goal and times[0] <= one.at <= now
+            name: earlier
+            for name, earlier in self._known.items()
+            if name in goals and earlier.workload.goal == goals[name].goal and times[0] <= earlier.at <= now
         }
         if self._signals.is_survey_due(now, last=self._surveyed_at):
             self._surveyed_at = now
-            known = {name: one for name, one in known.items() if one.whole and self._missing(one, len(times)).any()}
-        found = self._continued({name: one for name, one in known.items() if one.whole}, goals, times)
-        calm = {name: one for name, one in known.items() if not one.whole}
-        if unread := {name: one for name, one in goals.items() if name not in found and name not in calm}:
+            known = {
+                name: earlier
+                for name, earlier in known.items()
+                if earlier.whole and self._missing(earlier, len(times)).any()
+            }
+        found = self._continued({name: earlier for name, earlier in known.items() if earlier.whole}, goals, times)
+        calm = {name: earlier for name, earlier in known.items() if not earlier.whole}
+        unread = {
+            name: workload_goal for name, workload_goal in goals.items() if name not in found and name not in calm
+        }
+        if unread:
             for name, reading in self._reader.read(unread, times, whole=False).items():
-                one = _Known(goals[name], reading, now, whole=False)
-                found[name] = one._replace(whole=bool(self._missing(one, self._averaged).any()))
+                measured = _Known(goals[name], reading, now, whole=False)
+                found[name] = measured._replace(whole=bool(self._missing(measured, self._averaged).any()))
         self._known = found | calm
-        missing = (compress(one.workload.pods.values(), self._missing(one, self._averaged)) for one in found.values())
+        missing = (
+            compress(measured.workload.pods.values(), self._missing(measured, self._averaged))
+            for measured in found.values()
+        )
         self.nodes_with_misses = {pod.node for pods in missing for pod in pods if pod.node}
-        readings = {name: one.reading for name, one in found.items()}
+        readings = {name: measured.reading for name, measured in found.items()}
         readings |= {name: self._carried(last_read, goals[name], times) for name, last_read in calm.items()}
         return {name: readings[name] for name in goals if name in readings}
 
@@ -73,7 +83,7 @@ class PacedGoalReader:
         now = times.item(-1)
         step = self._signals.step
         found = {}
-        settled = min(_settled_until(one, step) for one in known.values())
+        settled = min(_settled_until(earlier, step) for earlier in known.values())
         new = min(len(times), max(1, round((now - settled) / step)))
         for name, reading in self._reader.read({name: goals[name] for name in known}, times[-new:], whole=True).items():
             if reading.cells is None:

@@ -167,8 +167,10 @@ class PodMetric:
 
     def _shortest(self, over: Callable[[str], str], ranges: Iterable[float] = RANGES) -> str:
         """Take each pod's value from the first range that gives one, and name that range in a label."""
-        each = (f'label_replace({over(f"{one:g}s")}, "{RANGE_LABEL}", "{one:g}", "", "")' for one in ranges)
-        return f"\nor on ({self._by}) ".join(each)
+        labelled = (
+            f'label_replace({over(f"{seconds:g}s")}, "{RANGE_LABEL}", "{seconds:g}", "", "")' for seconds in ranges
+        )
+        return f"\nor on ({self._by}) ".join(labelled)
 
     @property
     def _by(self) -> str:
@@ -217,9 +219,9 @@ def series_selector(metric: str, *matchers: str) -> str:
 def pod_patterns(goals: Goals) -> PodPatterns:
     """Return patterns for at least the pods of these workloads."""
     prefixes = set[str]()
-    for name, one in goals.items():
+    for name, workload_goal in goals.items():
         prefix = name.partition("/")[2][:_LONGEST_PREFIX]
-        prefixes.update(prefix if each.name.startswith(prefix) else each.name for each in one.pods.values())
+        prefixes.update(prefix if pod.name.startswith(prefix) else pod.name for pod in workload_goal.pods.values())
     namespaces = any_of({name.partition("/")[0] for name in goals})
     return PodPatterns(json.dumps(namespaces), json.dumps(f"({any_of(prefixes)}).*"))
 
@@ -288,7 +290,7 @@ def cgroup_counters(policy: Policy) -> list[PodMetric]:
     }
     labels = (signals.namespace_label[0], signals.pod_label[0])
     selector = signals.prometheus.selector or ""
-    return [PodMetric(name=name, metric=one, labels=labels, selector=selector) for name, one in metrics.items()]
+    return [PodMetric(name=name, metric=metric, labels=labels, selector=selector) for name, metric in metrics.items()]
 
 
 def titled(title: str, query: str) -> str:

@@ -58,7 +58,9 @@ def unreadable(failure: str) -> str:
 
 def in_force(goals: Goals) -> dict[str, WorkloadGoal]:
     """Return the objectives that are to be measured."""
-    return {name: one for name, one in goals.items() if one.pods and not one.problem}
+    return {
+        name: workload_goal for name, workload_goal in goals.items() if workload_goal.pods and not workload_goal.problem
+    }
 
 
 def goal_of(workload: WorkloadGoal) -> LatencyGoal:
@@ -101,14 +103,14 @@ def with_readings(history: SignalHistory, goals: Goals, readings: Mapping[str, R
     bounds = dict(history.latency_bounds)
     partly_measured = dict(history.partly_measured)
     for name, reading in readings.items():
-        one = goals[name]
+        workload_goal = goals[name]
         bounds |= reading.bounds
         if (reason := reading.undecided or reading.doubt) and reading.measured:
             partly_measured[name] = f"some replicas are not measured: {reason}"
         if reading.cells is not None:
-            pods[goal_of(one).indicator] += one.pods
-            blocks[goal_of(one).indicator].append(reading.cells)
-        ready = (pod.ready_since for pod in one.pods.values() if pod.ready_since is not None)
+            pods[goal_of(workload_goal).indicator] += workload_goal.pods
+            blocks[goal_of(workload_goal).indicator].append(reading.cells)
+        ready = (pod.ready_since for pod in workload_goal.pods.values() if pod.ready_since is not None)
         if not reading.measured and history.times[-1] - min(ready, default=np.inf) >= _WARM_UP:
             lacks[name] = reading.lack
     for indicator, names in pods.items():

@@ -140,7 +140,9 @@ class _Origins:
     def _differing_cluster_label(self) -> str | None:
         """An absent label is no difference: one scraper may set it and another not."""
         all_labels = [*self._series, *self._targets]
-        for label in _CLUSTER_LABELS if len(all_labels) > 1 else ():
+        if len(all_labels) <= 1:
+            return None
+        for label in _CLUSTER_LABELS:
             if len({labels[label] for labels in all_labels if label in labels}) > 1:
                 return label
         return None

@@ -88,14 +88,14 @@ class SharedQueryRunner:
                     answer.lacks |= dict.fromkeys(part.query.goals, unreadable(result.words))
                     if self._has_answered and _is_timeout(error):
                         self._halve(part)  # for the next reading: this one has waited enough
-        self._errors.tell_all({title: next(iter(one.lacks.values()), None) for title, one in found.items()})
+        self._errors.tell_all({title: next(iter(answer.lacks.values()), None) for title, answer in found.items()})
         return found
 
     def _split(self, title: str, query: SharedQuery) -> Iterator[_Part]:
         groups = defaultdict[int, dict[str, WorkloadGoal]](dict)
         cuts = self._cuts.get(title, [])
-        for name, one in query.goals.items():
-            groups[bisect_right(cuts, name.partition("/")[0])][name] = one
+        for name, workload_goal in query.goals.items():
+            groups[bisect_right(cuts, name.partition("/")[0])][name] = workload_goal
         parts = groups.values() if JOINED in title else chain.from_iterable(map(_in_portions, groups.values()))
         return (_Part(title, query._replace(goals=some)) for some in parts)
 
@@ -111,15 +111,16 @@ class SharedQueryRunner:
 
     def _run_all(self, parts: list[_Part]) -> list[tuple[_Part, Sequence[Series] | QueryFailure, QueryError | None]]:
         if len(self._timeouts) >= _MOST_TIMEOUTS:
-            return [(one, QueryFailure(str(self._timeouts[-1])), None) for one in parts]
-        by_text = {titled(one.title, one.query.write(pod_patterns(one.query.goals))): one for one in parts}
+            return [(part, QueryFailure(str(self._timeouts[-1])), None) for part in parts]
+        by_text = {titled(part.title, part.query.write(pod_patterns(part.query.goals))): part for part in parts}
         errors: dict[str, QueryError | None] = dict.fromkeys(by_text)
 
         def run(text: str) -> Sequence[Series]:
-            is_large = 2 * sum(len(one.pods) for one in by_text[text].query.goals.values()) > _MOST_PODS
+            pod_count = sum(len(workload_goal.pods) for workload_goal in by_text[text].query.goals.values())
+            is_large = 2 * pod_count > _MOST_PODS
             try:
                 with self._open if is_large else nullcontext():
-                    if is_large and len(late := [one for one in errors.values() if one and _is_timeout(one)]) > 1:
+                    if is_large and len(late := [seen for seen in errors.values() if seen and _is_timeout(seen)]) > 1:
                         raise late[0]  # the portions still queued would each wait as long
                     return self._run(text, by_text[text])
             except QueryError as error:
@@ -128,7 +129,7 @@ class SharedQueryRunner:
 
         results = self._runner.ask({text: text for text in by_text}, run)
         self._timeouts += [error for error in errors.values() if error and _is_timeout(error)][:1]
-        return [(one, results[text], errors[text]) for text, one in by_text.items()]
+        return [(part, results[text], errors[text]) for text, part in by_text.items()]
 
     def _run(self, text: str, part: _Part) -> Sequence[Series]:
         """Run a query. If it may have been refused for its length, run it without the pods' names."""
@@ -157,13 +158,17 @@ def _in_portions(goals: Goals) -> Iterator[Goals]:
             yield some
             some = {}
             pods = 0
-        some[name], pods = goals[name], pods + len(goals[name].pods)
+        some[name] = goals[name]
+        pods += len(goals[name].pods)
     yield some
 
 
 def _joined(series: Sequence[Series], more: Sequence[Series]) -> Sequence[Series]:
     """Join two answers. The pattern for `api` also matches the pods of `api-gateway`, which may be in both."""
-    return [*{frozenset(one.labels.items()): one for one in (*series, *more)}.values()] if series else more
+    if not series:
+        return more
+    by_labels = {frozenset(single_series.labels.items()): single_series for single_series in (*series, *more)}
+    return [*by_labels.values()]
 
 
 def _is_too_large(error: QueryError | None) -> bool:
