@@ -9,7 +9,8 @@ from simulator.kube.objects import Raw, merged
 from simulator.kube.store import Key, StoreChange, key_of
 from simulator.kube.writes import PODS, Writer, with_condition
 from sources.kube.decode.fields import resources
-from sources.kube.decode.pods import decode_pod, pod_requests
+from sources.kube.decode.pods import decode_pod
+from sources.kube.decode.requests import pod_requests
 
 _PENDING: Final = "PodResizePending"
 

@@ -9,7 +9,8 @@ from policies.values.resources import CPU, MEMORY, LabelSelector, NodeSelectorTe
 from simulator.kube.objects import Raw
 from simulator.kube.store import selector_of
 from sources.kube.decode.fields import DecodeCache, node_terms, pod_constraints
-from sources.kube.decode.pods import decode_pod, pod_requests
+from sources.kube.decode.pods import decode_pod
+from sources.kube.decode.requests import pod_requests
 
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"

@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from policies.values.resources import Resources
 from sources.kube.decode.fields import resources
-from sources.kube.decode.pods import handed_out, pod_requests
+from sources.kube.decode.requests import handed_out, pod_requests
 
 _Raw = Mapping[str, Any]
 _PREFIXES: Final = {"requests.": "requests", "limits.": "limits", "count/": "requests"}

@@ -23,7 +23,8 @@ from policies.values.resources import CPU, MEMORY, PODS, LabelSelector, NodeSele
 from policies.values.volumes import Attachment
 from simulator.kube.encoding import encode_pod
 from sources.kube.decode.fields import MalformedObject, decode_checked, pod_constraints
-from sources.kube.decode.pods import decode_lean_pod, decode_pod, pod_requests
+from sources.kube.decode.pods import decode_lean_pod, decode_pod
+from sources.kube.decode.requests import pod_requests
 from tests.builders import GIB, NOW, make_pod
 from tests.sources.kube.raw import raw_pod
 
