@@ -126,12 +126,16 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     chosen = assessment.judged_by
     namespace = given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
-    flags += [shlex.join(["--set-file", f"policyText={written}"])] * bool(written)
+    if written:
+        flags.append(shlex.join(["--set-file", f"policyText={written}"]))
     has_mode = written is not None and assessment.writes != PRESET
     if has_mode or (written and layout.name is Layout.ALONE):  # older presets bring none of these
-        flags += ["--set descheduler.kind=Deployment"] * (layout.signals.metrics_server and layout.name.has_extender)
-        flags += ["--set surge.fence=extended"] * (layout.name is not Layout.ALONE)
-        flags += ["--set drains.enabled=true"] * gains_from_drains(assessment)
+        if layout.signals.metrics_server and layout.name.has_extender:
+            flags.append("--set descheduler.kind=Deployment")
+        if layout.name is not Layout.ALONE:
+            flags.append("--set surge.fence=extended")
+        if gains_from_drains(assessment):
+            flags.append("--set drains.enabled=true")
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
     examples = f", such as {','.join(names)}" if (names := _namespaces(assessment)) else ""
     # Under an older preset, kube-scheduler must search every node. So its file has to be made for that policy.
@@ -191,10 +195,10 @@ def _scheduler_step(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
 def _namespaces(assessment: Assessment) -> list[str]:
     """Return the namespaces whose pods caused overload or wait, or else those with the most pods that may move."""
     pods = assessment.layout.pods
-    held = {name for one in assessment.mobility.holds for name in one.names}
+    held = {name for protected in assessment.mobility.holds for name in protected.names}
     served = _by_namespace(pods)
-    causes = (cause.workload for one in assessment.overloads for cause in one.causes)
-    troubled = _by_namespace((*causes, *(one.pod for one in assessment.waiting)))
+    causes = (cause.workload for overload in assessment.overloads for cause in overload.causes)
+    troubled = _by_namespace((*causes, *(trouble.pod for trouble in assessment.waiting)))
     movable = _by_namespace(pod for pod in pods if pod not in held)
     enrollable = _enrollable(served, assessment.layout)  # Prometheus also remembers namespaces that are gone
     choices = ([*troubled], _largest_first(movable), _largest_first(served))

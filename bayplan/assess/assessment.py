@@ -128,7 +128,7 @@ class Assessment:
     def unmeasured(self) -> int:
         """For how many nodes the use of CPU or of memory is not known."""
         nothing = np.full((1, len(self.use.nodes)), np.nan)
-        dark = np.any([np.isnan(self.use.shares.get(one, nothing)).all(axis=0) for one in RESOURCES], axis=0)
+        dark = np.any([np.isnan(self.use.shares.get(resource, nothing)).all(axis=0) for resource in RESOURCES], axis=0)
         return int(dark.sum()) + len(self.missing_nodes)
 
 
@@ -169,7 +169,8 @@ class _Assessor:
         self._chosen = chosen
         self._namespace = namespace
         self._knows_room = inputs.has_nodes and not inputs.partial and not inputs.missing_nodes
-        self._occupancy, self._workloads = Occupancy(ClusterIndex(self._cluster, ())), Workloads(self._cluster)
+        self._occupancy = Occupancy(ClusterIndex(self._cluster, ()))
+        self._workloads = Workloads(self._cluster)
         self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
         self._layout = choose_layout(
             inputs, pods_wait=bool(self._waiting), asked=asked, namespace=namespace, all_nodes=all_nodes
@@ -202,7 +203,8 @@ class _Assessor:
         samples = {}
         try:
             overloads = self._with_causes(overloads, use)
-            gain = self._estimate(use, estimated_for) if any(one.resource == CPU for one in overloads) else None
+            if any(overload.resource == CPU for overload in overloads):
+                gain = self._estimate(use, estimated_for)
             samples = self._sample_workloads(use)
         except QueryError as error:
             self._unknown.append(f"the pods' use cannot be read: {error}")
@@ -248,7 +250,7 @@ class _Assessor:
             has_bayplan=self._has_bayplan(),
             unreadable_objectives=self._unreadable_objectives(),
             knows_budgets=inputs.snapshot is None or PDBS not in inputs.snapshot.lacks,
-            price=sum(settings.price_of(one.labels) for one in cluster.nodes.values()) if settings.prices else None,
+            price=sum(settings.price_of(node.labels) for node in cluster.nodes.values()) if settings.prices else None,
         )
 
     def _unreadable_objectives(self) -> dict[str, str]:
@@ -326,8 +328,8 @@ class _Assessor:
         if self._inputs.partial:  # the largest user may be among the missing pods
             return found
         with progress("reading the pods' use") as task:
-            for at, one in enumerate(overloads[:_EXPLAINED]):
-                found[at] = replace(one, causes=find_causes(one, use, self._inputs.source, self._workloads))
+            for at, overload in enumerate(overloads[:_EXPLAINED]):
+                found[at] = replace(overload, causes=find_causes(overload, use, self._inputs.source, self._workloads))
                 _advance(task, (at + 1) / min(len(overloads), _EXPLAINED))
         return found
 
@@ -349,7 +351,10 @@ class _Assessor:
         with progress("reading the workloads' use"):
             source = self._inputs.source
             pods = len(self._cluster.pods)
-            return {one: sample_workloads(source, use, self._workloads, resource=one, pods=pods) for one in RESOURCES}
+            return {
+                resource: sample_workloads(source, use, self._workloads, resource=resource, pods=pods)
+                for resource in RESOURCES
+            }
 
     def _find_fewer_nodes(self, use: NodeUse) -> Consolidation | None:
         if not self._knows_room:
@@ -365,7 +370,7 @@ class _Assessor:
 def _is_modelled(policy: Policy) -> bool:
     """Return whether a policy moves pods for CPU by the rule that the fast model plays."""
     rules = rules_for(policy)
-    return CPU in policy.signals.resources and any(isinstance(one.settings, ExpectedOverloadRule) for one in rules)
+    return CPU in policy.signals.resources and any(isinstance(rule.settings, ExpectedOverloadRule) for rule in rules)
 
 
 def _advance(task: Task, share: float) -> None:

@@ -117,7 +117,7 @@ def _registry(_context: click.Context, _option: click.Parameter, value: str | No
 )
 @click.option(
     "--layout",
-    type=click.Choice([one.value for one in Layout]),
+    type=click.Choice([layout.value for layout in Layout]),
     help="Layout to advise and estimate for. Default: the one that suits the cluster.",
 )
 @whole_option
@@ -203,9 +203,9 @@ def _check_files(values: Path | None, policy: Path | None, html: Path | None) ->
         if file is not None and file.is_file():
             raise click.UsageError(f"{file} exists and may hold your changes; remove it or choose another file")
     named = {"--write-values": values, "--write-policy": policy, "--html": html}
-    for (first, one), (second, other) in combinations(named.items(), 2):
-        if one is not None and other is not None and one.resolve() == other.resolve():
-            raise click.UsageError(f"expected different files for {first} and {second}, got {one} for both")
+    for (first, path), (second, other) in combinations(named.items(), 2):
+        if path is not None and other is not None and path.resolve() == other.resolve():
+            raise click.UsageError(f"expected different files for {first} and {second}, got {path} for both")
 
 
 def _free_values_file() -> Path:
@@ -286,7 +286,7 @@ def _read(
     """Read the files or the cluster, and choose the policy to judge it by."""
     try:
         if files:
-            paths = [_STANDARD_INPUT if str(one) == "-" else one for one in files]
+            paths = [_STANDARD_INPUT if str(file) == "-" else file for file in files]
             inputs, chosen = read_files(paths, stack, given=given, prometheus=prometheus, whole=whole)
             chosen = with_saved_installations(chosen, inputs)
             if chosen.installations and given is None:
@@ -307,11 +307,11 @@ def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
     chosen = assessment.judged_by
     namespace = given.namespace
     if not chosen.installed and namespace not in chosen.installations:
-        return [f"bayplan assess{given.cluster_options()} -n {one}" for one in chosen.installations]
+        return [f"bayplan assess{given.cluster_options()} -n {other}" for other in chosen.installations]
     if given.wrote_values:
         return []
     options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
-    nodes = [shlex.quote(one.node) for one in assessment.hot_now or assessment.overloads][:1]
+    nodes = [shlex.quote(overload.node) for overload in assessment.hot_now or assessment.overloads][:1]
     return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]
 
 

@@ -99,9 +99,9 @@ def preview_drains(  # all but two by keyword
     return DrainOutlook(
         enabled=policy.drains.enabled,
         why_off=None if halt is None else halt.message,
-        with_drains={one.value: held[one] for one in Outcome},
-        without_drains={one.value: plain[one] for one in Outcome},
-        pods=tuple(sorted(troubled, key=lambda one: (rank(one.with_drains.outcome), one.pod))),
+        with_drains={outcome.value: held[outcome] for outcome in Outcome},
+        without_drains={outcome.value: plain[outcome] for outcome in Outcome},
+        pods=tuple(sorted(troubled, key=lambda drained: (rank(drained.with_drains.outcome), drained.pod))),
     )
 
 
@@ -159,5 +159,7 @@ class _Upgrade:
 
 def _with_unseen_siblings(context: EvictionContext) -> set[str]:
     """Return the UIDs of the pods whose workload wants more replicas than were seen."""
-    seen = ((one.wanted or 0, context.view.pods_of.get(ref, ())) for ref, one in context.cluster.workloads.items())
+    seen = (
+        (workload.wanted or 0, context.view.pods_of.get(ref, ())) for ref, workload in context.cluster.workloads.items()
+    )
     return {pod.uid for wanted, pods in seen if len(pods) < wanted for pod in pods}

@@ -83,11 +83,14 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str], values:
         },
         "partial": assessment.partial,
         "health": _members(assessment.health),
-        "summary": {topic: one.sentence for topic, one in summarise(assessment).items()},
+        "summary": {topic: statement.sentence for topic, statement in summarise(assessment).items()},
         "judgedBy": assessment.judged_by.as_json(),
         "hotNow": None
         if assessment.hot_now is None
-        else [{"node": one.node, "resource": one.resource, "share": one.peak} for one in assessment.hot_now],
+        else [
+            {"node": overload.node, "resource": overload.resource, "share": overload.peak}
+            for overload in assessment.hot_now
+        ],
         "overloaded": [*map(_members, assessment.overloads)],
         "misplaced": [*map(_members, assessment.misplaced)],
         "stuck": [*map(_members, assessment.stuck)],
@@ -97,7 +100,7 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str], values:
         "workloads": [{name: read(row) for name, read in _COLUMNS.items()} for row in assessment.workloads],
         "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
         "drains": assessment.drains and _members(assessment.drains),
-        "schedulers": [one.as_json() for one in assessment.layout.schedulers],
+        "schedulers": [scheduler.as_json() for scheduler in assessment.layout.schedulers],
         "layout": assessment.layout.as_json(),
         "unknown": assessment.unknown,
         "unreadableObjectives": [

@@ -67,13 +67,14 @@ def why_requests_mislead(answer: Consolidation, cluster: Cluster) -> str | None:
     if answer.by_load or not (answer.moves or (answer.gains and not answer.nodes)):
         return None
     unsized = find_unsized(cluster)
-    targets = {one.target for one in answer.moves}
-    moved = [unsized.get(one.uid, False) for one in answer.moves]
+    targets = {move.target for move in answer.moves}
+    moved = [unsized.get(move.uid, False) for move in answer.moves]
     joined = [lacks for uid, lacks in unsized.items() if cluster.pods[uid].node in targets]
     if all(sum(some) <= _FEW_UNSIZED * len(some) for some in ([*unsized.values()], moved, joined)):
         return None
     count = sum(unsized.values())
-    return f"{format_count(count, 'pod')} request{'s' * (count == 1)} nothing, and no measured use stands in for that"
+    verb = "requests" if count == 1 else "request"
+    return f"{format_count(count, 'pod')} {verb} nothing, and no measured use stands in for that"
 
 
 def consolidate_inputs(
@@ -131,7 +132,9 @@ def find_fewer_nodes(
 def _present_pod_use(inputs: AssessInputs, use: NodeUse) -> Use:
     uids = {str(pod): pod.uid for pod in live_pods(inputs.cluster.pods.values())}
     return {
-        resource: {uids[one.pod]: float(one.values[0]) for one in inputs.source.of_pods(resource, use.times)}
+        resource: {
+            uids[pod_use.pod]: float(pod_use.values[0]) for pod_use in inputs.source.of_pods(resource, use.times)
+        }
         for resource in use.shares
     }
 

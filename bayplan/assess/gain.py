@@ -74,11 +74,11 @@ def estimate_gain(
     """
     rows, times, start = _worst_hours(use, pods=len(present.cluster.pods))
     shares = use.shares[CPU][rows]
-    cores = np.array([capacity(present.cluster.nodes[one], CPU) for one in use.nodes])
+    cores = np.array([capacity(present.cluster.nodes[node], CPU) for node in use.nodes])
     columns = _hot_and_some(np.flatnonzero(np.isfinite(shares * cores).any(axis=0)), shares)
     nodes = [use.nodes[at] for at in columns]
     known = set(nodes)
-    pods = [one for one in source.of_pods(CPU, times) if one.node in known] if known else []
+    pods = [pod_use for pod_use in source.of_pods(CPU, times) if pod_use.node in known] if known else []
     if not pods:
         return None
     step = float(times[1] - times[0])
@@ -129,18 +129,20 @@ def _history(
     gets as much more room as its pods request together beyond the most that they ever requested at once.
     """
     column = {name: at for at, name in enumerate(nodes)}
-    examples = [present.workloads.example_of(one.pod) for one in pods]
-    names, workload = np.unique([present.workloads.name_of(one.pod) for one in pods], return_inverse=True)
+    examples = [present.workloads.example_of(pod_use.pod) for pod_use in pods]
+    names, workload = np.unique([present.workloads.name_of(pod_use.pod) for pod_use in pods], return_inverse=True)
     allowed = np.zeros((len(names), len(nodes)), np.bool_)
-    movable = np.array([one is not None and one.uid in present.movable for one in examples])
+    movable = np.array([example is not None and example.uid in present.movable for example in examples])
     for at, example in {int(workload[at]): examples[at] for at in np.flatnonzero(movable).tolist()}.items():
         allowed[at] = example is not None and admitting_nodes(example, present.occupancy, nodes)
     allocatable = np.array(
         [[in_base_units(r, present.cluster.nodes[n].allocatable[r]) for r in _FITTED] for n in nodes]
     )
-    requests = np.array([[in_base_units(r, one.requests[r]) if one else 0.0 for r in _FITTED] for one in examples])
-    node = np.array([column[one.node] for one in pods])
-    values = np.array([one.values for one in pods])
+    requests = np.array(
+        [[in_base_units(r, example.requests[r]) if example else 0.0 for r in _FITTED] for example in examples]
+    )
+    node = np.array([column[pod_use.node] for pod_use in pods])
+    values = np.array([pod_use.values for pod_use in pods])
     exists = np.isfinite(values)
     demand = np.nan_to_num(values)
     allowed[workload, node] = True

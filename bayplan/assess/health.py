@@ -25,7 +25,7 @@ def check_health(cluster: Cluster) -> Health:
     """Return what is down, whether or not a descheduler could help."""
     nodes = sorted(name for name, node in cluster.nodes.items() if not node.ready)
     pods = filter(None, (_trouble_of(pod, cluster) for pod in cluster.pods.values()))
-    return Health(not_ready_nodes=tuple(nodes), pods=tuple(sorted(pods, key=lambda one: one.pod)))
+    return Health(not_ready_nodes=tuple(nodes), pods=tuple(sorted(pods, key=lambda trouble: trouble.pod)))
 
 
 def _trouble_of(pod: Pod, cluster: Cluster) -> PodTrouble | None:
@@ -44,5 +44,5 @@ def _trouble_of(pod: Pod, cluster: Cluster) -> PodTrouble | None:
 def _cause_of(pod: Pod) -> str:
     health = pod.health or HEALTHY
     unscheduled = pod.unscheduled.partition(" preemption: ")[0].removeprefix("Unschedulable: ").rstrip(".,: ")
-    causes = (unscheduled, health.state, *(one.state for one in health.containers))
-    return next((one for one in causes if one not in _ORDINARY_STATES), "")
+    causes = (unscheduled, health.state, *(container.state for container in health.containers))
+    return next((cause for cause in causes if cause not in _ORDINARY_STATES), "")

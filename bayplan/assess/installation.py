@@ -45,7 +45,7 @@ def _with_measurements(inputs: AssessInputs, api: KubeClient, policy: Policy, na
         measured = read_measurements(api, namespace, cluster, policy)
     except NoExtenderError:
         return inputs
-    additive = [name for name, one in policy.signals.resources.items() if name in RESOURCES and one.additive]
+    additive = [name for name, signal in policy.signals.resources.items() if name in RESOURCES and signal.additive]
     if CPU not in additive:
         return inputs
     nodes = {name: measured.node_use(cluster, policy, name) for name in additive}

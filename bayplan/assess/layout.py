@@ -124,9 +124,11 @@ def choose_layout(
     name, why = (asked, "you asked for it") if asked else (advised, why)
     obstacle = too_old or (platform.refused.get(_PARTS[name]) if name in _PARTS else None)
     fixed = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
-    served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(one.name for one in moving)))]
+    served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(scheduler.name for scheduler in moving)))]
     autoscalers = advise_on_autoscalers(inputs, api, preset)
-    settings = [*platform.settings, *["drains.enabled=false"] * bool(autoscalers.against_drains)]
+    settings = [*platform.settings]
+    if autoscalers.against_drains:
+        settings.append("drains.enabled=false")
     if name is Layout.HOST and len(cluster.nodes) > ALWAYS_SEARCHED and not all_nodes:
         settings.append("extender.nominate=true")
     choice = LayoutChoice(
@@ -140,7 +142,7 @@ def choose_layout(
         signals=signals,
         autoscalers=autoscalers,
         pods=[str(pod) for pod in pods if pod.scheduler_name in served],
-        values=[*_values(name, inputs, signals), *(("--set", one) for one in settings)],
+        values=[*_values(name, inputs, signals), *(("--set", setting) for setting in settings)],
         obstacle=obstacle,
         instead=advised if obstacle and not too_old else None,
         platform=platform,
@@ -212,16 +214,17 @@ def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[Found
         yield against
     if name is Layout.ALONE:
         has_other = not all(map(choice.platform.against, Part))
-        yield "it only repairs and cleans up" + ": moves for load and emptying nodes need another layout" * has_other
+        alternative = ": moves for load and emptying nodes need another layout" if has_other else ""
+        yield f"it only repairs and cleans up{alternative}"
     elif _lacks_signals(inputs, choice.signals):
         yield f"above {MAX_NODES} nodes, moves for load need metrics-server or a Prometheus: pass --prometheus-url"
     if name is Layout.HOST:
         yield from _host_warnings(choice, inputs.cluster)
-    for one in moving:
-        if one.at_admission:
-            yield f"{describe_admission(one)}, which defeats enrolment in the layout base"
-        if name is Layout.WEBHOOK and one.name not in STEERED_BY_DEFAULT:
-            yield f"take {one.name} out of the policy unless it honours preferred node affinity"
+    for scheduler in moving:
+        if scheduler.at_admission:
+            yield f"{describe_admission(scheduler)}, which defeats enrolment in the layout base"
+        if name is Layout.WEBHOOK and scheduler.name not in STEERED_BY_DEFAULT:
+            yield f"take {scheduler.name} out of the policy unless it honours preferred node affinity"
     if len(inputs.cluster.nodes) > ALWAYS_SEARCHED:
         yield from _large_cluster_warnings(choice)
     if name is Layout.BASE:

@@ -18,15 +18,16 @@ def outline(assessment: Assessment) -> list[Section]:
         count = format_count(len(hot), "node") if hot else "No node"
         title = f"{count} {'are' if len(hot) > 1 else 'is'} overloaded now, as in `bayplan status`"
         if assessment.basis == "prometheus":
-            found.insert(
-                1, Section(title, [Detail(one.node, f": {one.resource} {format_share(one.peak)}") for one in hot])
-            )
+            details = [
+                Detail(overload.node, f": {overload.resource} {format_share(overload.peak)}") for overload in hot
+            ]
+            found.insert(1, Section(title, details))
         else:  # these are the overloads
             found[0] = replace(found[0], headline=title)
     if (chosen.origin, chosen.name) != (Origin.PRESET, PRESET):
-        estimate = f"; the estimate is for {assessment.estimated_for}" * (
-            assessment.estimated_for not in (None, chosen)
-        )
+        estimate = ""
+        if assessment.estimated_for not in (None, chosen):
+            estimate = f"; the estimate is for {assessment.estimated_for}"
         found.append(Section(f"Judged by {chosen} (hash {chosen.loaded.hash}){estimate}"))
     return [*found, *_layout(assessment)]
 
@@ -37,21 +38,24 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
     chosen = assessment.judged_by
     schedulers = f"Schedulers: {', '.join(map(str, layout.schedulers)) or 'no pod shows any'}"
     if chosen.installed:
-        evading = [one for one in layout.schedulers if one.at_admission and chosen.policy.enrols]
+        evading = [scheduler for scheduler in layout.schedulers if scheduler.at_admission and chosen.policy.enrols]
         yield Section(
-            schedulers, [Detail("", f"{describe_admission(one)}, which defeats enrolment") for one in evading]
+            schedulers,
+            [Detail("", f"{describe_admission(scheduler)}, which defeats enrolment") for scheduler in evading],
         )
         return
     yield Section(f"Kubernetes {layout.version}. {schedulers}" if layout.version else schedulers)
-    yield Section(f"Layout {layout.name}: {layout.why}", [Detail("", one) for one in layout.warnings], is_whole=True)
+    yield Section(
+        f"Layout {layout.name}: {layout.why}", [Detail("", warning) for warning in layout.warnings], is_whole=True
+    )
 
 
 def steps_title(assessment: Assessment, commands: Sequence[str] = ()) -> str:
     """Return the words above the next commands."""
     if assessment.judged_by.installed or assessment.judged_by.installations:
-        switches = any(one.startswith("helm ") for one in commands)
+        switches = any(command.startswith("helm ") for command in commands)
         return "To switch to these values" if switches else "To see what Bayplan is doing"
-    if any(one.endswith(" REGISTRY") for one in commands):
+    if any(command.endswith(" REGISTRY") for command in commands):
         return f"{NEXT_STEPS}, once `make push REGISTRY=HOST/PATH` in its repository has pushed the images"
     if assessment.layout.instead:
         return "This layout cannot be installed here"

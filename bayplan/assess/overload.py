@@ -87,7 +87,7 @@ def find_overloads(use: NodeUse) -> list[Overload]:
             if seconds is None or seconds >= _SHORTEST:
                 peak = float(np.nanmax(shares[:, column]))
                 found.append(Overload(node=use.nodes[column], resource=resource, seconds=seconds, peak=peak))
-    return sorted(found, key=lambda one: (-(one.seconds or 0), -one.peak, one.node))
+    return sorted(found, key=lambda overload: (-(overload.seconds or 0), -overload.peak, overload.node))
 
 
 def nodes_ever_overloaded(use: NodeUse) -> set[str]:
@@ -109,11 +109,11 @@ def find_causes(overload: Overload, use: NodeUse, source: UseSource, workloads: 
         return ()
     times = use.times[use.shares[resource][:, use.nodes.index(overload.node)] > HOT] if use.step else use.times
     for moment in _moments(times):
-        for one in source.of_pods(resource, np.array([moment]), node=overload.node):
-            if one.values[0] > 0:
-                name = workloads.name_of(one.pod)
-                example = workloads.example_of(one.pod)
-                used[name][moment] += one.values[0]
+        for pod_use in source.of_pods(resource, np.array([moment]), node=overload.node):
+            if pod_use.values[0] > 0:
+                name = workloads.name_of(pod_use.pod)
+                example = workloads.example_of(pod_use.pod)
+                used[name][moment] += pod_use.values[0]
                 if example is not None:
                     requested[name][moment] += in_base_units(resource, example.requests[resource])
     return tuple(

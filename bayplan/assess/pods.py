@@ -59,7 +59,7 @@ def find_misplaced(cluster: Cluster, *, has_all_pods: bool = True) -> Iterator[P
     """Yield the pods that break a hard constraint. Of pods that break one together, as few as must move are named."""
     seen = set()
     for violation in list_violations(cluster, DEFAULT_CHECKS if has_all_pods else _PROVEN_BY_SOME_PODS):
-        for pod in [one for one in violation.pods if not _is_placed_on_purpose(one, cluster)][: violation.moves]:
+        for pod in [pod for pod in violation.pods if not _is_placed_on_purpose(pod, cluster)][: violation.moves]:
             if pod.uid not in seen:
                 seen.add(pod.uid)
                 reason = naming(pod).sub(lambda name: "the pod" if name.start() else "", violation.reasons[pod.uid])
@@ -82,8 +82,13 @@ def find_stuck(cluster: Cluster) -> list[PodTrouble]:
     policy = load(_STUCK_RULES, file="stuck pods").policy
     context = preview_context(cluster, policy, observing=True)
     given = RuleInput(cluster, policy, None, context)
-    candidates = (one for rule in rules_for(policy) for each in rule.proposals(given) for one in each.candidates)
-    return [*{one.pod.uid: _stuck(one, context) for one in candidates}.values()]
+    candidates = (
+        candidate
+        for rule in rules_for(policy)
+        for proposal in rule.proposals(given)
+        for candidate in proposal.candidates
+    )
+    return [*{candidate.pod.uid: _stuck(candidate, context) for candidate in candidates}.values()]
 
 
 def _stuck(candidate: Candidate, context: EvictionContext) -> PodTrouble:

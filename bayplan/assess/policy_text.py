@@ -24,7 +24,7 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
     if assessment.writes == PRESET:
         yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
     if assessment.layout.name is not Layout.ALONE:
-        if apart := sum(one.kind == "affinity" for one in assessment.misplaced):
+        if apart := sum(trouble.kind == "affinity" for trouble in assessment.misplaced):
             yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
         if plan := [*_plan_lines(assessment)]:
             yield from ("plan:", *plan)
@@ -39,7 +39,8 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
 def _plan_lines(assessment: Assessment) -> Iterator[str]:
     if assessment.waiting and (assessment.writes == PRESET or assessment.layout.name.has_extender):
         yield f"  trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
-        yield from ["  mode: observe  # review the plans, then set enforce"] * (assessment.writes != PRESET)
+        if assessment.writes != PRESET:
+            yield "  mode: observe  # review the plans, then set enforce"
     if (fewer := assessment.consolidation) is not None and fewer.moves:
         gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
         yield f"  consolidation: {{mode: observe}}  # would free {gain}"
@@ -49,31 +50,33 @@ def _eviction_lines(proposals: Proposals, *, with_mode: bool) -> Iterator[str]:
     """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
     movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
     if not (proposals.settings or with_mode):
-        yield from [f"# The preset lets {movable} move."] * bool(proposals.pods)
+        if proposals.pods:
+            yield f"# The preset lets {movable} move."
         return
     yield f"eviction:  # the preset lets {movable} move" if proposals.pods else "eviction:"
-    yield from ["  mode: observe  # review the records, then set enforce"] * with_mode
+    if with_mode:
+        yield "  mode: observe  # review the records, then set enforce"
     if not proposals.settings:
         return
     yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
-    for one in proposals.settings:
-        if one.setting == WITHOUT_PROBE:
-            yield f"  # surge: {{withoutProbe: true}}  # {_gain(one)}, but a new pod counts as Ready once it runs"
-    yield from _release_lines([one for one in proposals.settings if one.setting != WITHOUT_PROBE])
+    for proposal in proposals.settings:
+        if proposal.setting == WITHOUT_PROBE:
+            yield f"  # surge: {{withoutProbe: true}}  # {_gain(proposal)}, but a new pod counts as Ready once it runs"
+    yield from _release_lines([proposal for proposal in proposals.settings if proposal.setting != WITHOUT_PROBE])
 
 
 def _release_lines(proposals: Sequence[Proposal]) -> Iterator[str]:
     """The brackets keep the section valid whichever lines are uncommented."""
     yield "  discardEmptyDirs:"
     entries = []
-    for one in proposals:
-        comment = f"{_gain(one)}, and discards {_names(one.volumes)}"
-        if isinstance(one.setting, MountMatch):
-            fields = one.setting.model_dump(by_alias=True).items()
+    for proposal in proposals:
+        comment = f"{_gain(proposal)}, and discards {_names(proposal.volumes)}"
+        if isinstance(proposal.setting, MountMatch):
+            fields = proposal.setting.model_dump(by_alias=True).items()
             entry = ", ".join(f"{name}: {_flow(values)}" for name, values in fields)
             entries.append(f"      # {{{entry}}},  # {comment}")
         else:
-            yield f"    # {one.setting}: true  # {comment}"
+            yield f"    # {proposal.setting}: true  # {comment}"
     yield from ("    matching: {add: [", *entries, "      ]}") if entries else ("    matching: {add: []}",)
 
 

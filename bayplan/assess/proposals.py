@@ -60,7 +60,7 @@ def propose_settings(verdicts: PodVerdicts) -> Proposals:
     by_all = trial.freed_by(settings)
     found = []
     for setting in [*reversed(settings)]:
-        others = [one for one in settings if one is not setting]
+        others = [other for other in settings if other is not setting]
         alone = trial.freed_by([setting])
         if freed := alone | (by_all - trial.freed_by(others)):
             found.append(_describe(setting, [trial.candidates[at] for at in freed], verdicts.context, alone=len(alone)))
@@ -78,20 +78,22 @@ class _Trial:
         released = replace(context, policy=with_released(context.policy, ["all"]))
         widest = with_surge(released, without_probe=True)
         rails = {LOCAL_STORAGE, *rails_with(Trait.LIFTED_BY_SURGE)}
-        pods = [pod for pod, one in verdicts.held if one.rail in rails and not any(verdicts.refusals(pod, widest))]
+        pods = [
+            pod for pod, refusal in verdicts.held if refusal.rail in rails and not any(verdicts.refusals(pod, widest))
+        ]
         self.candidates = [typical_candidate(pod, context) for pod in pods]
         self._unprobed = {at for at, pod in enumerate(pods) if any(verdicts.refusals(pod, released))}
 
     def freed_by(self, settings: Sequence[Setting]) -> set[int]:
         """Return the positions of the candidates that these settings would let move."""
         context = _with_discarded(self._context, settings)
-        freed = {at for at, one in enumerate(self.candidates) if not kept_volumes(one, context)}
+        freed = {at for at, candidate in enumerate(self.candidates) if not kept_volumes(candidate, context)}
         return freed if WITHOUT_PROBE in settings else freed - self._unprobed
 
 
 def _with_discarded(context: EvictionContext, settings: Sequence[Setting]) -> EvictionContext:
-    switches = [one for one in _SWITCHES if one in settings]
-    matching = [one for one in settings if isinstance(one, MountMatch)]
+    switches = [switch for switch in _SWITCHES if switch in settings]
+    matching = [setting for setting in settings if isinstance(setting, MountMatch)]
     return replace(context, policy=with_released(context.policy, switches, matching=matching))
 
 
@@ -99,9 +101,9 @@ def _common_mounts(candidates: Sequence[Candidate], context: EvictionContext) ->
     """Yield the narrowest entries for the emptyDirs of Deployments that no switch covers and that may be scratch."""
     switched = _with_discarded(context, _SWITCHES)
     counts = Counter[tuple[tuple[str, ...], tuple[str, ...]]]()
-    for one in candidates:
-        kept = kept_volumes(one, switched)
-        if kept and all(kept.values()) and _may_be_scratch(one.pod, switched):
+    for candidate in candidates:
+        kept = kept_volumes(candidate, switched)
+        if kept and all(kept.values()) and _may_be_scratch(candidate.pod, switched):
             counts[tuple(sorted(kept)), tuple(sorted({path for paths in kept.values() for path in paths}))] += 1
     for (names, paths), _ in counts.most_common(_MOST_MATCHES):
         with suppress(ValidationError):  # a policy cannot name every path that a pod can
@@ -115,8 +117,14 @@ def _may_be_scratch(pod: Pod, context: EvictionContext) -> bool:
 
 def _describe(setting: Setting, freed: Sequence[Candidate], context: EvictionContext, *, alone: int) -> Proposal:
     changed = _with_discarded(context, [setting])
-    lost = {name for one in freed for name in kept_volumes(one, context).keys() - kept_volumes(one, changed).keys()}
-    workloads = {f"{one.workload.namespace}/{one.workload.name}" for one in freed if one.workload}
+    lost = {
+        name
+        for candidate in freed
+        for name in kept_volumes(candidate, context).keys() - kept_volumes(candidate, changed).keys()
+    }
+    workloads = {
+        f"{candidate.workload.namespace}/{candidate.workload.name}" for candidate in freed if candidate.workload
+    }
     return Proposal(
         setting=setting,
         alone=alone,

@@ -10,7 +10,9 @@ from policies.values.state_signs import DATA_WORDS
 def seems_to_keep_data(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's image, or the name or path of a volume that the policy protects, speaks of data."""
     kept = storage.kept_volumes(typical_candidate(pod, context), context)
-    return bool(pod.data_store) or any(DATA_WORDS.search(one) for name in kept for one in (name, *kept[name]))
+    return bool(pod.data_store) or any(
+        DATA_WORDS.search(name_or_path) for name in kept for name_or_path in (name, *kept[name])
+    )
 
 
 def loses_data(pod: Pod, context: EvictionContext) -> bool:

@@ -26,9 +26,13 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str], v
     if not assessment.judged_by.installed:
         advised += f"<details><summary>A policy to tune later</summary><pre>{escape(policy)}</pre></details>"
     scheduler = ""
-    for file in assessment.layout.scheduler_files if values else ():
-        scheduler += f"<p>{text(file.heading)}</p><pre>{escape(file.text)}</pre><p>{text(' '.join(file.steps))}</p>"
-    cards = render_cards((topic, one.gist, one.sentence, "") for topic, one in summarise(assessment).items())
+    if values:
+        for file in assessment.layout.scheduler_files:
+            steps = text(" ".join(file.steps))
+            scheduler += f"<p>{text(file.heading)}</p><pre>{escape(file.text)}</pre><p>{steps}</p>"
+    cards = render_cards(
+        (topic, statement.gist, statement.sentence, "") for topic, statement in summarise(assessment).items()
+    )
     body = (
         f'{_panel("alerts", "Read this first", alerts(assessment), gain=None)}<div id="summary">{cards}</div>'
         f"{render_node_map(assessment)}{render_workload_table(assessment)}"
@@ -40,7 +44,9 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str], v
 
 
 def _panel(name: str, title: str, sections: Sequence[Section], *, gain: Gain | None) -> str:
-    articles = "".join(_article(one, more=_gain_bars(gain) if gain and one.is_gain else "") for one in sections)
+    articles = "".join(
+        _article(section, more=_gain_bars(gain) if gain and section.is_gain else "") for section in sections
+    )
     return f'<section id="{name}"><h2>{title}</h2>{articles}</section>' if sections else ""
 
 
@@ -56,7 +62,7 @@ def _article(section: Section, *, more: str) -> str:
 
 
 def _item(detail: Detail) -> str:
-    notes = "".join(f"<small>{prose(one)}</small>" for one in detail.notes)
+    notes = "".join(f"<small>{prose(note)}</small>" for note in detail.notes)
     return f"<li>{text(detail.subject)}{prose(detail.text)}{notes}</li>"
 
 

@@ -32,10 +32,11 @@ class RequestAdvice:
         self._occupancy = occupancy
         self._knows_room = knows_room
         self._causes: dict[tuple[str, str], dict[str, Cause]] = defaultdict(dict)
-        for overload, cause in ((one, cause) for one in overloads for cause in one.causes):
-            least = _LEAST_EXCESS * capacity(occupancy.cluster.nodes[overload.node], overload.resource)
-            if cause.requests is not None and cause.use >= max(_FAR_MORE * cause.requests, cause.requests + least):
-                self._causes[cause.workload, overload.resource][overload.node] = cause
+        for overload in overloads:
+            for cause in overload.causes:
+                least = _LEAST_EXCESS * capacity(occupancy.cluster.nodes[overload.node], overload.resource)
+                if cause.requests is not None and cause.use >= max(_FAR_MORE * cause.requests, cause.requests + least):
+                    self._causes[cause.workload, overload.resource][overload.node] = cause
 
     def of(self, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
         """Yield a sentence for each resource of which a workload's pods should request more."""
@@ -44,11 +45,12 @@ class RequestAdvice:
             if not causes or used.peak is None or used.peak <= used.request:
                 continue
             name = "CPU" if resource == CPU else resource
-            times = max((one.use / one.requests for one in causes.values() if one.requests), default=0.0)
+            times = max((cause.use / cause.requests for cause in causes.values() if cause.requests), default=0.0)
             fact = f"uses {format_number(round(times, 1))} times its {name} request" if times else f"requests no {name}"
             amount = _round_up(times * used.request or used.peak, resource, pods[0])
             written = format_quantity(CPU, amount) if resource == CPU else f"{amount // _MIB}Mi"
-            first = "add room, then " * (self._knows_room and not self._has_room(pods, resource, amount))
+            lacks_room = self._knows_room and not self._has_room(pods, resource, amount)
+            first = "add room, then " if lacks_room else ""
             yield f"It {fact} and overloads {name_some(sorted(causes))}: {first}request `{resource}: {written}` per pod"
 
     def _has_room(self, pods: Sequence[Pod], resource: str, amount: int) -> bool:

@@ -20,23 +20,27 @@ def screen_lines(assessment: Assessment, commands: Sequence[str], *, wrote_value
     """Yield the alerts, the summary, every headline, as many details as fit on a screen, and the next commands."""
     blank = Section("")
     first = alerts(assessment)
-    summary = [Section(one.sentence) for one in summarise(assessment).values()]
-    found = [Section(describe_source(assessment)), blank, *first, *[blank] * bool(first), *summary, blank]
+    summary = [Section(statement.sentence) for statement in summarise(assessment).values()]
+    found = [Section(describe_source(assessment)), blank]
+    if first:
+        found += [*first, blank]
+    found += [*summary, blank]
     found += outline(assessment)
-    tail = ("", f"{steps_title(assessment, commands)}:", *(f"  {one}" for one in commands))
-    counts = _share_rows(found, _ROWS - _rows((*(one.headline for one in found), _CUT_SHORT, *tail)))
+    tail = ("", f"{steps_title(assessment, commands)}:", *(f"  {command}" for command in commands))
+    counts = _share_rows(found, _ROWS - _rows((*(section.headline for section in found), _CUT_SHORT, *tail)))
     for section, count in zip(found, counts, strict=True):
         yield section.headline
         yield from _detail_lines(section, count)
-    yield _TABLE if counts == [len(one.details) for one in found] else _CUT_SHORT
-    for file in assessment.layout.scheduler_files if wrote_values else ():
-        yield from ("", file.heading, *(f"  {line}" for line in file.text.splitlines()), *file.steps)
+    yield _TABLE if counts == [len(section.details) for section in found] else _CUT_SHORT
+    if wrote_values:
+        for file in assessment.layout.scheduler_files:
+            yield from ("", file.heading, *(f"  {line}" for line in file.text.splitlines()), *file.steps)
     yield from tail
 
 
 def _share_rows(found: Sequence[Section], rows: int) -> list[int]:
     """Return how many details each section shows. Sections take turns, and each shows at least its first."""
-    counts = [len(one.details) if one.is_whole else 0 for one in found]
+    counts = [len(section.details) if section.is_whole else 0 for section in found]
     rows -= sum(_rows(_detail_lines(section, count)) for section, count in zip(found, counts, strict=True))
     for turn in range(_ROWS):
         for at, section in enumerate(found):
@@ -44,7 +48,7 @@ def _share_rows(found: Sequence[Section], rows: int) -> list[int]:
                 needed = _rows(_detail_lines(section, turn + 1)) - _rows(_detail_lines(section, turn))
                 if needed <= rows or not turn:
                     counts[at] = turn + 1
-                    rows = rows - needed
+                    rows -= needed
     return counts
 
 

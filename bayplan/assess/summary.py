@@ -46,7 +46,7 @@ def _overload(assessment: Assessment) -> Statement:
     if assessment.basis == "requests" or not assessment.knows_nodes:
         why = "use was not measured" if assessment.basis == "requests" else _why_unknown(assessment, "no use was read")
         return Statement(NOT_KNOWN, f"Overload is not known, because {why}.")
-    count = len({one.node for one in assessment.overloads})
+    count = len({overload.node for overload in assessment.overloads})
     recorded = assessment.basis == "prometheus"
     verb = (("is", "are"), ("was", "were"))[recorded][count > 1]
     when = f"in {in_words(assessment.seconds)} of measurements" if recorded else "now"
@@ -54,11 +54,11 @@ def _overload(assessment: Assessment) -> Statement:
         return _no_lasting_overload(assessment, when)
     found = f"{format_count(count, 'node')} {verb} overloaded {when}"
     gain = assessment.gain
-    for_memory = len({one.node for one in assessment.overloads if one.resource != CPU})
+    for_memory = len({overload.node for overload in assessment.overloads if overload.resource != CPU})
     gist = f"{format_count(count, 'node')} overloaded"
     doubt = why_gain_is_open(assessment)
     if gain is None or doubt:
-        for_cpu = any(one.resource == CPU for one in assessment.overloads)
+        for_cpu = any(overload.resource == CPU for overload in assessment.overloads)
         why = (
             _why_unknown(assessment, doubt or "the pods' use is not known") if for_cpu else "the model covers only CPU"
         )
@@ -69,7 +69,7 @@ def _overload(assessment: Assessment) -> Statement:
             return Statement(gist, f"{found}, but there is nothing more to gain for CPU: {why}; {_SEE_REPORT}.")
         return Statement(gist if for_memory else NO_GAIN, f"{found}, but there is nothing to gain for CPU: {why}.")
     removed = format_share(1 - gain.overload_with / gain.overload_without)
-    what = f"the CPU overload{' in the worst hours' * recorded}"
+    what = "the CPU overload in the worst hours" if recorded else "the CPU overload"
     sentence = f"{found}; Bayplan would remove an estimated {removed} of {what}{_layout_needed(assessment)}."
     return Statement(f"Up to {removed} less", sentence)
 
@@ -111,15 +111,15 @@ def why_gain_is_open(assessment: Assessment) -> str | None:
         return None
     if dark := int(np.isnan(assessment.use.shares[CPU]).all(axis=0).sum()):
         return f"the use of {format_count(dark, 'node')} is not known"
-    causes = {cause.workload for one in assessment.overloads for cause in one.causes}
-    unjudged = (one.ref for one in assessment.workloads if one.moves is Method.UNKNOWN and one.ready)
+    causes = {cause.workload for overload in assessment.overloads for cause in overload.causes}
+    unjudged = (row.ref for row in assessment.workloads if row.moves is Method.UNKNOWN and row.ready)
     names = causes & {f"{ref.namespace}/{ref.name}" for ref in unjudged}
     return f"it is not known whether {min(names)} may move" if names else None
 
 
 def _layout_needed(assessment: Assessment) -> str:
     is_alone = assessment.layout.name is Layout.ALONE and not assessment.judged_by.installed
-    return ", but not with the descheduler alone" * is_alone
+    return ", but not with the descheduler alone" if is_alone else ""
 
 
 def _cost(assessment: Assessment) -> Statement:
@@ -133,14 +133,17 @@ def _cost(assessment: Assessment) -> Statement:
     if not fewer.nodes:
         return Statement(NOT_KNOWN, f"Savings are not known while {outage}.") if down else _no_saving(fewer)
     count = len(fewer.nodes)
-    empty = sum(not one.moves for one in fewer.nodes)
+    empty = sum(not node.moves for node in fewer.nodes)
     sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
     sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}"
-    sentence += ", going by requests" * (not fewer.by_load)
+    if not fewer.by_load:
+        sentence += ", going by requests"
     if assessment.unsized and fewer.moves and not fewer.by_load:
         sentence += f", which leave out {format_count(assessment.unsized, 'pod')} without any"
-    sentence += ", although some nodes are not measured" * bool(fewer.by_load and assessment.unmeasured)
-    sentence += f"; {empty} {'is' if empty == 1 else 'are'} empty already" * bool(empty)
+    if fewer.by_load and assessment.unmeasured:
+        sentence += ", although some nodes are not measured"
+    if empty:
+        sentence += f"; {empty} {'is' if empty == 1 else 'are'} empty already"
     return Statement(f"{format_count(count, 'node')} fewer", f"{sentence}{f'; but {outage}' if down else ''}.")
 
 
@@ -157,7 +160,7 @@ def _what_may_hide_savings(fewer: Consolidation, assessment: Assessment) -> str 
 
 def _no_saving(fewer: Consolidation) -> Statement:
     pins = [stay.pins for stay in fewer.stays.values() if stay.pins]
-    if most := max((one.nodes for one in fewer.gains), default=0):
+    if most := max((gain.nodes for gain in fewer.gains), default=0):
         sentence = f"No node could be given up today, but {most} could if more workloads were allowed to move."
         return Statement("No saving yet", sentence)
     if any(not any(pin.lasting for pin in some) for some in pins):
@@ -180,10 +183,11 @@ def _worth(fewer: Consolidation, assessment: Assessment) -> str:
 
 
 def _upgrades(assessment: Assessment) -> Statement:
-    today = Counter(one.drain for one in assessment.workloads)
-    harmed = [one for one in assessment.workloads if one.drain in HARMS]
+    today = Counter(row.drain for row in assessment.workloads)
+    harmed = [row for row in assessment.workloads if row.drain in HARMS]
     upgrade = "Among the workloads seen, a node upgrade" if assessment.partial else "The next node upgrade"
-    upgrade += " (if no disruption budget applies)" * (not assessment.knows_budgets)
+    if not assessment.knows_budgets:
+        upgrade += " (if no disruption budget applies)"
     if not harmed:
         if today[Outcome.UNKNOWN] or assessment.partial or not assessment.workloads:
             count = format_count(today[Outcome.UNKNOWN], "workload")
@@ -191,45 +195,53 @@ def _upgrades(assessment: Assessment) -> Statement:
             return Statement(NOT_KNOWN, f"Outages at the next node upgrade are not known, because {why}.")
         return Statement(NO_GAIN, f"{upgrade} would interrupt no workload, even without Bayplan.")
     harms = " and ".join(
-        f"{verb} {format_count(today[one], 'workload')}"
-        for one, verb in zip(HARMS, ("interrupt", "get stuck on"), strict=True)
-        if today[one]
+        f"{verb} {format_count(today[outcome], 'workload')}"
+        for outcome, verb in zip(HARMS, ("interrupt", "get stuck on"), strict=True)
+        if today[outcome]
     )
-    saved = sum(one.is_saved for one in harmed)
-    harms += f" ({today[Outcome.UNKNOWN]} more cannot be judged)" * bool(today[Outcome.UNKNOWN])
+    saved = sum(row.is_saved for row in harmed)
+    if today[Outcome.UNKNOWN]:
+        harms += f" ({today[Outcome.UNKNOWN]} more cannot be judged)"
     if not saved:
         gist, ending = _why_none_is_saved(harmed)
         is_open = gist == NO_GAIN and (today[Outcome.UNKNOWN] or assessment.partial)
         return Statement(NOT_KNOWN if is_open else gist, f"{upgrade} would {harms}; {ending}.")
     if assessment.drains is not None and assessment.drains.why_off is None:
         upgrade = f"Without Bayplan, {upgrade[0].lower()}{upgrade[1:]}"
-    most = "up to " * bool(assessment.partial or not assessment.has_nodes)  # room was not checked
+    is_room_unchecked = assessment.partial or not assessment.has_nodes
+    most = "up to " if is_room_unchecked else ""
     gist = f"{most}{format_count(saved, 'workload')} protected".capitalize()
-    condition = ", after an upgrade of Karpenter" * bool(assessment.layout.autoscalers.against_drains)
-    if any(one.needs_node and one.is_saved for one in harmed):
-        condition += ", since a managed upgrade adds a node first"
-    if more := sum(one.needs_node and not one.is_saved for one in harmed):
-        condition += f", and for {more} more if you add a node first"
-    if more := sum(one.needs_naming for one in harmed):
-        condition += f", and for {more} more {_if_named(harmed)}"
-    if more := sum(one.drain_with_bayplan is Outcome.UNKNOWN for one in harmed):
-        condition += f", and perhaps for {more} more"
+    condition = _conditions_of_protection(assessment, harmed)
     some = f" for {most}{saved} of them" if most or saved < len(harmed) else ""
     return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}{condition}.")
 
 
+def _conditions_of_protection(assessment: Assessment, harmed: Sequence[WorkloadRow]) -> str:
+    """Return the end of the sentence: what the protection depends on, and what would protect more workloads."""
+    condition = ", after an upgrade of Karpenter" if assessment.layout.autoscalers.against_drains else ""
+    if any(row.needs_node and row.is_saved for row in harmed):
+        condition += ", since a managed upgrade adds a node first"
+    if more := sum(row.needs_node and not row.is_saved for row in harmed):
+        condition += f", and for {more} more if you add a node first"
+    if more := sum(row.needs_naming for row in harmed):
+        condition += f", and for {more} more {_if_named(harmed)}"
+    if more := sum(row.drain_with_bayplan is Outcome.UNKNOWN for row in harmed):
+        condition += f", and perhaps for {more} more"
+    return condition
+
+
 def _if_named(harmed: Sequence[WorkloadRow]) -> str:
-    return f"if drains.enforce names {name_some(sorted({one.ref.namespace for one in harmed if one.needs_naming}))}"
+    return f"if drains.enforce names {name_some(sorted({row.ref.namespace for row in harmed if row.needs_naming}))}"
 
 
 def _why_none_is_saved(harmed: Sequence[WorkloadRow]) -> tuple[str, str]:
     """Return the gist, and the end of the sentence."""
-    outcomes = Counter(one.drain_with_bayplan for one in harmed)
+    outcomes = Counter(row.drain_with_bayplan for row in harmed)
     unchanged = "Bayplan would not change that"
     if outcomes[Outcome.UNKNOWN]:
         return NOT_KNOWN, "whether Bayplan would help is not known"
-    unnamed = sum(one.needs_naming for one in harmed)
-    if count := sum(one.needs_node for one in harmed):
+    unnamed = sum(row.needs_naming for row in harmed)
+    if count := sum(row.needs_node for row in harmed):
         more = f", and for {unnamed} {_if_named(harmed)}" if unnamed else ""
         return "Needs a spare node", f"{unchanged}, except for {count} if you add a node first{more}"
     if unnamed:

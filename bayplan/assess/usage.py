@@ -45,9 +45,9 @@ def sample_workloads(
         QueryError: the pods' use cannot be read.
     """
     found: dict[WorkloadRef, list[float]] = defaultdict(list)
-    for one in source.of_pods(resource, _moments(use, pods)):
-        if (example := workloads.example_of(one.pod)) is not None:
-            found[workloads.ref_of(example)] += one.values[np.isfinite(one.values)].tolist()
+    for pod_use in source.of_pods(resource, _moments(use, pods)):
+        if (example := workloads.example_of(pod_use.pod)) is not None:
+            found[workloads.ref_of(example)] += pod_use.values[np.isfinite(pod_use.values)].tolist()
     return found
 
 
@@ -71,8 +71,8 @@ def sum_requests(view: ClusterIndex, nodes: Sequence[str], *, has_all_pods: bool
     """Return the requests on some nodes, by resource."""
     found = {}
     for resource in RESOURCES:
-        allocatable = np.array([capacity(view.cluster.nodes[one], resource) for one in nodes])
-        requested = [in_base_units(resource, view.requested_on.get(one, {}).get(resource, 0)) for one in nodes]
+        allocatable = np.array([capacity(view.cluster.nodes[node], resource) for node in nodes])
+        requested = [in_base_units(resource, view.requested_on.get(node, {}).get(resource, 0)) for node in nodes]
         shares = np.array(requested) / allocatable if has_all_pods else np.full(len(nodes), np.nan)
         found[resource] = NodeRequests(allocatable=allocatable, shares=shares)
     return found

@@ -79,7 +79,7 @@ def _settings(layout: LayoutChoice) -> Iterator[str]:
     known = _REASONS | {"kubelets": _why_kubelets(layout.signals)}
     for flag, setting in layout.values:
         path, _, text = setting.partition("=")
-        keys = [one.replace(r"\.", ".") for one in re.split(r"(?<!\\)\.", path)]
+        keys = [key.replace(r"\.", ".") for key in re.split(r"(?<!\\)\.", path)]
         parent = values
         for key in keys[:-1]:
             parent = parent.setdefault(key, {})
@@ -102,7 +102,7 @@ def _why_not_prometheus(signals: SignalsChoice) -> str:
 
 
 def _signal_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
-    source = [_line("source", "metrics-server", _why_not_prometheus(signals))] * signals.metrics_server
+    source = [_line("source", "metrics-server", _why_not_prometheus(signals))] if signals.metrics_server else []
     return nested("signals", [*source, *prometheus_lines(signals, given)])
 
 

@@ -88,8 +88,12 @@ def _outage(health: Health) -> Iterator[Section]:
     if nodes := health.not_ready_nodes:
         title = f"{format_count(len(nodes), 'node')} {'is' if len(nodes) == 1 else 'are'} NotReady"
         yield Section(f"{title}: {name_some(nodes)}")
-    counts = Counter(one.kind for one in health.pods)
-    states = (f"{format_count(counts[one], 'pod')} {_STATES[one][counts[one] > 1]}" for one in _STATES if counts[one])
+    counts = Counter(trouble.kind for trouble in health.pods)
+    states = (
+        f"{format_count(counts[state], 'pod')} {_STATES[state][counts[state] > 1]}"
+        for state in _STATES
+        if counts[state]
+    )
     if counts:
         yield Section(", ".join(states), _troubles(health.pods))
 
@@ -116,7 +120,11 @@ def sections(assessment: Assessment) -> list[Section]:
         *_reviews(assessment.workloads),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
         *([_drains(drains, assessment)] if drains and assessment.pods else []),
-        *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
+        *(
+            [Section("Not known", [Detail("", unknown) for unknown in assessment.unknown])]
+            if assessment.unknown
+            else []
+        ),
     ]
 
 
@@ -128,21 +136,23 @@ def moment(seconds: float) -> str:
 def _overloads(assessment: Assessment) -> Section:
     if not assessment.knows_nodes:
         return Section("Whether nodes are overloaded is not known")
-    count = len({one.node for one in assessment.overloads})
+    count = len({overload.node for overload in assessment.overloads})
     nodes = format_count(count, "node") if count else "No measured node" if assessment.unmeasured else "No node"
     is_, was = ("is", "was") if count <= 1 else ("are", "were")
     title = {
         "prometheus": f"{nodes} {was} overloaded (above 90% for 10 minutes or more)",
         "requests": f"{nodes} {is_} more than 90% requested",
     }.get(assessment.basis, f"{nodes} {is_} overloaded now (above 90%)")
-    return Section(title, [_overload(one, measured=assessment.basis != "requests") for one in assessment.overloads])
+    return Section(
+        title, [_overload(overload, measured=assessment.basis != "requests") for overload in assessment.overloads]
+    )
 
 
 def _overload(overload: Overload, *, measured: bool) -> Detail:
     resource = "CPU" if overload.resource == CPU else overload.resource
     peak = format_share(overload.peak)
     amount = f"at {peak}" if overload.seconds is None else f"for {format_duration(overload.seconds)}, up to {peak}"
-    causes = [_cause(one, overload.resource, measured=measured) for one in overload.causes]
+    causes = [_cause(cause, overload.resource, measured=measured) for cause in overload.causes]
     return Detail(overload.node, f": {resource} {amount}", causes)
 
 
@@ -184,9 +194,10 @@ def _pods(assessment: Assessment) -> Iterator[Section]:
         (assessment.stuck, "is stuck", "are stuck"),
         (assessment.waiting, "waits although the cluster has room", "wait although the cluster has room"),
     )
-    for pods, one, several in found:
+    for pods, singular, plural in found:
         if pods:
-            yield Section(f"{format_count(len(pods), 'pod')} {one if len(pods) == 1 else several}", _troubles(pods))
+            verb = singular if len(pods) == 1 else plural
+            yield Section(f"{format_count(len(pods), 'pod')} {verb}", _troubles(pods))
     troubled = assessment.health != Health() or any(pods for pods, *_ in found)
     if assessment.pods and not troubled and not assessment.partial:
         yield Section("No pod is stuck" if assessment.lacks else "No pod is misplaced, stuck or waiting for room")
@@ -199,7 +210,7 @@ def _troubles(pods: Sequence[PodTrouble]) -> list[Detail]:
     of_kind = Counter(trouble.kind for trouble in pods)
     kinds = sorted(of_kind, key=lambda kind: (-of_kind[kind], kind))
     by_kind = ([(trouble.pod, f": {trouble.reason}") for trouble in ranked if trouble.kind == kind] for kind in kinds)
-    return [Detail(*one) for turn in zip_longest(*by_kind) for one in turn if one is not None]
+    return [Detail(*trouble) for turn in zip_longest(*by_kind) for trouble in turn if trouble is not None]
 
 
 def _estimate(gain: Gain, *, recorded: bool) -> str:
@@ -221,13 +232,15 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
     details = []
     if answer.nodes:
         details.append(
-            Detail("", name_some([f"{one.name} ({format_count(one.moves, 'move')})" for one in answer.nodes]))
+            Detail("", name_some([f"{node.name} ({format_count(node.moves, 'move')})" for node in answer.nodes]))
         )
     priced = bool(assessment.judged_by.loaded.policy.plan.consolidation.prices)
-    details += [Detail("", describe_gain(one, answer, priced=priced), _changes(one)) for one in reversed(answer.gains)]
+    details += [
+        Detail("", describe_gain(gain, answer, priced=priced), _changes(gain)) for gain in reversed(answer.gains)
+    ]
     for rail, pins in pins_by_rail(answer).items():
         node, pin, _ = pins[0]
-        passing = "" if rail == READABLE or any(one.lasting for _, one, _ in pins) else " for now"
+        passing = "" if rail == READABLE or any(other.lasting for _, other, _ in pins) else " for now"
         details.append(
             Detail(
                 f"{format_count(len(pins), 'node')} pinned{passing} by the rail {rail}",
@@ -266,25 +279,27 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
         title = f"{off}; with held evictions, {on}"
     verbs = {Outcome.HANGS: "hangs", Outcome.GAP: "has a gap", Outcome.UNKNOWN: "is not known"}
     details = [
-        Detail(one.pod, f" {verbs[one.with_drains.outcome]}: {one.with_drains.message}")
-        for one in outlook.pods
-        if one.with_drains.outcome in verbs
+        Detail(pod.pod, f" {verbs[pod.with_drains.outcome]}: {pod.with_drains.message}")
+        for pod in outlook.pods
+        if pod.with_drains.outcome in verbs
     ]
     if outlook.saved and outlook.why_off is not None:
-        example = next(one.pod for one in outlook.pods if one.with_drains.outcome is Outcome.SURGES)
+        example = next(pod.pod for pod in outlook.pods if pod.with_drains.outcome is Outcome.SURGES)
         step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
         step = step if assessment.judged_by.installed else "once `enforce` lists their namespaces"
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
-    assumed = [
-        *["there is no PDB"] * (not assessment.knows_budgets),
-        *["there is room"] * bool(outlook.saved and assessment.lacks),
-        *["a node is added first"] * any(one.needs_node and one.is_saved for one in assessment.workloads),
-    ]
+    assumed = []
+    if not assessment.knows_budgets:
+        assumed.append("there is no PDB")
+    if outlook.saved and assessment.lacks:
+        assumed.append("there is room")
+    if any(row.needs_node and row.is_saved for row in assessment.workloads):
+        assumed.append("a node is added first")
     return Section(f"Draining each node: {title}" + (f" (if {' and '.join(assumed)})" if assumed else ""), details)
 
 
 def _harm(pods: Mapping[str, int]) -> str:
-    gaps, hangs, unknown = (pods[one] for one in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
+    gaps, hangs, unknown = (pods[outcome] for outcome in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
     if unknown and not gaps and not hangs:
         return f"not known for {format_count(unknown, 'pod')}"
     text = f"{format_count(gaps, 'pod') if gaps else 'no pod'} with a gap, {hangs or 'none'} hanging"
@@ -305,23 +320,23 @@ def _losses(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
     if freed := sorted((row for row in rows if row.loses), key=lambda row: -row.movable):
         yield Section(
             f'{format_count(len(freed), "workload")} would move as in a rolling update; {NO_EVICT}: "true" keeps one',
-            [Detail(f"{one.ref.namespace}/{one.ref.name}", f" loses {one.loses}") for one in freed],
+            [Detail(f"{row.ref.namespace}/{row.ref.name}", f" loses {row.loses}") for row in freed],
         )
 
 
 def _reviews(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
     """Name the single replicas with signs of state that Bayplan would move or run twice. The table marks all."""
-    if touched := [one for one in rows if one.review and (one.movable or one.drain_with_bayplan is Outcome.SURGES)]:
+    if touched := [row for row in rows if row.review and (row.movable or row.drain_with_bayplan is Outcome.SURGES)]:
         count = format_count(len(touched), "single replica")
         yield Section(
             f'Review {count} that may hold state; the annotation {SURGE}: "false" forbids a second copy',
-            [Detail(f"{one.ref.namespace}/{one.ref.name}", f": {one.review}") for one in touched],
+            [Detail(f"{row.ref.namespace}/{row.ref.name}", f": {row.review}") for row in touched],
         )
 
 
 def _releases(releases: Sequence[Release]) -> Section:
-    ranked = sorted(releases, key=lambda one: -one.pods)
-    details = [Detail(f"eviction.{one}", f" {_effect(one)}") for one in ranked]
+    ranked = sorted(releases, key=lambda release: -release.pods)
+    details = [Detail(f"eviction.{release}", f" {_effect(release)}") for release in ranked]
     return Section(f"{format_count(ranked[0].pods, 'more pod')} could move if you release more emptyDirs", details)
 
 

@@ -106,7 +106,7 @@ class WorkloadTable:
         self._drains = drains
         self._occupancy = occupancy
         self._requests = requests
-        self._drained = {one.pod: one for one in drains.pods}
+        self._drained = {pod.pod: pod for pod in drains.pods}
         self._accepting: dict[object, set[str]] = {}
 
     def rows(
@@ -125,17 +125,18 @@ class WorkloadTable:
         ready = [pod for pod in pods if pod.uid in self._verdicts.first_refusals]
         drained = [self._drained[name] for name in map(str, pods) if name in self._drained]
         unharmed = self._outcome_unless_harmed(pods)
-        worst = min(drained, key=lambda one: _WORST_FIRST(one.with_drains.outcome), default=None)
+        worst = min(drained, key=lambda pod: _WORST_FIRST(pod.with_drains.outcome), default=None)
         movement = self._judge(pods, ready)
         review = next(_signs_of_state(pods[0], ref, self._context), "")
         loses = bool(review or worst) and loses_data(pods[0], self._context)
         usage = {name: Usage.of(pods, name, values) for name, values in samples.items()}
         requests = ". ".join(self._requests.of(pods, usage)) if self._requests else ""
-        helped = not loses and all(one.needs_node or one.with_drains.outcome is Outcome.SURGES for one in drained)
+        helped = not loses and all(pod.needs_node or pod.with_drains.outcome is Outcome.SURGES for pod in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
-        if needs_naming := bool(drained) and not loses and all(one.needs_naming for one in drained):
+        if needs_naming := bool(drained) and not loses and all(pod.needs_naming for pod in drained):
             change = f"To drain it without a gap: name {ref.namespace} in `drains.enforce`"
         movable = self._verdicts.movable
+        data_loss = "; a new pod starts without its data" if loses else ""
         return WorkloadRow(
             ref=ref,
             pods=len(pods),
@@ -145,15 +146,15 @@ class WorkloadTable:
             memory=usage[MEMORY],
             moves=movement.method,
             why=movement.why,
-            drain=min((one.without_drains.outcome for one in drained), key=_WORST_FIRST, default=unharmed),
+            drain=min((pod.without_drains.outcome for pod in drained), key=_WORST_FIRST, default=unharmed),
             drain_with_bayplan=worst.with_drains.outcome if worst else unharmed,
-            drain_why=_explain_drain(worst) + "; a new pod starts without its data" * loses if worst else "",
+            drain_why=_explain_drain(worst) + data_loss if worst else "",
             change=". ".join(filter(None, (requests, change))),
             review=review,
             loses_data=loses,
             requests=requests,
-            loses=next(("; ".join(_losses(one, self._context)) for one in ready if one.uid in movable), ""),
-            needs_node=helped and any(one.needs_node for one in drained),
+            loses=next(("; ".join(_losses(pod, self._context)) for pod in ready if pod.uid in movable), ""),
+            needs_node=helped and any(pod.needs_node for pod in drained),
             needs_naming=needs_naming,
         )
 
@@ -234,7 +235,7 @@ class WorkloadTable:
     def _change_for_drains(self, worst: DrainedPod | None) -> str:
         if worst is None:
             return ""
-        steps = ["add a node before the drain"] * (worst.with_drains.outcome is not Outcome.SURGES)
+        steps = [] if worst.with_drains.outcome is Outcome.SURGES else ["add a node before the drain"]
         if self._drains.why_off is not None:
             enabled = self._drains.enabled
             steps.append(
@@ -254,7 +255,8 @@ def _losses(pod: Pod, context: EvictionContext) -> Iterator[str]:
     if workload is None or not is_stateless(pod, workload, context):
         return
     for volume in unreleased_volumes(pod, workload.ref.kind, context):
-        yield f"the emptyDir {volume.name}" + f" at {' and '.join(volume.mounts)}" * bool(volume.mounts)
+        where = f" at {' and '.join(volume.mounts)}" if volume.mounts else ""
+        yield f"the emptyDir {volume.name}{where}"
     if waits_instead_of_probe(pod, workload, context):
         yield "requests sent before the new pod listens (no readiness probe)"
 
@@ -267,8 +269,8 @@ def _signs_of_state(pod: Pod, ref: WorkloadRef, context: EvictionContext) -> Ite
         return
     if pod.data_store:
         yield f"it runs {pod.data_store}"
-    yield from (f"it can write to {one}" for one in written_volumes(pod, context.cluster))
-    yield from (f"it has the disk {one.volume}" for one in pod.disks)
+    yield from (f"it can write to {volume}" for volume in written_volumes(pod, context.cluster))
+    yield from (f"it has the disk {disk.volume}" for disk in pod.disks)
     if is_stateful(pod):
         yield "it is a StatefulSet"
     if pod.local_storage and seems_to_keep_data(pod, context):

@@ -65,8 +65,8 @@ def advise_on_autoscalers(inputs: AssessInputs, api: KubeApi, preset: Policy) ->
     drains = []
     steering = []
     with suppress(*UNREADABLE):
-        drains = [f"drains are turned off: {one.seen}" for one in karpenter.check_for_drains(planned)]
-        steering = [f"{one.seen}: {one.fix}" for one in karpenter.check_for_steering(planned)]
+        drains = [f"drains are turned off: {finding.seen}" for finding in karpenter.check_for_drains(planned)]
+        steering = [f"{finding.seen}: {finding.fix}" for finding in karpenter.check_for_steering(planned)]
     return AutoscalerAdvice(settings=[*dict.fromkeys(settings)], against_drains=drains, against_steering=steering)
 
 

@@ -40,7 +40,7 @@ def why_not_installable(version: str, *, of_kubelets: bool) -> str | None:
     """Say so if the chart refuses this version."""
     if (minor := minor_of(version)) is None or minor >= SUPPORTED[0]:
         return None
-    whose = ", which the kubelets run" * of_kubelets
+    whose = ", which the kubelets run" if of_kubelets else ""
     return f"the chart does not install on Kubernetes 1.{minor}{whose}: it needs 1.{SUPPORTED[0]} or newer"
 
 
@@ -85,7 +85,7 @@ def find_kubelet_certificates(api: KubeApi, cluster: Cluster, version: str) -> K
     for read in (_by_kubeadm, _by_metrics_server):
         with suppress(*UNREADABLE):
             signs += read(api)
-    return max(signs, key=lambda one: bool(one.signed), default=KubeletCertificates())
+    return max(signs, key=lambda sign: bool(sign.signed), default=KubeletCertificates())
 
 
 def _by_distribution(cluster: Cluster, version: str) -> Iterator[KubeletCertificates]:
@@ -107,7 +107,9 @@ def _by_metrics_server(api: KubeApi) -> Iterator[KubeletCertificates]:
     """It reads the same port, and is Ready only while that works."""
     raw = api.request("GET", _METRICS_SERVER).body
     containers = raw["spec"]["template"]["spec"]["containers"]
-    flags = " ".join(word for one in containers for key in ("command", "args") for word in one.get(key) or ())
+    flags = " ".join(
+        word for container in containers for key in ("command", "args") for word in container.get(key) or ()
+    )
     if re.search(r"--kubelet-insecure-tls(?!=false)", flags):
         yield KubeletCertificates(signed=False, evidence="metrics-server's flags")
     elif (

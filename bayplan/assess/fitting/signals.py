@@ -117,7 +117,7 @@ def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why:
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
     if is_openshift(inputs.cluster):  # it ships metrics-server, whereas a copy of the CA would soon be outdated
         silent = not has_metrics and inputs.surroundings.live is not None
-        unanswered = ["metrics-server did not answer: check `kubectl top nodes` before you install"] * silent
+        unanswered = ["metrics-server did not answer: check `kubectl top nodes` before you install"] if silent else []
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[*unanswered, _LOST, _OPENSHIFT_CA])
     found = find_kubelet_certificates(api, inputs.cluster, inputs.server_version)
     if found.signed:
@@ -155,7 +155,7 @@ def _metrics_server_works(inputs: AssessInputs, preset: Policy) -> bool:
 def _find_unused_prometheus(api: KubeApi, *, live: bool) -> tuple[str | None, str]:
     """Return the likeliest Prometheus, if there is one, and why none gives the load."""
     try:
-        urls = [Prometheus(url=one).url for one in find_prometheus_urls(api)[:1]]
+        urls = [Prometheus(url=address).url for address in find_prometheus_urls(api)[:1]]
     except UNREADABLE:
         return None, "The Services could not be searched for a Prometheus"
     if urls:

@@ -13,7 +13,9 @@ Cell: TypeAlias = tuple[str | float, str]  # the key by which `report.js` sorts,
 
 def render_file(title: str, body: str, *, at: float, intro: str) -> str:
     """Return a whole document around some HTML."""
-    style, script = (files("bayplan.assess.html").joinpath(f"report.{one}").read_text("utf-8") for one in ("css", "js"))
+    style, script = (
+        files("bayplan.assess.html").joinpath(f"report.{suffix}").read_text("utf-8") for suffix in ("css", "js")
+    )
     allowed = f"default-src 'none'; style-src 'unsafe-inline'; script-src {csp_hash(script)}; base-uri 'none'"
     return (
         f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>'
@@ -36,10 +38,10 @@ def render_cards(cards: Iterable[tuple[str, str, str, str]]) -> str:
 def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: str) -> str:
     """Return a table that the script sorts, filters, counts and folds."""
 
-    def cell(head: str, one: Cell) -> str:
-        return f'<td data-head="{head}" data-key="{text(str(one[0]))}">{one[1]}</td>'
+    def cell(head: str, content: Cell) -> str:
+        return f'<td data-head="{head}" data-key="{text(str(content[0]))}">{content[1]}</td>'
 
-    head = "".join(f'<th scope="col"><button type="button">{one}</button></th>' for one in heads)
+    head = "".join(f'<th scope="col"><button type="button">{title}</button></th>' for title in heads)
     body = "".join(f"<tr>{''.join(map(cell, heads, row))}</tr>" for row in rows)
     return (
         f'<div class="rows"><input type="search" aria-label="Filter the {of}" placeholder="Filter the {of}" hidden>'

@@ -44,7 +44,9 @@ class _Column:
         known = np.isfinite(self.mean * self._sizes)
         if not known.any():
             return ""
-        used, requested = (np.average(one[known], weights=self._sizes[known]) for one in (self.mean, self._requested))
+        used, requested = (
+            np.average(shares[known], weights=self._sizes[known]) for shares in (self.mean, self._requested)
+        )
         return f"In all, {self._figures(used, requested)}"
 
     def cell(self, at: int) -> str:
@@ -82,14 +84,14 @@ def render_node_map(assessment: Assessment) -> str:
         return ""
     use = assessment.use
     first = int(np.isfinite(use.shares[CPU]).any(axis=1).argmax())
-    cpu, memory = columns = [_Column(assessment, one, first=first) for one in _TITLES]
+    cpu, memory = columns = [_Column(assessment, resource, first=first) for resource in _TITLES]
     order = np.lexsort((-np.fmax(cpu.mean, memory.mean), -cpu.overloaded - memory.overloaded)).tolist()
     left_out = max(0, len(order) - _MOST_NODES)
     del order[_MOST_NODES // 2 : _MOST_NODES // 2 + left_out]
     rows = [_name(use.nodes[at], assessment) + cpu.cell(at) + memory.cell(at) for at in order]
-    ticks = "".join(f"<span>{moment(one)}</span>" for one in use.times[[first, -1]])
+    ticks = "".join(f"<span>{moment(timestamp)}</span>" for timestamp in use.times[[first, -1]])
     axis = f'<div class="axis">{ticks}</div>' if use.step else ""
-    head = "".join(f"<div><h3>{one.title}</h3>{one.total()}{axis}</div>" for one in columns)
+    head = "".join(f"<div><h3>{column.title}</h3>{column.total()}{axis}</div>" for column in columns)
     return (
         f'<section id="nodes"><h2>Nodes</h2>{_legend(assessment)}<div class="map"><span></span>{head}</div>'
         f"{''.join(_blocks(rows, left_out))}</section>"
@@ -123,11 +125,12 @@ def _blocks(rows: Sequence[str], left_out: int) -> Iterator[str]:
 
 
 def _legend(assessment: Assessment) -> str:
-    keys = [(f"l{at}", f"to {format_share(one)}") for at, one in enumerate(_BOUNDS)]
+    keys = [(f"l{at}", f"to {format_share(bound)}") for at, bound in enumerate(_BOUNDS)]
     keys.append((f"l{len(_BOUNDS)}", f"above {format_share(HOT)}"))
     words = "Use was not measured, so the bars show requests."
     if assessment.basis != "requests":
-        keys += [("idle", "requested but not used")] * (not assessment.partial)
+        if not assessment.partial:
+            keys.append(("idle", "requested but not used"))
         words = "The bars show the present use."
     if assessment.use.step:
         words = "The strips show use over time, in UTC, and the bars below them show its average."

@@ -35,10 +35,12 @@ def render_workload_table(assessment: Assessment) -> str:
     """Return the section, with the workloads that need attention first, or nothing if there are none."""
     if not assessment.workloads:
         return ""
-    rows = sorted(assessment.workloads, key=lambda one: (not one.review, not one.change, [*_OUTCOMES].index(one.drain)))
+    rows = sorted(assessment.workloads, key=lambda row: (not row.review, not row.change, [*_OUTCOMES].index(row.drain)))
     drains_held = assessment.drains is not None and assessment.drains.why_off is None
-    table = render_table(_HEADS, (_cells(one, drains_held=drains_held) for one in rows[:_MOST_ROWS]), of="workloads")
-    cut = f" Only {_MOST_ROWS:,} of {len(rows):,} are shown; <code>-o csv</code> has all." * (len(rows) > _MOST_ROWS)
+    table = render_table(_HEADS, (_cells(row, drains_held=drains_held) for row in rows[:_MOST_ROWS]), of="workloads")
+    cut = ""
+    if len(rows) > _MOST_ROWS:
+        cut = f" Only {_MOST_ROWS:,} of {len(rows):,} are shown; <code>-o csv</code> has all."
     use = "" if assessment.basis == "requests" else "The bars show a pod's average use against its request. "
     return (
         f'<section id="workloads"><h2>Workloads</h2><p>{use}A drain empties a node, as in an upgrade.{cut}</p>'
