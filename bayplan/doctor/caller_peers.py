@@ -50,7 +50,7 @@ def propose_peers(paths: CallPaths) -> _Proposal:
     """Return the peers that admit the API server, and go on doing so when its provider or its tunnel moves it."""
     callers = _remote_callers(paths)
     agents = [pod for pod in paths.system_pods if _agent_labels(pod)]
-    own_addresses = (one["ip"] for pod in agents for one in pod["status"].get("podIPs", ()))
+    own_addresses = (pod_ip["ip"] for pod in agents for pod_ip in pod["status"].get("podIPs", ()))
     on_hosts = any(pod["spec"].get("hostNetwork") for pod in agents)
     if agents and not on_hosts and not _outside(callers, _networks(own_addresses)):
         keys = sorted({key for pod in agents for key in _agent_labels(pod)})
@@ -76,7 +76,7 @@ def propose_peers(paths: CallPaths) -> _Proposal:
 
 def left_out(peers: Sequence[Raw], api_servers: Sequence[str]) -> list[str]:
     """Return the API servers that the peers omit although they name another, which a single probe may not notice."""
-    omitted = _outside(api_servers, _networks(one["ipBlock"]["cidr"] for one in peers if "ipBlock" in one))
+    omitted = _outside(api_servers, _networks(peer["ipBlock"]["cidr"] for peer in peers if "ipBlock" in peer))
     return omitted if len(omitted) < len(api_servers) else []
 
 
@@ -87,8 +87,8 @@ def _by_address(paths: CallPaths, callers: Sequence[str]) -> _Proposal:
         for node in paths.nodes
         if _CONTROL_ROLE in node["metadata"].get("labels", {}) or {*_addresses(node)} & {*paths.api_servers}
     ]
-    networks = _networks([*paths.api_servers, *(one for node in hosts for one in _addresses(node))])
-    gateways = [one for node in hosts for one in _gateways(node)]
+    networks = _networks([*paths.api_servers, *(address for node in hosts for address in _addresses(node))])
+    gateways = [gateway for node in hosts for gateway in _gateways(node)]
     if _outside(callers, networks) or any(_FLANNEL in node["metadata"].get("annotations", {}) for node in hosts):
         networks += gateways
     if unknown := _outside(callers, networks):
@@ -111,7 +111,7 @@ def _remote_callers(paths: CallPaths) -> list[str]:
     for node in paths.nodes:
         if callers := paths.calls.get(node["metadata"]["name"]):
             found |= {*_outside(callers, [*_networks(_addresses(node)), *_gateways(node)])}
-    return sorted(one for one in found if not is_loopback_host(one))
+    return sorted(address for address in found if not is_loopback_host(address))
 
 
 def _agent_labels(pod: Raw) -> list[str]:
@@ -120,7 +120,9 @@ def _agent_labels(pod: Raw) -> list[str]:
 
 def _addresses(node: Raw) -> Iterator[str]:
     """Yield a node's addresses, with those of its tunnels, from which it reaches other nodes' pods under Calico."""
-    yield from (one["address"] for one in node["status"].get("addresses", ()) if one["type"] == "InternalIP")
+    yield from (
+        address["address"] for address in node["status"].get("addresses", ()) if address["type"] == "InternalIP"
+    )
     for kind in (*_CALICO_TUNNELS, *_CALICO_WIREGUARD):
         with suppress(KeyError, ValueError):
             yield str(ip_address(node["metadata"]["annotations"][f"projectcalico.org/{kind}Addr"]))
@@ -128,7 +130,7 @@ def _addresses(node: Raw) -> Iterator[str]:
 
 def _gateways(node: Raw) -> list[_Network]:
     """Return the first two addresses of each of a node's pod ranges, which Flannel and its like give to the node."""
-    return [ip_network(one.network_address).supernet() for one in _networks(node["spec"].get("podCIDRs", ()))]
+    return [ip_network(network.network_address).supernet() for network in _networks(node["spec"].get("podCIDRs", ()))]
 
 
 def _networks(texts: Iterable[str]) -> list[_Network]:
@@ -140,5 +142,5 @@ def _networks(texts: Iterable[str]) -> list[_Network]:
 
 
 def _outside(addresses: Iterable[str], networks: Sequence[_Network]) -> list[str]:
-    parsed = (one.network_address for one in _networks(addresses))
-    return [str(address) for address in parsed if not any(address in one for one in networks)]
+    parsed = (network.network_address for network in _networks(addresses))
+    return [str(address) for address in parsed if not any(address in network for network in networks)]

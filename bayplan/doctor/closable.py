@@ -32,8 +32,10 @@ def about_hand_over(check: _Check) -> _Check:
             yield from check(installation)
         elif installation.policy.plan.consolidation.enabled:
             try:
-                for one in check(installation):
-                    yield replace(one, severity=Severity.NOTE, seen=f"once consolidation is enforced: {one.seen}")
+                for finding in check(installation):
+                    yield replace(
+                        finding, severity=Severity.NOTE, seen=f"once consolidation is enforced: {finding.seen}"
+                    )
             except (CannotCheckError, ApiError) as problem:
                 yield note(f"consolidation was not fully checked: {problem}", "check again before you enforce it")
 

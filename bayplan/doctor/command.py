@@ -1,7 +1,7 @@
 """The `bayplan doctor` command and the order of its checks."""
 
 import json
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -162,15 +162,13 @@ def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) ->
     elif installation.steers_by_webhook:
         skip = {*skip, *_OF_THE_EXTENDER}
     idle: Collection[Step] = _NOT_WITH_THE_WEBHOOK if installation.steers_by_webhook else _OF_THE_WEBHOOK
-    return DoctorResult(
-        {
-            name: None
-            if name in skip
-            else tuple(dict.fromkeys(one for step in steps if step not in idle for one in _run(step, installation)))
-            for name, steps in CHECKS.items()
-        },
-        own_pods=_own_pods(installation),
-    )
+
+    def run_check(steps: Iterable[Step]) -> tuple[Finding, ...]:
+        findings = (finding for step in steps if step not in idle for finding in _run(step, installation))
+        return tuple(dict.fromkeys(findings))
+
+    checks = {name: None if name in skip else run_check(steps) for name, steps in CHECKS.items()}
+    return DoctorResult(checks, own_pods=_own_pods(installation))
 
 
 def _own_pods(installation: InstallationReader) -> set[str]:

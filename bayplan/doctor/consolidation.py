@@ -31,7 +31,9 @@ _TAINTS_PLUGIN: Final = "RemovePodsViolatingNodeTaints"
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler that should close nodes but cannot, or that may change anything in a node."""
     enforced = installation.policy.consolidates
-    for container in (one for one in installation.containers if one.service == DESCHEDULER):
+    for container in installation.containers:
+        if container.service != DESCHEDULER:
+            continue
         account = container.account
         if enforced and "--once" in container.words:
             yield error(
@@ -85,7 +87,7 @@ def check_local_data(installation: InstallationReader) -> Iterator[Finding]:
     holding = nodes_with_data(cluster)
     workers = [cluster.nodes[name] for name in sorted(holding) if not is_control_plane(cluster.nodes[name])]
     for key, remark in _KEEPS_NODE.items():
-        if names := [one.name for one in workers if _veto_for(one) == key and one.annotations.get(key) != "true"]:
+        if names := [node.name for node in workers if _veto_for(node) == key and node.annotations.get(key) != "true"]:
             yield warning(
                 f"an autoscaler may remove nodes with local data while no pod uses it: {first_and_count(names)} "
                 f"({holding[names[0]]})",
@@ -120,7 +122,9 @@ def check_other_descheduler(installation: InstallationReader) -> Iterator[Findin
 def _plugins(text: str) -> list[tuple[str, dict[str, Any]]]:
     """Return the enabled plugins of a DeschedulerPolicy with their arguments, or nothing if the text is none."""
     try:
-        profiles = [one for found in find_policies(text) for one in read_profiles(Settings(found.policy, "", []))]
+        profiles = [
+            profile for found in find_policies(text) for profile in read_profiles(Settings(found.policy, "", []))
+        ]
     except CannotImportError:
         return []
     return [(name, args.values) for profile in profiles for name, args in profile.plugins.items()]

@@ -39,7 +39,7 @@ def _fields(schema: Raw, path: str) -> Iterator[str]:
 
 
 def _served(crd: Raw) -> dict[str, Raw]:
-    return {one["name"]: one for one in crd["spec"]["versions"] if one["served"]}
+    return {version["name"]: version for version in crd["spec"]["versions"] if version["served"]}
 
 
 def render(folder: Path) -> str:

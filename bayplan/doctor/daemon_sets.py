@@ -47,7 +47,9 @@ def _find_intolerant(installation: InstallationReader) -> Iterator[str]:
             continue
         mask = node_affinity_mask(wants, occupancy)
         selected = (node for node in nodes.values() if mask[occupancy.rows.row[node.name]])
-        if (namespace, name) in running or any(tolerated(_lasting_taints(one), wants.tolerations) for one in selected):
+        if (namespace, name) in running or any(
+            tolerated(_lasting_taints(node), wants.tolerations) for node in selected
+        ):
             yield f"{namespace}/{name}"
 
 

@@ -30,7 +30,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     if not installation.serves_drains:
         return
     entries = (installation.find(CONFIGURATION_PATH) or {}).get("webhooks") or ()
-    entry = next((one for one in entries if one["name"] == _NAME), None)
+    entry = next((entry for entry in entries if entry["name"] == _NAME), None)
     if entry is None:
         yield error(f"the ValidatingWebhookConfiguration bayplan-drains is missing, or has no {_NAME}", INSTALL)
         return
@@ -105,7 +105,7 @@ def _send_probe(installation: InstallationReader, namespace: str) -> str | None:
     except NotFound:
         return None
     except StatusError as refusal:
-        if ours := next((one for one in refusal.causes if one.reason in {*IdleCause}), None):
+        if ours := next((cause for cause in refusal.causes if cause.reason in {*IdleCause}), None):
             return decode_message(ours.message, ours.reason, IdleCause)
         _, answered, state = refusal.message.partition(earlier.PROBE_ANSWER)
         if answered:

@@ -28,7 +28,7 @@ def why_not_held(installation: InstallationReader) -> str | None:
         return "drains.enabled is false"
     if not installation.webhooks or not installation.find(CONFIGURATION_PATH):
         return "the webhook is not installed"
-    if not any(one.workload["spec"].get("replicas", 1) for one in installation.webhooks):
+    if not any(webhook.workload["spec"].get("replicas", 1) for webhook in installation.webhooks):
         return "the webhook has no replica"
     return None if is_extended(installation.find(FENCE_PATH)) else "the extended fence is not installed"
 
@@ -66,7 +66,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
             "drains need the extended fence, which is not installed",
             "with Kustomize, add deploy/components/surge and deploy/components/surge-extended",
         )
-    for account in (one.account for one in installation.webhooks if not one.option("--tls-dir")):
+    for account in (webhook.account for webhook in installation.webhooks if not webhook.option("--tls-dir")):
         why = why_unfenced(installation, account, fence="bayplan-webhook-certificates", fenced="bayplan-webhook")
         if why:
             yield error(f"{account} may change any field of its webhook configuration: {why}", f"{INSTALL}, unchanged")
@@ -82,20 +82,20 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         return
     latest = installation.clock.now() - _GRACE_SECONDS
     settings = installation.policy.drains
-    waiting = (one for one in holds if one.phase in {HoldPhase.WAITING, HoldPhase.SURGING})
-    if overdue := sorted(str(one) for one in waiting if deadline_of(one, settings) < latest):
+    waiting = (hold for hold in holds if hold.phase in {HoldPhase.WAITING, HoldPhase.SURGING})
+    if overdue := sorted(str(hold) for hold in waiting if deadline_of(hold, settings) < latest):
         yield error(
             f"holds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
             f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler",
         )
-    if stuck := sorted(str(one) for one in holds if one.phase is HoldPhase.GIVING_BACK and one.changed_at < latest):
+    if stuck := sorted(str(hold) for hold in holds if hold.phase is HoldPhase.GIVING_BACK and hold.changed_at < latest):
         yield warning(
             f"pods have waited for over a minute to return to their ReplicaSet: {first_and_count(stuck)}",
             "run `bayplan give-back`, which returns them or says what they wait for",
         )
     listed = (*settings.exempt_callers, *settings.patient_callers)
     if callers := sorted(
-        {one.caller for one in holds if is_sign_of_impatience(one) and not is_listed(one.caller, listed)}
+        {hold.caller for hold in holds if is_sign_of_impatience(hold) and not is_listed(hold.caller, listed)}
     ):
         yield warning(
             f"callers did not wait for a replacement, so they are not held for eight days: {first_and_count(callers)}",

@@ -48,8 +48,8 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
     if policy.steers_by_webhook or installation.steers_by_webhook:
         return  # the check `steering` goes on from here
     if wanted := [name for name in labelled if name not in outside]:
-        for one in _obstacles(installation):
-            yield replace(one, seen=f"{first_and_count(wanted)} has the label {ENROLL}, but {one.seen}")
+        for finding in _obstacles(installation):
+            yield replace(finding, seen=f"{first_and_count(wanted)} has the label {ENROLL}, but {finding.seen}")
 
 
 def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
@@ -59,8 +59,8 @@ def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
         seen = f"{ENROLL} has no effect on {first_and_count(ignored)}: only `enforce` says where Bayplan acts"
         yield note(seen, f"to act there, {opt_in_step(policy, ignored)}")
     if policy.enrols and (listed := opted_in_namespaces(cluster, policy)):
-        for one in _obstacles(installation):
-            yield replace(one, seen=f"{first_and_count(listed)} is in enforce, but {one.seen}")
+        for finding in _obstacles(installation):
+            yield replace(finding, seen=f"{first_and_count(listed)} is in enforce, but {finding.seen}")
 
 
 def _obstacles(installation: InstallationReader) -> Iterator[Finding]:

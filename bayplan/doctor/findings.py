@@ -72,7 +72,7 @@ class DoctorResult:
     @property
     def findings(self) -> list[tuple[str, Finding]]:
         """Every finding with the name of its check."""
-        return [(name, one) for name, found in self.checks.items() for one in found or ()]
+        return [(name, finding) for name, found in self.checks.items() for finding in found or ()]
 
     @property
     def states(self) -> dict[str, str]:
@@ -90,17 +90,17 @@ class DoctorResult:
     def as_json(self) -> dict[str, Any]:
         """Return the diagnosis as a JSON object."""
         findings = [
-            {"check": name, "severity": one.severity.value, "seen": one.seen, "fix": one.fix}
-            for name, one in self.findings
+            {"check": name, "severity": finding.severity.value, "seen": finding.seen, "fix": finding.fix}
+            for name, finding in self.findings
         ]
-        schedulers = None if self.schedulers is None else [one.as_json() for one in self.schedulers]
+        schedulers = None if self.schedulers is None else [scheduler.as_json() for scheduler in self.schedulers]
         return {"ok": self.exit_code is Exit.OK, "checks": self.states, "findings": findings, "schedulers": schedulers}
 
     def lines(self, information: Iterable[str] = (), *, idle: str = "") -> Iterator[str]:
         """Yield the numbered findings and a summary. Lines are not wrapped, so that commands can be copied."""
         yield from (idle, "") if idle else ()
         yield from self._numbered()
-        if not idle and all(one.severity is Severity.NOTE for _, one in self.findings):
+        if not idle and all(finding.severity is Severity.NOTE for _, finding in self.findings):
             yield "No problems found."
         if self.schedulers:
             yield f"schedulers: {', '.join(map(str, self.schedulers))}"
@@ -116,7 +116,7 @@ class DoctorResult:
             first = group[0][1]
             checks = ", ".join(dict.fromkeys(name for name, _ in group))
             yield f"{number}. {first.severity} [{checks}] {seen}".replace("\n", "\n     ")
-            named = {word for _, one in group for word in _NAME.findall(one.seen)}
+            named = {word for _, finding in group for word in _NAME.findall(finding.seen)}
             if others := sorted(named.difference(_NAME.findall(first.seen))):
                 yield f"     the same goes for {name_some(others)}"
             yield f"   fix: {first.fix}".replace("\n", "\n        ")
@@ -125,13 +125,13 @@ class DoctorResult:
     def _alike(self) -> list[list[tuple[str, Finding]]]:
         """Group the findings that several checks share, or several of Bayplan's pods."""
         groups: dict[str, list[tuple[str, Finding]]] = {}
-        for name, one in self.findings:
-            text = f"{one.severity}\n{one.seen}\n{one.fix}"
+        for name, finding in self.findings:
+            text = f"{finding.severity}\n{finding.seen}\n{finding.fix}"
             key = _NAME.sub(lambda word: "" if word[0] in self.own_pods else word[0], text)
-            groups.setdefault(key, []).append((name, one))
+            groups.setdefault(key, []).append((name, finding))
         return [*groups.values()]
 
 
 def _highest_severity(findings: Sequence[Finding]) -> str:
-    present = {one.severity for one in findings} - {Severity.NOTE}
+    present = {finding.severity for finding in findings} - {Severity.NOTE}
     return next((severity.value for severity in Severity if severity in present), "ok")

@@ -49,11 +49,13 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
     for find in (_held_back, _unused, _unlabelled, _without_source, _without_rules, _never_called, _lists_nothing):
         with suppress(*_UNREADABLE):
             if idle := find(installation):
-                policy, command = installation.policy, _upgrade(installation, idle.flags)
-                unaided = installation.serves_drains or any(not one.needs_signals for one in rules_for(policy))
-                about = " about load" * (idle.only_load and unaided)
+                policy = installation.policy
+                command = _upgrade(installation, idle.flags)
+                unaided = installation.serves_drains or any(not rule.needs_signals for rule in rules_for(policy))
+                about = " about load" if idle.only_load and unaided else ""
                 how = _caveat(installation, idle)
-                how += ", and without checking the kubelets' certificates" * ("kubelets=unverified" in command)
+                if "kubelets=unverified" in command:
+                    how += ", and without checking the kubelets' certificates"
                 message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{how}: {command}"
                 return {"reason": idle.reason, "command": command, "message": message}
     return None
@@ -91,8 +93,12 @@ def _says_observe(installation: InstallationReader) -> bool:
 
 
 def _release(installation: InstallationReader) -> str | None:
-    annotations = (one.workload["metadata"].get("annotations") or {} for one in installation.containers)
-    return next(filter(None, (one.get("meta.helm.sh/release-name") for one in annotations)), None)
+    for container in installation.containers:
+        annotations = container.workload["metadata"].get("annotations") or {}
+        release: str | None = annotations.get("meta.helm.sh/release-name")
+        if release:
+            return release
+    return None
 
 
 def _upgrade(installation: InstallationReader, flags: str) -> str:
@@ -124,7 +130,11 @@ def _unused(installation: InstallationReader) -> _Idle | None:
     if (can_enrol and policy.enrols) or _is_scheduler_named(installation):
         return None
     by_webhook = lacks_enrolment(installation) or builds_on(installation.loaded.preset, "recommended")
-    settings = ["policy.scope.enrolment=true"] if can_enrol else ["layout=webhook"] * by_webhook
+    settings = []
+    if can_enrol:
+        settings.append("policy.scope.enrolment=true")
+    elif by_webhook:
+        settings.append("layout=webhook")
     return _Idle(f"no pod uses {SECOND_SCHEDULER}", _switch(installation, *settings))
 
 
@@ -148,7 +158,8 @@ def _without_source(installation: InstallationReader) -> _Idle | None:
     if signals.source == "kubelet" and _reads_no_kubelet(installation):
         source = _other_source(installation)
         if "metrics-server" in source or not signals.kubelet.insecure_skip_verify:  # else `doctor` has the fix
-            source += " --set kubelets=" * ("metrics-server" in source)
+            if "metrics-server" in source:
+                source += " --set kubelets="
             return _Idle("no kubelet can be read", _switch(installation, source=source))
     return None
 
@@ -156,7 +167,7 @@ def _without_source(installation: InstallationReader) -> _Idle | None:
 def _without_rules(installation: InstallationReader) -> _Idle | None:
     if not installation.is_standalone or installation.serves_drains:
         return None
-    if any(not one.needs_signals for one in rules_for(installation.policy)):
+    if any(not rule.needs_signals for rule in rules_for(installation.policy)):
         return None
     return _Idle("the policy has no rule that works in this layout", _switch(installation))
 
@@ -182,7 +193,8 @@ def _switch(installation: InstallationReader, *layout: str, source: str = "") ->
         settings.append("policy.signals.source=metrics-server")
     elif _known(_lacks_prometheus, installation):
         settings.append(_other_source(installation))
-    settings += ["'drains.enforce={}'"] * bool(policy.drains.enforce)
+    if policy.drains.enforce:
+        settings.append("'drains.enforce={}'")
     return " --set ".join(("--reset-then-reuse-values", *settings))
 
 
@@ -217,19 +229,20 @@ def _lacks_prometheus(installation: InstallationReader) -> bool:
 
 def _reads_no_kubelet(installation: InstallationReader) -> bool:
     return bool(installation.measuring) and all(
-        RemarkCause.KUBELETS_UNREADABLE in map(cause_of, one.remarks) and not one.total("signal_nodes", state="fresh")
-        for one in installation.measuring
+        RemarkCause.KUBELETS_UNREADABLE in map(cause_of, replica.remarks)
+        and not replica.total("signal_nodes", state="fresh")
+        for replica in installation.measuring
     )
 
 
 def _has_second_scheduler(installation: InstallationReader) -> bool:
-    return any(one.service == SCHEDULER for one in installation.containers)
+    return any(container.service == SCHEDULER for container in installation.containers)
 
 
 def _some_pods(installation: InstallationReader, scheduler: str, limit: int) -> list[Raw]:
     query = {"fieldSelector": f"spec.schedulerName={scheduler}", "limit": str(limit)}
     found = installation.api.request("GET", "/api/v1/pods", query=query).body.get("items") or ()
-    return [one for one in found if one["spec"].get("schedulerName") == scheduler]
+    return [pod for pod in found if pod["spec"].get("schedulerName") == scheduler]
 
 
 def _is_scheduler_named(installation: InstallationReader) -> bool:
@@ -247,20 +260,23 @@ def _scheduler_of(workload: Raw) -> object:
 
 
 def _is_revision(replica_set: Raw) -> bool:
-    return any(one["kind"] == DEPLOYMENT.name for one in replica_set["metadata"].get("ownerReferences") or ())
+    return any(owner["kind"] == DEPLOYMENT.name for owner in replica_set["metadata"].get("ownerReferences") or ())
 
 
 def _awaits_call(installation: InstallationReader) -> bool:
     """Return whether the cluster's own scheduler should call the extender, and no replica has had a call."""
-    if _has_second_scheduler(installation) or all(one.service != EXTENDER for one in installation.containers):
+    has_extender = any(container.service == EXTENDER for container in installation.containers)
+    if _has_second_scheduler(installation) or not has_extender:
         return False
     replicas = installation.replicas
-    return bool(replicas) and all(one.samples and not one.total("request_seconds_count") for one in replicas)
+    return bool(replicas) and all(
+        replica.samples and not replica.total("request_seconds_count") for replica in replicas
+    )
 
 
 def _has_placed_pods(installation: InstallationReader) -> bool:
     """Return whether a sample shows a pod that was scheduled while all replicas of the extender were Ready."""
-    names = {one.name for one in installation.replicas}
+    names = {replica.name for replica in installation.replicas}
     own = (decode_pod(raw) for raw in installation.pods if raw["metadata"]["name"] in names)
     since = max((pod.ready_since or math.inf for pod in own), default=math.inf) + _MARGIN
     pods = map(decode_pod, _some_pods(installation, installation.policy.scope.scheduler_names[0], _SAMPLED_PODS))

@@ -103,7 +103,10 @@ class InstalledContainer:
     def option(self, flag: str, default: str = "") -> str:
         """Return a setting from the command line (the last flag wins), its `BAYPLAN_*` variable, or `default`."""
         variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
-        values = [default, *(one.get("value", default) for one in self.spec.get("env", ()) if one["name"] == variable)]
+        values = [
+            default,
+            *(env_var.get("value", default) for env_var in self.spec.get("env", ()) if env_var["name"] == variable),
+        ]
         for word, following in zip(self.words, [*self.words[1:], default], strict=False):
             name, joined, value = word.partition("=")
             if name == flag:
@@ -112,8 +115,8 @@ class InstalledContainer:
 
     def config_map_of(self, path: str) -> tuple[str, str] | None:
         """Return the ConfigMap and key that are mounted at a path."""
-        volumes = {one["name"]: one.get("configMap") for one in self.pod_spec.get("volumes", ())}
-        for mount in sorted(self.spec.get("volumeMounts", ()), key=lambda one: -len(one["mountPath"])):
+        volumes = {volume["name"]: volume.get("configMap") for volume in self.pod_spec.get("volumes", ())}
+        for mount in sorted(self.spec.get("volumeMounts", ()), key=lambda mount: -len(mount["mountPath"])):
             if PurePosixPath(path).is_relative_to(mount["mountPath"]):
                 source = volumes.get(mount["name"])
                 if source is None:
@@ -166,23 +169,25 @@ class InstallationReader:
             for raw in self.items(api_version, f"{kind}s"):
                 pod = raw["spec"].get("jobTemplate", raw)["spec"]["template"]["spec"]
                 specs = (*pod["containers"], *pod.get("initContainers", ()))
-                found += [InstalledContainer(kind=kind, workload=raw, pod_spec=pod, spec=one) for one in specs]
-        return [one for one in found if one.service]
+                found += [InstalledContainer(kind=kind, workload=raw, pod_spec=pod, spec=spec) for spec in specs]
+        return [container for container in found if container.service]
 
     @property
     def webhooks(self) -> list[InstalledContainer]:
         """The containers that run the webhook for drains."""
-        return [one for one in self.containers if one.service == WEBHOOK]
+        return [container for container in self.containers if container.service == WEBHOOK]
 
     @property
     def runs_as_loop(self) -> bool:
         """Whether a descheduler keeps running, rather than making single runs."""
-        return any(one.service == DESCHEDULER and "--once" not in one.words for one in self.containers)
+        return any(
+            container.service == DESCHEDULER and "--once" not in container.words for container in self.containers
+        )
 
     @property
     def makes_single_runs(self) -> bool:
         """Whether a descheduler is installed, but none that keeps running."""
-        return any(one.service == DESCHEDULER for one in self.containers) and not self.runs_as_loop
+        return any(container.service == DESCHEDULER for container in self.containers) and not self.runs_as_loop
 
     @property
     def serves_drains(self) -> bool:
@@ -193,14 +198,14 @@ class InstallationReader:
     def steers_by_webhook(self) -> bool:
         """Whether this is the layout `webhook`. The policy decides only if both or neither of the two are installed."""
         try:
-            found = {one.service for one in self.containers} & {EXTENDER, STEERING}
+            found = {container.service for container in self.containers} & {EXTENDER, STEERING}
             return STEERING in found if len(found) == 1 else self.policy.steers_by_webhook
         except (CannotCheckError, ApiError):  # other checks report these
             return False
 
     def running(self, *services: str) -> list[InstalledContainer]:
         """Return the containers that run the given services, or raise `CannotCheckError` if there are none."""
-        found = [one for one in self.containers if one.service in services]
+        found = [container for container in self.containers if container.service in services]
         if not found:
             raise CannotCheckError("a service that this check needs is not installed", "see the check `installation`")
         return found
@@ -225,21 +230,21 @@ class InstallationReader:
     @cached_property
     def replicas(self) -> list[ReplicaStatus]:
         """The status that each running extender replica reports."""
-        pods = [one for one in find_replicas(self.api, self.namespace) if one.phase == "Running"]
+        pods = [pod for pod in find_replicas(self.api, self.namespace) if pod.phase == "Running"]
         return read_replicas(self.get_page, pods)
 
     @cached_property
     def measuring(self) -> list[ReplicaStatus]:
         """The status of the replicas that read signals: the extender's, or with the webhook the descheduler's."""
         if not self.steers_by_webhook:
-            return [one for one in self.replicas if not one.readyz.get("standby")]
-        pods = [one for one in find_replicas(self.api, self.namespace, service=DESCHEDULER) if one.ready]
+            return [replica for replica in self.replicas if not replica.readyz.get("standby")]
+        pods = [pod for pod in find_replicas(self.api, self.namespace, service=DESCHEDULER) if pod.ready]
         return read_deschedulers(self.get_page, pods)
 
     def readiness_of(self, service: str) -> dict[str, Mapping[str, Any]]:
         """Return the `/readyz` of a service's running pods by name. It is empty for a pod that does not answer."""
         if service == EXTENDER:
-            return {one.name: one.readyz for one in self.replicas}
+            return {replica.name: replica.readyz for replica in self.replicas}
         return self.pages_of(service, "/readyz")
 
     def pages_of(self, service: str, path: str) -> dict[str, Mapping[str, Any]]:
@@ -255,7 +260,11 @@ class InstallationReader:
         name, key = source
         found = self.find(f"/api/v1/namespaces/{self.namespace}/configmaps/{name}") or {}
         writers = found.get("metadata", {}).get("managedFields") or ()
-        times = (unix_seconds(one["time"]) for one in writers if "time" in one and "f:data" in one.get("fieldsV1", ()))
+        times = (
+            unix_seconds(writer["time"])
+            for writer in writers
+            if "time" in writer and "f:data" in writer.get("fieldsV1", ())
+        )
         text = found.get("data", {}).get(key)
         return MountedFile(config_map=name, key=key, text=text, changed_at=max(times, default=0.0))
 
@@ -281,7 +290,7 @@ class InstallationReader:
     @cached_property
     def starting_replicas(self) -> list[str]:
         """The replicas that became Ready a moment ago, and lack nothing but their first signals."""
-        waiting = {one.name for one in self.measuring if one.readyz.get("awaitsSignals")}
+        waiting = {replica.name for replica in self.measuring if replica.readyz.get("awaitsSignals")}
         since = self.clock.now() - _FIRST_SIGNALS_WITHIN
         pods = (pod for pod in self.cluster().pods.values() if pod.namespace == self.namespace)
         return sorted(pod.name for pod in pods if pod.name in waiting and (pod.ready_since or 0) > since)
@@ -293,8 +302,8 @@ class InstallationReader:
         If they mount different files, this is the first file found. Other checks detect the mismatch by comparing
         policy hashes.
         """
-        for one in self.running(EXTENDER, DESCHEDULER):
-            if file := self.mounted(one, one.option("--policy", str(DEFAULT_POLICY))):
+        for container in self.running(EXTENDER, DESCHEDULER):
+            if file := self.mounted(container, container.option("--policy", str(DEFAULT_POLICY))):
                 return file
         raise CannotCheckError("the policy is not mounted from a ConfigMap", "bayplan policy check --live FILE")
 
@@ -315,7 +324,7 @@ class InstallationReader:
     def is_standalone(self) -> bool:
         """Whether the descheduler runs alone, under a policy that needs no extender."""
         try:
-            services = {one.service for one in self.containers} - {WEBHOOK}
+            services = {container.service for container in self.containers} - {WEBHOOK}
             alone = services == {DESCHEDULER} and not self.policy.needs_extender and not self.steers_by_webhook
         except (CannotCheckError, ApiError):  # other checks report these
             return False
@@ -346,7 +355,7 @@ def check_installed(installation: InstallationReader) -> Iterator[Finding]:
     """Report a service that is missing or installed more than once."""
     steers = STEERING if installation.steers_by_webhook else EXTENDER
     for service in (DESCHEDULER,) if installation.is_standalone else (steers, DESCHEDULER):
-        names = [str(one) for one in installation.containers if one.service == service]
+        names = [str(container) for container in installation.containers if container.service == service]
         if not names:
             yield error(
                 f"no workload in namespace {installation.namespace} runs the {title_of(service)}",
@@ -372,18 +381,18 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
-    needs_loop = [one for one in loaded.warnings if one.only_with == "single-run"]
-    once = ["--once" in one.words for one in installation.containers if one.service == DESCHEDULER]
+    needs_loop = [problem for problem in loaded.warnings if problem.only_with == "single-run"]
+    once = ["--once" in container.words for container in installation.containers if container.service == DESCHEDULER]
     if needs_loop and all(once):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     elif loaded.left_out_of_single_runs and once and all(once):
         yield note(loaded.left_out_of_single_runs, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
-    others = [one for one in loaded.warnings if one.only_with is None]
+    others = [problem for problem in loaded.warnings if problem.only_with is None]
     for finding, problems, advice in (
         (error, loaded.broken, fix),
-        (warning, [one for one in others if not one.chosen], fix),
-        (note, [one for one in others if one.chosen], "no action needed, if that is what you want"),
+        (warning, [problem for problem in others if not problem.chosen], fix),
+        (note, [problem for problem in others if problem.chosen], "no action needed, if that is what you want"),
     ):
         if problems:
             yield finding("\n".join(map(str, problems)), advice)

@@ -16,7 +16,8 @@ def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
     if not installation.policy.plan.keeper:
         return
     needed = [NeededRight(verb, "jobs.batch", installation.namespace) for verb in ("create", "delete")]
-    for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
+    accounts = {container.account for container in installation.containers if container.service == DESCHEDULER}
+    for account in sorted(accounts):
         if missing := [right.verb for right in needed if not is_allowed(installation, account, right)]:
             yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", _INSTALL)
         elif why := why_unfenced(installation, account, fence="bayplan-plan-keeper"):

@@ -20,7 +20,7 @@ def check_tokens(installation: InstallationReader) -> Iterator[Finding]:
     if installation.policy.signals.source != "kubelet":
         return
     used = set[str]()
-    for account in sorted({one.account for one in installation.running(DESCHEDULER, EXTENDER, PAGE)}):
+    for account in sorted({container.account for container in installation.running(DESCHEDULER, EXTENDER, PAGE)}):
         reader = stats_account_for(account)
         request = NeededRight("create", "serviceaccounts/token", installation.namespace, reader)
         lacks = f"ServiceAccount {account} may not create serviceaccounts/token for {reader}"
@@ -41,7 +41,7 @@ def _check_reader(installation: InstallationReader, reader: str) -> Iterator[Fin
         yield error(f"{subject} may not get nodes/stats", _INSTALL)
     # Only a sample, which finds the usual roles: view, edit, and those for monitoring.
     sample = (NeededRight("list", "pods", own), NeededRight("get", "secrets", own), NeededRight("get", "nodes/proxy"))
-    if more := [f"{one.verb} {one.resource}" for one in sample if is_allowed(installation, reader, one)]:
+    if more := [f"{right.verb} {right.resource}" for right in sample if is_allowed(installation, reader, right)]:
         yield warning(
             f"{subject} may also {', '.join(more)}",
             "remove the binding that grants this to it or its groups; to see all its rights:\n"

@@ -36,7 +36,7 @@ def _annotated_in_vain(api: KubeApi) -> list[str]:
         listed = list_raw(api, "/apis/batch/v1/cronjobs").items
     except ApiError:
         return []
-    jobs = {by_path(one): one["spec"]["jobTemplate"] for one in listed if _is_annotated(one)}
+    jobs = {by_path(cron_job): cron_job["spec"]["jobTemplate"] for cron_job in listed if _is_annotated(cron_job)}
     return sorted(name for name, job in jobs.items() if not any(map(_is_annotated, (job, job["spec"]["template"]))))
 
 

@@ -124,7 +124,9 @@ def _as_new(raw: Raw) -> Raw:
         "labels": raw["metadata"].get("labels") or {},
         "annotations": annotations,
         # Blocking an owner's deletion may need a further right.
-        "ownerReferences": [one | {"blockOwnerDeletion": False} for one in raw["metadata"].get("ownerReferences", ())],
+        "ownerReferences": [
+            owner | {"blockOwnerDeletion": False} for owner in raw["metadata"].get("ownerReferences", ())
+        ],
     }
     return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
 

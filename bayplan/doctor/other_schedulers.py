@@ -19,7 +19,7 @@ _ONE_SCHEDULER: Final = "use the layout `webhook`, which needs no second schedul
 
 def check_race(installation: InstallationReader) -> Iterator[Finding]:
     """Count the pods that a kubelet failed for lack of room, if Bayplan runs a second scheduler."""
-    if all(one.service != SCHEDULER for one in installation.containers):
+    if all(container.service != SCHEDULER for container in installation.containers):
         return
     pods = installation.cluster(PODS).pods.values()
     failed = [(pod, pod.health.state) for pod in pods if pod.health and pod.health.state.startswith(_NO_ROOM)]
@@ -57,9 +57,9 @@ def check_chosen_at_admission(installation: InstallationReader) -> Iterator[Find
         if (pod.namespace in labelled or not labelled) and pod.owner and pod.owner.kind in ENROLLED_KINDS
         if scope.only_scheduler_differs(pod) and not opts_out(pod, cluster)
     ]
-    for one in find_schedulers(cluster, passed_over):
-        if one.at_admission:
+    for scheduler in find_schedulers(cluster, passed_over):
+        if scheduler.at_admission:
             yield warning(
-                f"{describe_admission(one)}, which defeats enrolment: {switch} does not bring them in scope",
+                f"{describe_admission(scheduler)}, which defeats enrolment: {switch} does not bring them in scope",
                 f'{_ONE_SCHEDULER}\nor leave them out: label their pod templates with {ENROLL}: "false"',
             )

@@ -104,9 +104,9 @@ def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
 
     With `ignorable` set, kube-scheduler only logs a failed call, so this is easy to miss.
     """
-    if any(one.samples is None or one.total("request_seconds_count") for one in installation.replicas):
+    if any(replica.samples is None or replica.total("request_seconds_count") for replica in installation.replicas):
         return
-    names = {one.name for one in installation.replicas}
+    names = {replica.name for replica in installation.replicas}
     ready = [
         pod.ready_since for pod in _live(installation) if pod.namespace == installation.namespace and pod.name in names
     ]
@@ -191,11 +191,17 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     if not tried:
         names = " or ".join(installation.policy.scope.scheduler_names)
         return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
-    refusals = [(pod, list(dict.fromkeys(one.rail for one in lasting_refusals(pod, context)))) for pod in tried]
-    pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {*_FIXES}), SCOPE in one[1], len(one[1])))
+    refusals = [(pod, list(dict.fromkeys(refusal.rail for refusal in lasting_refusals(pod, context)))) for pod in tried]
+
+    def difficulty(refused: tuple[Pod, list[str]]) -> tuple[int, bool, int]:
+        _, failed_checks = refused
+        without_fix = set(failed_checks) - {*_FIXES}
+        return len(without_fix), SCOPE in failed_checks, len(failed_checks)
+
+    pod, rails = min(refusals, key=difficulty)
     steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
     fixes = dict(_FIXES)
-    if sum(workload_of(one) == workload_of(pod) for one in pods) == 1:
+    if sum(workload_of(other) == workload_of(pod) for other in pods) == 1:
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     for rail in (name for name in rails if name != SCOPE):
         unknown = f"see the rail `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
@@ -214,7 +220,7 @@ def _none_evictable(
         by_rail.setdefault(refusal.rail, []).append(refusal)
     # The descheduler may have read rights that the caller lacks.
     hidden = [f"{kind}: {why}" for kind, why in context.cluster.unreadable.items() if kind.endswith(SCALE)]
-    if hidden := hidden or [one.message for one in by_rail.get(READABLE, ())]:
+    if hidden := hidden or [refusal.message for refusal in by_rail.get(READABLE, ())]:
         return unchecked(
             f"cannot determine whether any pod could be {what}: {hidden[0]}",
             "run as a user who may read these resources",

@@ -61,12 +61,15 @@ class QueryLoad:
             containers = installation.running(EXTENDER, DESCHEDULER, PAGE)
         except (CannotCheckError, ApiError):  # the checks report these
             return None
-        return QueryLoad([*dict.fromkeys(one for container in containers for one in _askers(installation, container))])
+        return QueryLoad(
+            [*dict.fromkeys(asker for container in containers for asker in _askers(installation, container))]
+        )
 
     def as_json(self) -> dict[str, Any]:
         """Return the sums and each service's part. What is unknown is null."""
         services = [
-            {"name": one.name, "perMinute": _rounded(one.per_minute()), "caveats": one.caveats()} for one in self.askers
+            {"name": asker.name, "perMinute": _rounded(asker.per_minute()), "caveats": asker.caveats()}
+            for asker in self.askers
         ]
         sums = {"perMinute": _rounded(self._total(1)), "per30Days": _rounded(self._total(_MINUTES_A_MONTH))}
         return {**sums, "estimate": self._is_estimate, "services": services}
@@ -74,20 +77,20 @@ class QueryLoad:
     def lines(self) -> Iterator[str]:
         """Yield the sums and each service's part."""
         yield f"Prometheus, a minute{' (an estimate)' if self._is_estimate else ''}: {_describe(self._total(1))}"
-        for one in self.askers:
-            yield f"  {one.name}: " + "; ".join((_describe(one.per_minute()), *one.caveats()))
-        if any(one.usage for one in self.askers):
+        for asker in self.askers:
+            yield f"  {asker.name}: " + "; ".join((_describe(asker.per_minute()), *asker.caveats()))
+        if any(asker.usage for asker in self.askers):
             yield f"  30 days at this rate: {_describe(self._total(_MINUTES_A_MONTH))}"
 
     @property
     def _is_estimate(self) -> bool:
-        return any(one.usage for one in self.askers) and any(one.caveats() for one in self.askers)
+        return any(asker.usage for asker in self.askers) and any(asker.caveats() for asker in self.askers)
 
     def _total(self, minutes: int) -> dict[str, float | None]:
         """Add up what is known. A standby's zero beside a leader's unknown count gives no total."""
         totals: dict[str, float | None] = {}
         for unit in _UNITS:
-            rates = [one.per_minute()[unit] for one in self.askers]
+            rates = [asker.per_minute()[unit] for asker in self.askers]
             known = sum(rate or 0.0 for rate in rates)
             totals[unit] = None if None in rates and not known else known * minutes
         return totals
@@ -100,7 +103,9 @@ def _rounded(counts: Mapping[str, float | None]) -> dict[str, int | None]:
 def _describe(counts: Mapping[str, float | None]) -> str:
     if all(count is None for count in counts.values()):
         return "unknown"
-    return ", ".join(f"{unit} unknown" if one is None else f"{one:,.0f} {_UNITS[unit]}" for unit, one in counts.items())
+    return ", ".join(
+        f"{unit} unknown" if amount is None else f"{amount:,.0f} {_UNITS[unit]}" for unit, amount in counts.items()
+    )
 
 
 def _askers(installation: InstallationReader, container: InstalledContainer) -> list[_Asker]:
@@ -118,7 +123,8 @@ def _pod(name: str, readyz: Mapping[str, Any]) -> _Asker:
         return _Asker(f"pod/{name}", caveat="it answers with an error")
     try:
         counts = readyz["prometheus"]
-        usage, seconds = QueryUsage(*(int(counts[one]) for one in QueryUsage._fields)), max(1, int(counts["seconds"]))
+        usage = QueryUsage(*(int(counts[field]) for field in QueryUsage._fields))
+        seconds = max(1, int(counts["seconds"]))
     except (KeyError, TypeError, ValueError):
         return _Asker(f"pod/{name}", caveat="its release does not count" if readyz else "it does not answer")
     young = "it started less than 30 minutes ago, and a start asks for more"

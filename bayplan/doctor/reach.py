@@ -77,7 +77,7 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
     raw = _find(installation, "validatingadmissionpolicies", REACH)
     if raw is None or why_unfenced(installation, _account(installation), fence=REACH):
         return None
-    texts = {one["name"]: one["expression"] for one in raw["spec"].get("variables", ())}
+    texts = {variable["name"]: variable["expression"] for variable in raw["spec"].get("variables", ())}
     try:
         protected = names_in(texts["protected"]) | {installation.namespace}
         lists = {name: names_in(texts[name]) for name in ("enforced", "drained") if name in texts}
@@ -88,14 +88,16 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
 
 
 def _account(installation: InstallationReader) -> str:
-    return next((one.account for one in installation.containers if one.service == DESCHEDULER), _ACCOUNT)
+    return next(
+        (container.account for container in installation.containers if container.service == DESCHEDULER), _ACCOUNT
+    )
 
 
 def _find(installation: InstallationReader, resource: str, name: str) -> Mapping[str, Any] | None:
     """Return an object by its shipped name, to which Kustomize adds the same prefix and suffix as to the account."""
     prefix, shipped, suffix = _account(installation).partition(_ACCOUNT)
     names = dict.fromkeys((prefix + name + suffix if shipped else name, name))
-    return next(filter(None, (installation.find(f"{_ADMISSION}/{resource}/{one}") for one in names)), None)
+    return next(filter(None, (installation.find(f"{_ADMISSION}/{resource}/{candidate}") for candidate in names)), None)
 
 
 def _denies(installation: InstallationReader, name: str) -> bool:
@@ -152,7 +154,10 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
 
 
 def _places(names: set[str]) -> str:
-    return ", ".join(sorted(names - {EVERYWHERE}) + ["all namespaces that no list names"] * (EVERYWHERE in names))
+    places = sorted(names - {EVERYWHERE})
+    if EVERYWHERE in names:
+        places.append("all namespaces that no list names")
+    return ", ".join(places)
 
 
 def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
@@ -181,8 +186,9 @@ def check_nominations(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     if not policy.plan.nominate:
         return
-    rights = [NeededRight("patch", "pods/status", one) for one in policy.scope.namespaces.include or ("",)]
-    for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
+    rights = [NeededRight("patch", "pods/status", namespace) for namespace in policy.scope.namespaces.include or ("",)]
+    accounts = {container.account for container in installation.containers if container.service == DESCHEDULER}
+    for account in sorted(accounts):
         try:
             why = why_unfenced(installation, account, fence="bayplan-plan-nominate")
         except Forbidden:  # `check_reach` has a note about that

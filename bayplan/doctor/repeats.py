@@ -45,4 +45,4 @@ def _splits(line: str) -> Iterator[tuple[str, str]]:
 
 def _split(line: str, counts: Mapping[str, int]) -> tuple[str, str]:
     """Split a line where that saves the most text."""
-    return max(_splits(line), key=lambda one: max(0, counts[one[1]] - 1) * len(one[1]))
+    return max(_splits(line), key=lambda split: max(0, counts[split[1]] - 1) * len(split[1]))

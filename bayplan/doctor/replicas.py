@@ -43,11 +43,11 @@ class ReplicaStatus:
 
     def series(self, name: str) -> list[Sample]:
         """Return the samples of a metric, given its name without the extender's prefix."""
-        return [one for one in self.samples or () if one.name == _PREFIX + name]
+        return [sample for sample in self.samples or () if sample.name == _PREFIX + name]
 
     def total(self, name: str, **labels: str) -> float:
         """Return the sum of a metric's samples that have these labels."""
-        return sum(one.value for one in self.series(name) if labels.items() <= one.labels.items())
+        return sum(sample.value for sample in self.series(name) if labels.items() <= sample.labels.items())
 
 
 def _decode_remarks(readyz: Mapping[str, Any]) -> list[str]:
@@ -82,15 +82,16 @@ def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
         page = get_page(pod, "/readyz")
         if "policyHash" not in page.json():
             return _unusable(pod, "/readyz", page)
-        readyz, page = page.json(), get_page(pod, "/metrics")
+        metrics_page = get_page(pod, "/metrics")
+        readyz = page.json()
     except ApiError as problem:
         return ReplicaStatus(name=pod.name, readyz=readyz, failure=str(problem))
     try:
-        samples = [one for family in text_string_to_metric_families(page.text) for one in family.samples]
+        samples = [sample for family in text_string_to_metric_families(metrics_page.text) for sample in family.samples]
     except ValueError:
         samples = []
     if not samples:
-        return replace(_unusable(pod, "/metrics", page), readyz=readyz)
+        return replace(_unusable(pod, "/metrics", metrics_page), readyz=readyz)
     return ReplicaStatus(name=pod.name, readyz=readyz, samples=samples)
 
 
@@ -119,7 +120,7 @@ def read_deschedulers(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[Re
     """Return what the leader says about its signals, in the extender's terms. Without one, all count as starting."""
     with ThreadPoolExecutor() as pool:
         found = list(pool.map(partial(_read_descheduler, get_page), pods))
-    return [one for one in found if one.readyz.get("leading")] or found
+    return [replica for replica in found if replica.readyz.get("leading")] or found
 
 
 def _read_descheduler(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
@@ -139,11 +140,11 @@ def _read_descheduler(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     causes = [*map(cause_of, remarks)]
     samples = [
         Sample(f"{_PREFIX}signal_nodes", {"resource": name, "state": state}, count)
-        for name, one in said["resources"].items()
-        for state, count in (("fresh", one["fresh"]), ("missing", one["nodes"] - one["fresh"]))
+        for name, nodes in said["resources"].items()
+        for state, count in (("fresh", nodes["fresh"]), ("missing", nodes["nodes"] - nodes["fresh"]))
     ]
     counts = said["resources"].values()
-    expected = [one for one in counts if one["nodes"]] or counts  # no node is expected to measure IO without PSI
-    awaits = not failures and (RemarkCause.UNCHECKED in causes or not all(one["fresh"] for one in expected))
+    expected = [count for count in counts if count["nodes"]] or counts  # no node is expected to measure IO without PSI
+    awaits = not failures and (RemarkCause.UNCHECKED in causes or not all(count["fresh"] for count in expected))
     readyz = {"policyHash": said["policy"], "leading": said["leading"], "remarks": remarks, "awaitsSignals": awaits}
     return ReplicaStatus(name=pod.name, readyz=readyz | {"remarkCauses": causes}, samples=samples)

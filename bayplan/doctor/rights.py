@@ -90,7 +90,11 @@ def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
 def surge_namespaces(policy: Policy) -> tuple[str, ...]:
     """Return where it needs the rights to surge: in the scope, and in the namespaces that are named for drains."""
     included = policy.scope.namespaces.include
-    named = (one for one in policy.drains.enforce or () if policy.drains.enabled and one not in {EVERYWHERE, *included})
+    named = (
+        namespace
+        for namespace in policy.drains.enforce or ()
+        if policy.drains.enabled and namespace not in {EVERYWHERE, *included}
+    )
     return (*included, *named) if included else ("",)
 
 
@@ -160,7 +164,10 @@ def _autoscaler_rights(installation: InstallationReader) -> Iterator[NeededRight
             needed += _rights("list", "nodepools.karpenter.sh", "nodeclaims.karpenter.sh")
     if needed:
         yield from needed
-        yield from (NeededRight("list", "events", one) for one in installation.policy.scope.namespaces.include or ("",))
+        yield from (
+            NeededRight("list", "events", namespace)
+            for namespace in installation.policy.scope.namespaces.include or ("",)
+        )
 
 
 def _drain_rights(own: str) -> Iterator[NeededRight]:
@@ -238,7 +245,7 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
         _autoscaler_rights(installation) if policy.plan.asks_autoscalers else (),
         _drain_rights(own) if installation.serves_drains else (),
     )
-    return (one for one in needed if one.namespace not in absent)
+    return (right for right in needed if right.namespace not in absent)
 
 
 def check_rights(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
@@ -259,7 +266,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
             grants = _grants(missing, container, installation.namespace)
             fix = "\n".join(("add them to your manifests, or grant them now:", *grants))
             if service == STEERING:  # its rights must come with their fences
-                fix = REAPPLY + f"\n{INSTALL_GATES}" * installation.policy.steering.gates
+                fix = f"{REAPPLY}\n{INSTALL_GATES}" if installation.policy.steering.gates else REAPPLY
             yield error("\n".join(seen), fix)
         # A review only looks at the name, so it succeeds even for a deleted account.
         if installation.find(f"/api/v1/namespaces/{installation.namespace}/serviceaccounts/{account}") is None:
@@ -287,9 +294,9 @@ def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:
     for right in rights:
         verbs.setdefault(replace(right, verb=""), []).append(right.verb)
     resources: dict[NeededRight, list[str]] = {}
-    for right, each in verbs.items():
-        resources.setdefault(replace(right, verb=",".join(each), resource=""), []).append(right.resource)
-    return [replace(right, resource=",".join(each)) for right, each in resources.items()]
+    for right, its_verbs in verbs.items():
+        resources.setdefault(replace(right, verb=",".join(its_verbs), resource=""), []).append(right.resource)
+    return [replace(right, resource=",".join(its_resources)) for right, its_resources in resources.items()]
 
 
 def _describe(right: NeededRight) -> str:

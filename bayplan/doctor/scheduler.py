@@ -97,7 +97,7 @@ def parse_configuration(text: str | bytes, origin: str) -> KubeSchedulerConfigur
     except InputError as problem:
         why = str(problem)
     except ValidationError as problem:
-        why = "; ".join(f"{'.'.join(map(str, one['loc']))}: {one['msg']}" for one in problem.errors())
+        why = "; ".join(f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in problem.errors())
     raise CannotCheckError(
         f"{origin} cannot be read: {why}", "compare it with deploy/base/scheduler-configuration.yaml"
     )
@@ -127,8 +127,8 @@ def _given_configuration(installation: InstallationReader) -> KubeSchedulerConfi
 
 def configurations(installation: InstallationReader) -> Iterator[KubeSchedulerConfiguration]:
     """Yield the configuration of every kube-scheduler that should call an extender."""
-    ours = [one for one in installation.containers if one.service == SCHEDULER]
-    yield from (mounted_configuration(installation, one) for one in ours)
+    ours = [container for container in installation.containers if container.service == SCHEDULER]
+    yield from (mounted_configuration(installation, container) for container in ours)
     if installation.scheduler_config or set(map(str, installation.running(EXTENDER))) - set(map(str, ours)):
         yield _given_configuration(installation)
 
@@ -138,14 +138,14 @@ def _entries(installation: InstallationReader, configuration: KubeSchedulerConfi
 
     Such an entry has a URL that ends in `/v1`, and that uses the extender's port or contains "bayplan".
     """
-    ends = tuple(f":{one.option('--port', '8888')}/v1" for one in installation.running(EXTENDER))
-    urls = ((one, one.url_prefix.rstrip("/")) for one in configuration.extenders)
-    return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
+    ends = tuple(f":{container.option('--port', '8888')}/v1" for container in installation.running(EXTENDER))
+    urls = ((entry, entry.url_prefix.rstrip("/")) for entry in configuration.extenders)
+    return [entry for entry, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
 
 
 def lacks_entry(installation: InstallationReader) -> bool:
     """Return whether no kube-scheduler is configured to call the extender."""
-    return not any(_entries(installation, one) for one in configurations(installation))
+    return not any(_entries(installation, configuration) for configuration in configurations(installation))
 
 
 def check_entries(installation: InstallationReader) -> Iterator[Finding]:
@@ -153,7 +153,7 @@ def check_entries(installation: InstallationReader) -> Iterator[Finding]:
     for configuration in configurations(installation):
         entries = _entries(installation, configuration)
         if not entries:
-            urls = ", ".join(one.url_prefix for one in configuration.extenders) or "no extender"
+            urls = ", ".join(extender.url_prefix for extender in configuration.extenders) or "no extender"
             port = installation.running(EXTENDER)[0].option("--port", "8888")
             change = f"add an entry for Bayplan to `extenders`, with a urlPrefix that ends in :{port}/v1"
             yield error(f"kube-scheduler does not call Bayplan: it calls {urls}", configuration.fix(change))
@@ -230,8 +230,8 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
 
     They show that `nodeCacheCapable` is false, even if kube-scheduler's configuration file cannot be read.
     """
-    whole = sum(one.total("whole_object_requests_total", verb="filter") for one in installation.replicas)
-    calls = sum(one.total("request_seconds_count", verb="filter") for one in installation.replicas)
+    whole = sum(replica.total("whole_object_requests_total", verb="filter") for replica in installation.replicas)
+    calls = sum(replica.total("request_seconds_count", verb="filter") for replica in installation.replicas)
     if whole:
         finding = error if whole >= calls else warning  # the counters keep their values after a fix
         yield finding(

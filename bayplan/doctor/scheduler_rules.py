@@ -55,15 +55,15 @@ def _hard_rules(entry: ProfileEntry, origin: str) -> SchedulerProfile:
         required = (_arguments(entry, "NodeAffinity").get("addedAffinity") or {}).get(_REQUIRED)
         # kube-scheduler accepts matchLabelKeys here, but then replaces the selector that they narrow.
         hard = [
-            {field: value for field, value in one.items() if value is not None and field != "matchLabelKeys"}
-            for one in constraints
-            if one.get("whenUnsatisfiable") != "ScheduleAnyway"
+            {field: value for field, value in constraint.items() if value is not None and field != "matchLabelKeys"}
+            for constraint in constraints
+            if constraint.get("whenUnsatisfiable") != "ScheduleAnyway"
         ]
         affinity = {_REQUIRED: required} if required else {}
         fields = {"schedulerName": entry.scheduler_name, "defaultConstraints": hard, "addedAffinity": affinity}
         return SchedulerProfile.model_validate(fields)
     except ValidationError as problem:
-        why = "; ".join(f"{'.'.join(map(str, one['loc']))}: {one['msg']}" for one in problem.errors())
+        why = "; ".join(f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in problem.errors())
     except (AttributeError, TypeError):
         why = "expected the fields that kube-scheduler documents"
     raise CannotCheckError(
@@ -76,11 +76,11 @@ def _arguments(entry: ProfileEntry, plugin: str) -> Mapping[str, Any]:
     """Return a plugin's arguments, or no arguments if the profile disables the plugin's filter."""
     for point in ("filter", "multiPoint"):
         plugins = entry.plugins.get(point) or {}
-        if any(one.get("name") == plugin for one in plugins.get("enabled") or ()):
+        if any(enabled.get("name") == plugin for enabled in plugins.get("enabled") or ()):
             break
-        if any(one.get("name") in {plugin, "*"} for one in plugins.get("disabled") or ()):
+        if any(disabled.get("name") in {plugin, "*"} for disabled in plugins.get("disabled") or ()):
             return {}
-    return next((one.get("args") or {} for one in entry.plugin_config if one.get("name") == plugin), {})
+    return next((config.get("args") or {} for config in entry.plugin_config if config.get("name") == plugin), {})
 
 
 def _rules(profile: SchedulerProfile) -> dict[str, frozenset[object]]:

@@ -19,7 +19,11 @@ from sources.signals.reader import first_and_count
 def extended_schedulers(installation: InstallationReader) -> list[str]:
     """Return the names of the schedulers that should call the extender."""
     return sorted(
-        {profile.scheduler_name for one in scheduler.configurations(installation) for profile in one.profiles}
+        {
+            profile.scheduler_name
+            for configuration in scheduler.configurations(installation)
+            for profile in configuration.profiles
+        }
     )
 
 
@@ -75,8 +79,10 @@ def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod])
     if not scope.scope.namespaces.cover(pod.namespace):
         yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
         # Including a namespace asks for all of its pods, so they all need the right scheduler.
-        neighbours = (one for one in live if one.namespace == pod.namespace and scope.selector.matches(one.labels))
-        affected |= {one.uid: one for one in neighbours if can_be_in_scope(one, scope)}
+        neighbours = (
+            other for other in live if other.namespace == pod.namespace and scope.selector.matches(other.labels)
+        )
+        affected |= {neighbour.uid: neighbour for neighbour in neighbours if can_be_in_scope(neighbour, scope)}
     if not scope.selector.matches(pod.labels):
         yield f"add labels that match `scope.podSelector` to the pod template of {pod}"
     yield from scheduler_steps(installation, list(affected.values()))

@@ -42,7 +42,9 @@ _EXIT_CODES: Final[dict[int, str]] = {
 
 def _condition(raw: Raw, kind: str, status: str = "True") -> Raw | None:
     conditions = raw.get("status", {}).get("conditions") or ()
-    return next((one for one in conditions if (one["type"], one["status"]) == (kind, status)), None)
+    return next(
+        (condition for condition in conditions if (condition["type"], condition["status"]) == (kind, status)), None
+    )
 
 
 def is_ready(pod: Raw) -> bool:
@@ -111,7 +113,7 @@ def check_extender(installation: InstallationReader) -> Iterator[Finding]:
     for container in installation.running(EXTENDER):
         yield from check_pods(installation, container)
         running = {pod["metadata"]["name"] for pod in installation.pods_of(container) if is_ready(pod)}
-        if unknown := sorted(running - {one.name for one in installation.replicas}):
+        if unknown := sorted(running - {replica.name for replica in installation.replicas}):
             yield unchecked(
                 f"the admin port of {', '.join(unknown)} was not found",
                 "name the container `extender` and the port `admin`, and keep the pods' default component label",
@@ -158,8 +160,8 @@ def _silent(installation: InstallationReader, replica: ReplicaStatus) -> Finding
 
 def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]:
     """Report replicas that do not use the installed policy, and any problems that the replicas report."""
-    answered = [one for one in installation.replicas if one.readyz]
-    hashes = {one.name: one.readyz.get("policyHash") for one in answered}
+    answered = [replica for replica in installation.replicas if replica.readyz]
+    hashes = {replica.name: replica.readyz.get("policyHash") for replica in answered}
     behind = [name for name, digest in hashes.items() if digest != installation.loaded.hash]
     if behind and installation.is_policy_new():
         yield NEW_POLICY
@@ -176,8 +178,15 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
             "\n".join((f"{head}; {installation.policy_file} has {installation.loaded.hash}", *lines)),
             f"{installation.kubectl} delete pod {' '.join(behind)}{release}",
         )
-    remarks = {text: one for one in answered for text in one.remarks if not about_signals(text, installation.policy)}
-    yield from (warning(f"{one.name} reports: {text}", _logs(installation, one)) for text, one in remarks.items())
+    remarks = {
+        text: replica
+        for replica in answered
+        for text in replica.remarks
+        if not about_signals(text, installation.policy)
+    }
+    yield from (
+        warning(f"{replica.name} reports: {text}", _logs(installation, replica)) for text, replica in remarks.items()
+    )
 
 
 def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
@@ -187,7 +196,7 @@ def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _owned_by(raw: Raw, owner: Raw) -> bool:
-    return any(one["uid"] == owner["metadata"]["uid"] for one in raw["metadata"].get("ownerReferences", ()))
+    return any(reference["uid"] == owner["metadata"]["uid"] for reference in raw["metadata"].get("ownerReferences", ()))
 
 
 def _found_lease_held(pod: Raw) -> bool:
@@ -207,7 +216,7 @@ def _check_cron_job(installation: InstallationReader, container: InstalledContai
         resume = '{"spec":{"suspend":false}}'
         yield error(f"{container} is suspended", f"{installation.kubectl} patch {container} -p '{resume}'")
     jobs = [job for job in installation.items("batch/v1", "jobs") if _owned_by(job, container.workload)]
-    for job in sorted(jobs, key=lambda one: one["metadata"]["creationTimestamp"], reverse=True):
+    for job in sorted(jobs, key=lambda job: job["metadata"]["creationTimestamp"], reverse=True):
         if _condition(job, "Complete"):
             return
         name = job["metadata"]["name"]
@@ -247,7 +256,7 @@ def _period(installation: InstallationReader, container: InstalledContainer) -> 
 
 def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler run that is missing or overdue, used a different policy, or had unreadable inputs."""
-    container = min(installation.running(DESCHEDULER), key=lambda one: _period(installation, one))
+    container = min(installation.running(DESCHEDULER), key=lambda container: _period(installation, container))
     overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(installation, container))
     logs = f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
     look = f"{installation.kubectl} describe {container}\n{logs}"

@@ -93,18 +93,18 @@ def connect_from_here(installation: InstallationReader) -> tuple[QuerySource, st
 def _probing_replicas(installation: InstallationReader) -> list[ReplicaStatus]:
     """Return the replicas that have probed the installed policy's queries from inside the cluster."""
     return [
-        one
-        for one in installation.measuring
-        if one.readyz.get("policyHash") == installation.loaded.hash
-        and one.samples is not None
-        and RemarkCause.UNCHECKED not in map(cause_of, one.remarks)
-        if not one.remarks_failure
+        replica
+        for replica in installation.measuring
+        if replica.readyz.get("policyHash") == installation.loaded.hash
+        and replica.samples is not None
+        and RemarkCause.UNCHECKED not in map(cause_of, replica.remarks)
+        if not replica.remarks_failure
     ]
 
 
 def _awaits_policy(installation: InstallationReader) -> bool:
     """Return whether a replica has yet to get the queries of a new policy."""
-    hashes = {one.readyz.get("policyHash") for one in installation.measuring if one.readyz}
+    hashes = {replica.readyz.get("policyHash") for replica in installation.measuring if replica.readyz}
     return bool(hashes - {installation.loaded.hash}) and installation.is_policy_new()
 
 
@@ -122,9 +122,9 @@ def _probes_passed(installation: InstallationReader) -> bool:
     If it found none, any clock skew is too small to affect the samples.
     """
     starting = installation.starting_replicas
-    replicas = [one for one in _probing_replicas(installation) if one.name not in starting]
-    doubtful = any(one.remarks_failure for one in installation.measuring) or any(
-        _remarks(installation, one) for one in replicas
+    replicas = [replica for replica in _probing_replicas(installation) if replica.name not in starting]
+    doubtful = any(replica.remarks_failure for replica in installation.measuring) or any(
+        _remarks(installation, replica) for replica in replicas
     )
     elsewhere = installation.prometheus_url is not None and installation.policy.signals.source == "prometheus"
     return not elsewhere and bool(replicas or starting or _awaits_policy(installation)) and not doubtful
@@ -248,7 +248,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
         offset = dated.date - (installation.clock.now() - (installation.clock.monotonic() - dated.received))
         if abs(offset) > _MAX_OFFSET:
             yield error(f"{_CLOCK} is {_apart(offset)}", _SYNCHRONISE)
-    elif reported := [text for one in installation.measuring for text in one.remarks if _is_skew(text)]:
+    elif reported := [text for replica in installation.measuring for text in replica.remarks if _is_skew(text)]:
         yield error(f"the {_service(installation)} reports: {reported[0]}", _SYNCHRONISE)
     elif not _probes_passed(installation):
         yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD)
@@ -256,7 +256,11 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
 
 def _stamps(lease: Raw) -> list[str]:
     managers = lease["metadata"].get("managedFields", ())
-    return [one["time"] for one in managers if "time" in one and "f:renewTime" in one["fieldsV1"].get("f:spec", {})]
+    return [
+        manager["time"]
+        for manager in managers
+        if "time" in manager and "f:renewTime" in manager["fieldsV1"].get("f:spec", {})
+    ]
 
 
 def written_at(lease: Raw) -> float:
@@ -274,7 +278,7 @@ def check_node_clocks(installation: InstallationReader) -> Iterator[Finding]:
         for lease in list_raw(installation.api, _NODE_LEASES).items
         if _stamps(lease)
     }
-    apart = sorted((name for name in offsets if abs(offsets[name]) > _MAX_OFFSET), key=lambda one: -abs(offsets[one]))
+    apart = sorted((name for name in offsets if abs(offsets[name]) > _MAX_OFFSET), key=lambda name: -abs(offsets[name]))
     if apart:
         others = f"\nalso out of sync: {first_and_count(apart[1:])}" if apart[1:] else ""
         yield error(f"the clock of node {apart[0]} is {_apart(offsets[apart[0]])}{others}", _SYNCHRONISE)

@@ -50,7 +50,7 @@ def check_scope(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_second_scheduler(installation: InstallationReader) -> Iterator[Finding]:
     """Report pods that still ask for the second scheduler, although it is gone."""
-    if any(one.service == SCHEDULER for one in installation.containers):
+    if any(container.service == SCHEDULER for container in installation.containers):
         return
     cluster = installation.cluster(PODS)
     if pods := [pod for pod in live_pods(cluster.pods.values()) if next_scheduler(pod, cluster) == SECOND_SCHEDULER]:
@@ -68,7 +68,7 @@ def check_gates(installation: InstallationReader) -> Iterator[Finding]:
     if not any(pod.gated and STEERED_TO in pod.annotations for pod in installation.cluster().pods.values()):
         return
     latest = installation.clock.now() - _LIFTED_WITHIN
-    if overdue := sorted(str(one.pod) for one in list_gated(installation.api) if one.pod.created_at < latest):
+    if overdue := sorted(str(gated.pod) for gated in list_gated(installation.api) if gated.pod.created_at < latest):
         yield error(
             f"pods have had the scheduling gate {GATE} for over {_LIFTED_WITHIN:.0f} s: {first_and_count(overdue)}",
             f"bayplan give-back --namespace {installation.namespace}",
@@ -79,11 +79,12 @@ def check_landings(installation: InstallationReader) -> Iterator[Finding]:
     """Report steered replacements that landed on no checked node, or a cluster so large that they will."""
     ledger_store = LedgerStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
     try:
-        records = sorted(ledger_store.read().records, key=lambda one: -one.at)
+        records = sorted(ledger_store.read().records, key=lambda record: -record.at)
     except LedgerUnreadable as problem:
         raise CannotCheckError(str(problem), "run as a user who may list evictionrecords") from problem
-    landed = [one for one in records if one.reserved_for is not None and landed_on(one, one.verification)][:_LAST_MOVES]
-    missed = [one for one in landed if landed_on(one, one.verification) is LandedOn.OTHER]
+    reserved = [record for record in records if record.reserved_for is not None]
+    landed = [record for record in reserved if landed_on(record, record.verification)][:_LAST_MOVES]
+    missed = [record for record in landed if landed_on(record, record.verification) is LandedOn.OTHER]
     nodes = len(installation.cluster(NODES).nodes)
     sampled = nodes > ALWAYS_SEARCHED and not installation.policy.steering.gates
     if len(missed) > _TOLERATED_MISSES:

@@ -51,7 +51,7 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         )
     else:
         others = {EXTENDER, SCHEDULER} if wanted else {STEERING, PAGE}
-        if left := sorted({str(one) for one in installation.containers if one.service in others}):
+        if left := sorted({str(container) for container in installation.containers if container.service in others}):
             yield warning(
                 f"steering.by is {installation.policy.steering.by}, but another layout has left {', '.join(left)}",
                 "see docs/reference/deployment.md#switching-between-base-and-webhook",
@@ -86,20 +86,22 @@ def _read_heartbeats(installation: InstallationReader) -> Controls:
 
 def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     """Report a right of the webhook that no admission policy narrows."""
-    for one in installation.running(STEERING):
+    for container in installation.running(STEERING):
         for needed, fence, what, fix in (
             (True, "leases", "its writes to Leases", REAPPLY),
-            (not one.option("--tls-dir"), "certificates", "its writes to its own configuration", REAPPLY),
+            (not container.option("--tls-dir"), "certificates", "its writes to its own configuration", REAPPLY),
             (installation.policy.steering.gates, "gates", "the writes to pods that gates need", INSTALL_GATES),
         ):
-            if needed and (why := why_unfenced(installation, one.account, fence=f"{_NAME}-{fence}", fenced=_NAME)):
-                yield error(f"{one.account} has no fence for {what}: {why}", fix)
+            if not needed:
+                continue
+            if why := why_unfenced(installation, container.account, fence=f"{_NAME}-{fence}", fenced=_NAME):
+                yield error(f"{container.account} has no fence for {what}: {why}", fix)
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     """Check the webhook's configuration against the labelled namespaces, and send the probe in one of them."""
     entries = (installation.find(f"{CONFIGURATIONS}/{CONFIGURATION}") or {}).get("webhooks") or ()
-    entry = next((one for one in entries if one["name"] == _ENTRY), None)
+    entry = next((entry for entry in entries if entry["name"] == _ENTRY), None)
     if entry is None:
         yield error(f"the MutatingWebhookConfiguration {CONFIGURATION} is missing, or has no {_ENTRY}", _INSTALL)
         return

@@ -36,7 +36,8 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         if policy.eviction.surge.enabled
         else "drains.enabled is true, but no replacement can start first"
     )
-    for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
+    accounts = {container.account for container in installation.containers if container.service == DESCHEDULER}
+    for account in sorted(accounts):
         needed = [NeededRight("patch", "pods", namespace) for namespace in namespaces]
         if surges:
             needed += [NeededRight("list", resource, namespace) for resource in _LISTED for namespace in namespaces]
@@ -47,7 +48,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
             yield finding(f"{loss}: {account} is not allowed to {', '.join(missing)}", _INSTALL)
         rollouts = (NeededRight("list", "rollouts.argoproj.io", namespace) for namespace in namespaces)
         if policy.eviction.surge.covers(ROLLOUT) and not all(
-            is_allowed(installation, account, one) for one in rollouts
+            is_allowed(installation, account, right) for right in rollouts
         ):
             yield error(
                 f"eviction.surge.argoRollouts is on, but {account} may not list Rollouts, so their pods stay", _EXTEND
@@ -71,7 +72,7 @@ def check_fence(installation: InstallationReader) -> Iterator[Finding]:
         return
     deleting = (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
     if installation.find(OPENSHIFT_PATH) and not all(
-        is_allowed(installation, _FENCED_ACCOUNT, one) for one in deleting
+        is_allowed(installation, _FENCED_ACCOUNT, right) for right in deleting
     ):
         finding = error if policy.eviction.mode == "enforce" else warning
         yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)

@@ -42,7 +42,7 @@ def _would_enrol(installation: InstallationReader) -> bool:
         wanted = installation.policy.scope.enrolment or builds_on(installation.loaded.preset, "recommended")
     except CannotCheckError:  # the check `policy` reports that
         return False
-    return wanted and any(one.service == SCHEDULER for one in installation.containers)
+    return wanted and any(container.service == SCHEDULER for container in installation.containers)
 
 
 def check_scheduler_version(installation: InstallationReader) -> Iterator[Finding]:

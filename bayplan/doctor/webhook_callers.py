@@ -22,7 +22,9 @@ _MANUAL: Final = "docs/security.md#forged-reviews"
 
 def check_callers(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
     """Report a webhook that anyone may call, or that some API servers may not. Run it after the probe, a known call."""
-    for container in (one for one in installation.containers if one.service == service):
+    for container in installation.containers:
+        if container.service != service:
+            continue
         with suppress(Forbidden):  # advice must not change the exit code for a user with few rights
             yield from _check(installation, container, service)
 
@@ -37,7 +39,12 @@ def _check(installation: InstallationReader, container: InstalledContainer, serv
             yield note(is_open, f"{fix} ({_MANUAL})")
         return
     policies = _ingress_policies(installation, container)
-    rules = [rule for one in policies for rule in one["spec"].get("ingress", ()) if _opens_port(rule, container)]
+    rules = [
+        rule
+        for network_policy in policies
+        for rule in network_policy["spec"].get("ingress", ())
+        if _opens_port(rule, container)
+    ]
     if policies and all(rule.get("from") for rule in rules):
         if omitted := left_out([peer for rule in rules for peer in rule["from"]], _api_servers(installation)):
             yield warning(
@@ -51,17 +58,17 @@ def _check(installation: InstallationReader, container: InstalledContainer, serv
 def _ingress_policies(installation: InstallationReader, container: InstalledContainer) -> list[Raw]:
     labels = container.workload["spec"]["template"]["metadata"]["labels"]
     return [
-        one
-        for one in installation.items("networking.k8s.io/v1", "networkpolicies")
-        if "Ingress" in one["spec"]["policyTypes"]
-        and (selector := label_selector(one["spec"].get("podSelector") or {})) is not None
+        network_policy
+        for network_policy in installation.items("networking.k8s.io/v1", "networkpolicies")
+        if "Ingress" in network_policy["spec"]["policyTypes"]
+        and (selector := label_selector(network_policy["spec"].get("podSelector") or {})) is not None
         and selector.matches(labels)
     ]
 
 
 def _opens_port(rule: Raw, container: InstalledContainer) -> bool:
     names = {"webhook", container.option("--port", "10250")}
-    return any("port" not in one or str(one["port"]) in names for one in rule.get("ports") or [{}])
+    return any("port" not in port or str(port["port"]) in names for port in rule.get("ports") or [{}])
 
 
 def _advise(installation: InstallationReader, container: InstalledContainer, service: str, *, enabled: bool) -> str:
@@ -109,4 +116,4 @@ def _read_paths(installation: InstallationReader, container: InstalledContainer,
 
 def _api_servers(installation: InstallationReader) -> list[str]:
     endpoints = (installation.find(_API_SERVERS) or {}).get("endpoints") or ()
-    return [address for one in endpoints for address in one["addresses"]]
+    return [address for endpoint in endpoints for address in endpoint["addresses"]]

@@ -13,7 +13,9 @@ from sources.kube.listing import list_raw
 def read_namespaces(installation: InstallationReader) -> dict[str, Mapping[str, str]]:
     """Return the labels of each namespace that still admits new objects."""
     listed = (raw["metadata"] for raw in list_raw(installation.api, "/api/v1/namespaces").items)
-    return {one["name"]: one.get("labels") or {} for one in listed if "deletionTimestamp" not in one}
+    return {
+        metadata["name"]: metadata.get("labels") or {} for metadata in listed if "deletionTimestamp" not in metadata
+    }
 
 
 def infer_cause(

@@ -32,7 +32,7 @@ class OwnDrains:
 
 def as_findings(found: Iterable[Finding | OwnDrains], installation: InstallationReader) -> Iterator[Finding]:
     """Turn what is known of autoscalers' own drains into advice, and pass the other findings on."""
-    return (advise_on_drains(one, installation) if isinstance(one, OwnDrains) else one for one in found)
+    return (advise_on_drains(finding, installation) if isinstance(finding, OwnDrains) else finding for finding in found)
 
 
 def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Finding:

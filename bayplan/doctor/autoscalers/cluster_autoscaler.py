@@ -54,8 +54,8 @@ def inspect_cluster_autoscaler(installation: InstallationReader) -> Iterator[Fin
     """Yield what would keep it from removing a node in time, and whether it drains nodes by itself."""
     nodes = _its_nodes(installation)
     deployed = find_deployed(installation)
-    for one in deployed:
-        yield from _check_deployed(one, nodes, installation)
+    for autoscaler in deployed:
+        yield from _check_deployed(autoscaler, nodes, installation)
     if nodes and not deployed and has_live_status(installation):
         yield from _check_managed(_provider(installation), installation)
 

@@ -40,7 +40,9 @@ def find_deployed(installation: InstallationReader) -> list[DeployedAutoscaler]:
 
 def _deployed_in(installation: InstallationReader, namespace: str) -> Iterator[DeployedAutoscaler]:
     for raw in list_raw(installation.api, DEPLOYMENT.path(namespace)).items:
-        for container in raw["spec"]["template"]["spec"]["containers"] if raw["spec"].get("replicas", 1) else ():
+        if not raw["spec"].get("replicas", 1):
+            continue
+        for container in raw["spec"]["template"]["spec"]["containers"]:
             program = (container.get("command") or [""])[0]
             if _PROGRAM.search(f"{container.get('image', '')} {program}"):
                 yield DeployedAutoscaler("{namespace}/{name}".format_map(raw["metadata"]), _read_flags(container))

@@ -45,7 +45,8 @@ def _check_pool(name: str, spec: Raw, installation: InstallationReader) -> Itera
     now = installation.clock.now()
     try:
         blocked = {
-            one: find_blocked(disruption.get("budgets") or (), one, now=now) for one in ("Empty", "Underutilized")
+            reason: find_blocked(disruption.get("budgets") or (), reason, now=now)
+            for reason in ("Empty", "Underutilized")
         }
     except ValueError:
         yield warning(
