@@ -51,9 +51,11 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     cluster = inputs.find("pod", namespace, name)
     scheduler = inputs.loaded.policy.scheduler
     pods = cluster.pods.values()
-    pod = next((one for one in pods if (one.namespace, one.name) == (namespace, name)), None)
+    pod = next((pod for pod in pods if (pod.namespace, pod.name) == (namespace, name)), None)
     if pod is None:
-        record = next((one for one in inputs.records if (one.namespace, one.pod) == (namespace, name)), None)
+        record = next(
+            (record for record in inputs.records if (record.namespace, record.pod) == (namespace, name)), None
+        )
         hint = "" if record is None else f"; see `bayplan explain eviction {record.pod_uid}`"
         if isinstance(inputs, LiveInputs):
             for line in describe_past(inputs.within(namespace).trace_gone_pod(name), None):
@@ -61,7 +63,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         raise click.UsageError(f"there is no pod {namespace}/{name}{hint}")
     placement = inputs.placement(pod)
     answer = _policy(inputs, namespace) | {"node": pod.node} | _placing(inputs, pod, placement, None)
-    answer["heldEvictions"] = inputs.holds(lambda one: pod.uid in {one.pod_uid, one.replacement_uid})
+    answer["heldEvictions"] = inputs.holds(lambda hold: pod.uid in {hold.pod_uid, hold.replacement_uid})
     if STEERED_TO in pod.annotations and isinstance(inputs, LiveInputs):  # the marks outlast the record
         answer["moves"] = inputs.within(namespace).read_moves(name)
     if pod.node is None:
@@ -93,7 +95,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         "planStep": _plan_step(inputs, pod, placement),
         "events": inputs.events(pod),
         "records": _records(
-            one for one in inputs.records if pod.uid in {one.pod_uid, one.verification.replacement_uid}
+            record for record in inputs.records if pod.uid in {record.pod_uid, record.verification.replacement_uid}
         ),
     }
 
@@ -106,7 +108,7 @@ def _cores(inputs: Inputs, case: EvictionCase, pod: Pod) -> float | None:
     if (cores := inputs.pod_use(case, [pod], CPU).get(pod.uid)) is not None:
         return cores
     users = reported_users(inputs.report, pod.node or "", CPU, pods=[pod], policy=policy, now=case.context.now)
-    if fresh := [float(one["use"]) for one in users if not one["stale"]]:
+    if fresh := [float(user["use"]) for user in users if not user["stale"]]:
         inputs.missing.pop("usage of pods", None)
     return next(iter(fresh), None)
 
@@ -145,12 +147,12 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "topUsers": users,
         "standing": standing,
         "drain": explain_drain(inputs, case, pods),
-        "heldEvictions": inputs.holds(lambda one: one.node == name),
+        "heldEvictions": inputs.holds(lambda hold: hold.node == name),
         "leftOut": case.context.view.left_out.get(name),
         "pods": _evictions(case, pods, findings),
         "series": list(_node_series(case, name, pod=None, traces={})),
         "lastRun": _last_run(inputs, "node", name),
-        "records": _records(one for one in inputs.records if name in {one.node, one.verification.node}),
+        "records": _records(record for record in inputs.records if name in {record.node, record.verification.node}),
     }
 
 
@@ -190,16 +192,16 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
         "objectives": explain_services(inputs, cluster, pods, node=None),
         "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
-        "series": [one for pod in bound for one in _slack_series(case, pod)] if case else [],
+        "series": [series for pod in bound for series in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(ref), around=case.measured if case else ()),
-        "heldEvictions": inputs.holds(lambda one: one.workload == ref),
-        "records": _records(one for one in inputs.records if one.workload == ref),
+        "heldEvictions": inputs.holds(lambda hold: hold.workload == ref),
+        "records": _records(record for record in inputs.records if record.workload == ref),
     }
 
 
 def explain_eviction(inputs: Inputs, uid: str) -> Json:
     """Explain each attempt to evict a pod, identified by its UID or by the name of an eviction record."""
-    found = [one for one in inputs.records if uid in {one.name, one.pod_uid}]
+    found = [record for record in inputs.records if uid in {record.name, record.pod_uid}]
     if RECORDS in inputs.missing:
         raise ClusterUnreachable(inputs.missing[RECORDS])
     if not found:
@@ -216,7 +218,7 @@ def explain_plan(inputs: Inputs, name: str) -> Json:
     if plan is None:
         raise click.UsageError(f"there is no plan {name} in {inputs.namespace}; `bayplan plan show` lists them")
     steps = {(entry.uid, entry.reason) for entry in plan.entries}
-    records = (one for one in inputs.records if (one.pod_uid, one.reason) in steps)
+    records = (record for record in inputs.records if (record.pod_uid, record.reason) in steps)
     return {"plan": plan_as_dict(plan), "records": _records(records)}
 
 
@@ -249,10 +251,12 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     active = (placement or {}).get("plan")
     scope = PodScope.under(policy, inputs.namespace, observing=True)
     plan = inputs.active_plan() if tie_of(pod, policy) or is_unheld(pod, policy, scope) else None
+    entries = plan.entries if plan else ()
+    placing = next((entry for entry in entries if entry.uid == pod.uid and not entry.disrupts), None)
     if exempt := why_out_of_reach(pod, policy, scope):
         plans = [f"plans leave it alone: {exempt}"]
-    elif plan and (entry := next((one for one in plan.entries if one.uid == pod.uid and not one.disrupts), None)):
-        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {entry.reason}"]
+    elif plan and placing:
+        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {placing.reason}"]
     elif active and active["planned"]:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:
@@ -273,7 +277,10 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
 def _evictions(case: EvictionCase, pods: Sequence[Pod], findings: ServiceFindings) -> list[Json]:
     """Evaluate several pods for eviction. Pods that an eviction rule selects come first, ordered by rank."""
     found = (findings.complete(_eviction(case, pod), pod) for pod in pods)
-    return sorted(found, key=lambda one: (min((rule["rank"] for rule in one["rules"]), default=math.inf), one["pod"]))
+    return sorted(
+        found,
+        key=lambda eviction: (min((rule["rank"] for rule in eviction["rules"]), default=math.inf), eviction["pod"]),
+    )
 
 
 def _eviction(case: EvictionCase, pod: Pod) -> Json:
@@ -286,13 +293,17 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
         "verdict": _outcome(verdict),
         "proposed": verdict.proposed,
         "rules": [
-            {"rule": one.rule, "reason": one.reason, "rank": rank} | _action(one) for one, rank in verdict.wanted
+            {"rule": candidate.rule, "reason": candidate.reason, "rank": rank} | _action(candidate)
+            for candidate, rank in verdict.wanted
         ],
-        "declined": [{"rule": one.rule, "trouble": one.trouble, "why": str(one.refusal)} for one in verdict.declined],
+        "declined": [
+            {"rule": declined.rule, "trouble": declined.trouble, "why": str(declined.refusal)}
+            for declined in verdict.declined
+        ],
         "notProposed": [{"rule": rule, "why": why} for rule, why in why_not_proposed(case, pod, verdict)]
         if case.context.policy.rules
         else [],
-        "rails": [{"rail": one.rail, "message": one.message} for one in verdict.refusals],
+        "rails": [{"rail": refusal.rail, "message": refusal.message} for refusal in verdict.refusals],
         "destination": verdict.destination,
         "surge": _surge(case, pod, verdict),
     }
@@ -336,7 +347,7 @@ def _slack_series(case: EvictionCase, pod: Pod) -> Iterator[Json]:
         slo = objective.slo
         step = case.history.step
         for subject, average in zip(objective.subjects, objective.verdicts.average.tolist(), strict=True):
-            if any(one.uid == pod.uid for one in subject.pods):
+            if any(member.uid == pod.uid for member in subject.pods):
                 slack = slacks_of(case.history.slos[slo.name].values[subject.row], soft_limit(slo, consecutive=1))
                 name = f"{slo.name} slack of {pod.name}"
                 series = _series(name, slack, threshold=slo.evict_below, bad="below", step=step)
@@ -372,8 +383,10 @@ def _last_run(inputs: Inputs, field: str, name: str, *, around: Collection[str] 
     `around`.
     """
 
-    def concerns(one: Json) -> bool:
-        return one.get(field) == name or ("pod" not in one and one.get("workload", one.get("node")) in around)
+    def concerns(decision: Json) -> bool:
+        return decision.get(field) == name or (
+            "pod" not in decision and decision.get("workload", decision.get("node")) in around
+        )
 
     run = {key: value for key, value in (inputs.report.get("lastRun") or {}).items() if key != "topUsers"}
     return run | {"decisions": list(filter(concerns, run.get("decisions") or ()))} if run else None
@@ -387,35 +400,36 @@ def _plan_step(inputs: Inputs, pod: Pod, placement: Json | None) -> Json | None:
         plan = inputs.active_plan()
     if plan is None:
         return None
-    steps = (one for one in plan.entries if one.uid == pod.uid and one.disrupts)
-    return next(({"plan": plan.name, "to": one.target, "reason": one.reason} for one in steps), None)
+    steps = (entry for entry in plan.entries if entry.uid == pod.uid and entry.disrupts)
+    return next(({"plan": plan.name, "to": step.target, "reason": step.reason} for step in steps), None)
 
 
 def _records(records: Iterable[EvictionRecord]) -> list[Json]:
     return [
         {
-            "name": one.name,
-            "at": rfc3339(one.at),
-            "pod": f"{one.namespace}/{one.pod}",
-            "node": one.node,
-            "rule": one.rule,
-            "reason": one.reason,
-            "evidence": dict(one.evidence),
-            "policyHash": one.policy_hash,
-            "destination": one.destination,
-            "alternatives": one.alternatives,
-            "state": one.state,
-            "answer": one.answer,
-            "landing": one.verification.landing if one.counts else None,
-            "replacement": one.verification.replacement,
-            "replacementNode": one.verification.node,
-            "landedOn": landed_on(one, one.verification),
-            "before": dict(one.verification.before),
-            "after": dict(one.verification.after),
-            "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(one)),
-            "benefit": (benefit := one.verification.benefit)
-            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(one, benefit)},
-            "surge": one.surge and {"phase": one.surge.phase, "cause": one.surge.cause, "message": one.surge.message},
+            "name": record.name,
+            "at": rfc3339(record.at),
+            "pod": f"{record.namespace}/{record.pod}",
+            "node": record.node,
+            "rule": record.rule,
+            "reason": record.reason,
+            "evidence": dict(record.evidence),
+            "policyHash": record.policy_hash,
+            "destination": record.destination,
+            "alternatives": record.alternatives,
+            "state": record.state,
+            "answer": record.answer,
+            "landing": record.verification.landing if record.counts else None,
+            "replacement": record.verification.replacement,
+            "replacementNode": record.verification.node,
+            "landedOn": landed_on(record, record.verification),
+            "before": dict(record.verification.before),
+            "after": dict(record.verification.after),
+            "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(record)),
+            "benefit": (benefit := record.verification.benefit)
+            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(record, benefit)},
+            "surge": record.surge
+            and {"phase": record.surge.phase, "cause": record.surge.cause, "message": record.surge.message},
         }
-        for one in sorted(records, key=lambda one: one.at, reverse=True)
+        for record in sorted(records, key=lambda record: record.at, reverse=True)
     ]

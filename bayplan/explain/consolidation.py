@@ -21,7 +21,7 @@ def explain_pin(context: EvictionContext, pod: Pod) -> Json:
     """Explain whether a bound pod keeps its node from being emptied. `pins` is None if the node stays anyway."""
     survey = _survey(context, pod.node or "")
     stay = _own_stay(survey, pod.node or "")
-    pin = next((one for one in stay.pins if one.uid == pod.uid), None) if stay else None
+    pin = next((pin for pin in stay.pins if pin.uid == pod.uid), None) if stay else None
     if pin is not None:
         message = f"it pins {pod.node}{'' if pin.lasting else ' for now'}: {pin.rail}: {pin.message}"
         return {"pins": True, "rail": pin.rail, "lasting": pin.lasting, "message": message}
@@ -71,17 +71,20 @@ def _from_snapshot(inputs: SavedInputs, name: str) -> Json:
 
 
 def _has_daemon(node: str, pod: str, context: EvictionContext) -> bool:
-    return any(str(one) == pod and goes_with_node(one) for one in context.view.pods_on.get(node, ()))
+    return any(str(resident) == pod and goes_with_node(resident) for resident in context.view.pods_on.get(node, ()))
 
 
 def _from_report(inputs: Inputs, context: EvictionContext, name: str) -> Json:
     report = decode_consolidation(inputs.report)
     if report is not None and name in report.removable:
         return _going(report.removable[name], waiting=report.waiting)
-    for one in report.staying if report else ():
-        # Its pins have just been looked for, but for those that only the search finds.
-        if one.name == name and (not one.pod or one.reason == NO_DESTINATION or _has_daemon(name, one.pod, context)):
-            return _answer(f"it stays: {one.message}", could_go=False) | {"reason": one.reason}
+    if report:
+        for node in report.staying:
+            if node.name != name:
+                continue
+            # Its pins have just been looked for, but for those that only the search finds.
+            if not node.pod or node.reason == NO_DESTINATION or _has_daemon(name, node.pod, context):
+                return _answer(f"it stays: {node.message}", could_go=False) | {"reason": node.reason}
     return _answer("no pod pins it; `bayplan plan solve --consolidate --live` tells if there is room", could_go=None)
 
 

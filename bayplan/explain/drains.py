@@ -20,27 +20,31 @@ def explain_drain(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod]) -> Js
     rank = [*Outcome].index
     halt = find_drain_halt(case.context.policy, inputs.controls)
     found = inputs.preview_drain(case, pods)
-    found.sort(key=lambda one: (rank(one.held.outcome), rank(one.plain.outcome), str(one.pod)))
-    held = Counter(one.held.outcome for one in found)
-    plain = Counter(one.plain.outcome for one in found)
+    found.sort(key=lambda preview: (rank(preview.held.outcome), rank(preview.plain.outcome), str(preview.pod)))
+    held = Counter(preview.held.outcome for preview in found)
+    plain = Counter(preview.plain.outcome for preview in found)
     why_off = halt.message if halt else inputs.why_nothing_holds()
-    helped = () if why_off else {one.pod.namespace for one in found if one.held.outcome is not one.plain.outcome}
+    helped: set[str] = set()
+    if not why_off:
+        helped = {preview.pod.namespace for preview in found if preview.held.outcome is not preview.plain.outcome}
     observed = sorted(name for name in helped if is_observed(case.context.policy, name))
-    now = Counter((one.plain if why_off or one.pod.namespace in observed else one.held).outcome for one in found)
+    now = Counter(
+        (preview.plain if why_off or preview.pod.namespace in observed else preview.held).outcome for preview in found
+    )
     return {
         "whyOff": why_off,
         "observedIn": observed,
-        "now": {one.value: now[one] for one in Outcome},
+        "now": {outcome.value: now[outcome] for outcome in Outcome},
         "roomChecked": ROOM not in inputs.missing,
-        "withDrains": {one.value: held[one] for one in Outcome},
-        "withoutDrains": {one.value: plain[one] for one in Outcome},
+        "withDrains": {outcome.value: held[outcome] for outcome in Outcome},
+        "withoutDrains": {outcome.value: plain[outcome] for outcome in Outcome},
         "pods": [
             {
-                "pod": str(one.pod),
-                "withDrains": asdict(one.held),
-                "withoutDrains": asdict(one.plain),
-                "kubectlNeeds": [*kubectl_flags(one.pod)],
+                "pod": str(preview.pod),
+                "withDrains": asdict(preview.held),
+                "withoutDrains": asdict(preview.plain),
+                "kubectlNeeds": [*kubectl_flags(preview.pod)],
             }
-            for one in found
+            for preview in found
         ],
     }

@@ -40,17 +40,17 @@ class LiveDrainPreviewer:
         """Predict what a drain does to these pods. The API is asked about those that depend on a surge."""
         previewer = partial(DrainPreviewer, case.context, siblings_unknown=case.siblings_unknown)
         found = [*map(previewer().preview, pods)]
-        if any(one.held.outcome is Outcome.SURGES or case.context.view.pdbs_of(one.pod) for one in found):
+        if any(preview.held.outcome is Outcome.SURGES or case.context.view.pdbs_of(preview.pod) for preview in found):
             found = [*map(previewer(occupancy=self._read_occupancy(case.context)).preview, pods)]
         asked: dict[str, dict[Owner | None, Pod]] = {}
-        for one in found:
-            if one.held.outcome is Outcome.SURGES and one.pod.detached is None:
-                asked.setdefault(one.pod.namespace, {})[one.pod.owner] = one.pod
+        for preview in found:
+            if preview.held.outcome is Outcome.SURGES and preview.pod.detached is None:
+                asked.setdefault(preview.pod.namespace, {})[preview.pod.owner] = preview.pod
         obstacles = dict(zip(asked, self.pool.map(self._find_obstacles, asked.values()), strict=True))
-        for at, one in enumerate(found):
-            why = obstacles.get(one.pod.namespace, {}).get(one.pod.owner)
-            if why and one.held.outcome is Outcome.SURGES and one.pod.detached is None:
-                found[at] = one.without_surge(f"no surge: {why}")
+        for at, preview in enumerate(found):
+            why = obstacles.get(preview.pod.namespace, {}).get(preview.pod.owner)
+            if why and preview.held.outcome is Outcome.SURGES and preview.pod.detached is None:
+                found[at] = preview.without_surge(f"no surge: {why}")
         return found
 
     def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:

@@ -254,10 +254,10 @@ class LiveInputs:
         policy = self.loaded.policy
         rows = [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
-        unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
+        unknown = self._objects.read_around(pods, scalable=[owner.kind for owner in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
         selectors = policy.drains.namespace_selector, *(rule.scope.namespace_selector for rule in policy.rules.values())
-        if any(one.compiled().requirements for one in selectors):
+        if any(selector.compiled().requirements for selector in selectors):
             self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
         wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
         if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
@@ -402,7 +402,8 @@ class LiveInputs:
             if memory_rules(policy) and MEMORY in use:
                 case = replace(case, pod_memory_failure=pod_use_failure(use[MEMORY], reader.failures(), MEMORY))
             context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
-            memory, cpu = self.traces.get(MEMORY, Traces()), self.traces.get(CPU, Traces())
+            memory = self.traces.get(MEMORY, Traces())
+            cpu = self.traces.get(CPU, Traces())
             context = context.with_recent_cpu(_recent_cpu_of_workers(cpu or Traces(), context))
             case = replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
             if case.analysis and pods_to_check_for_pressure(case.analysis):
@@ -431,20 +432,24 @@ class LiveInputs:
         path = f"/api/v1/namespaces/{pod.namespace}/events"
         select = f"involvedObject.uid={pod.uid}"
         found = self._get("events", path, fieldSelector=select).get("items") or []
-        ours = [one for one in found if one.get("source", {}).get("component") == COMPONENT]
-        newest = {one["reason"]: one for one in sorted(ours, key=lambda one: one["lastTimestamp"])}
-        return [{"at": one["lastTimestamp"], "reason": why, "message": one["message"]} for why, one in newest.items()]
+        ours = [event for event in found if event.get("source", {}).get("component") == COMPONENT]
+        newest = {event["reason"]: event for event in sorted(ours, key=lambda event: event["lastTimestamp"])}
+        return [
+            {"at": event["lastTimestamp"], "reason": why, "message": event["message"]} for why, event in newest.items()
+        ]
 
     def scheduling(self, pod: Pod) -> str | None:
         """Return kube-scheduler's own explanation of why a pod is pending."""
         status = self._get("pod", f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}").get("status", {})
-        return next((one.get("message") for one in status.get("conditions", ()) if one["type"] == "PodScheduled"), None)
+        scheduled = (condition for condition in status.get("conditions", ()) if condition["type"] == "PodScheduled")
+        return next((condition.get("message") for condition in scheduled), None)
 
     def planning(self, pod: Pod) -> list[str]:
         """Describe the descheduler's latest solver result for a pending pod."""
-        if own := [one for one in self.events(pod) if one["reason"] in {"NoPlan", "WouldPlan"}]:
-            newest = max(own, key=lambda one: one["at"])
-            return [f"{newest['at']}: {'only observed: ' * (newest['reason'] == 'WouldPlan')}{newest['message']}"]
+        if own := [event for event in self.events(pod) if event["reason"] in {"NoPlan", "WouldPlan"}]:
+            newest = max(own, key=lambda event: event["at"])
+            prefix = "only observed: " if newest["reason"] == "WouldPlan" else ""
+            return [f"{newest['at']}: {prefix}{newest['message']}"]
         if found := self.report.get("noPlan"):
             return [f"{found['at']}: no plan for the pods that were pending: {found['reason']}"]
         self.missing["plan"] = "no solver result for this pod; run `bayplan plan solve --live` to get one"
@@ -458,7 +463,7 @@ class LiveInputs:
         except (NotFound, Forbidden) as error:
             self.missing["plan"] = str(error)
             return None
-        return next((one for one in plans if not one.phase.ended and not one.observing), None)
+        return next((plan for plan in plans if not plan.phase.ended and not plan.observing), None)
 
     def plan(self, name: str) -> Plan | None:
         """Return a plan, if it exists."""

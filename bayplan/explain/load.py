@@ -68,7 +68,7 @@ class LoadReader:
             if pods and not any(samples):
                 raise LoadUnreadableError("metrics-server is not installed, or has no samples of these pods")
             pairs = zip(pods, samples, strict=True)
-            return {pod.uid: one.amounts[resource] for pod, one in pairs if one and resource in one.amounts}
+            return {pod.uid: sample.amounts[resource] for pod, sample in pairs if sample and resource in sample.amounts}
         names = [*map(str, pods)]
         inventory = Inventory(nodes=nodes, pods=frozenset(names))
         runner = NarrowedQueryRunner(self._policy, inventory, residents=names, replicas=names)
@@ -87,19 +87,21 @@ class LoadReader:
 def measured_scores(row: Mapping[str, Any]) -> dict[str, float]:
     """Return the scores in the extender's description of a node, without the load that it assumes for new pods."""
     resources = row.get("resources", {}).items()
-    return {name: one["score"] - one["assumed"] for name, one in resources if one["score"] is not None}
+    return {name: reading["score"] - reading["assumed"] for name, reading in resources if reading["score"] is not None}
 
 
 def measured_pressure(row: Mapping[str, Any]) -> dict[str, float]:
     """Return the part of those scores that is pressure, where there is any."""
-    return {name: one["pressure"] for name, one in row.get("resources", {}).items() if "pressure" in one}
+    return {name: reading["pressure"] for name, reading in row.get("resources", {}).items() if "pressure" in reading}
 
 
 def newest_scores(found: Saturation) -> dict[str, dict[str, float]]:
     """Return each node's fresh scores by resource."""
     rows = (zip(found.resources, scores, strict=True) for scores in found.scores[:, :, -1].T.tolist())
     # NaN, which stands for a missing score, fails the comparison.
-    return {node: {name: one for name, one in row if one >= 0} for node, row in zip(found.nodes, rows, strict=True)}
+    return {
+        node: {name: score for name, score in row if score >= 0} for node, row in zip(found.nodes, rows, strict=True)
+    }
 
 
 def newest_pressure(found: Saturation, node: str) -> dict[str, float]:
@@ -107,7 +109,7 @@ def newest_pressure(found: Saturation, node: str) -> dict[str, float]:
     if node not in found.row:
         return {}
     parts = zip(found.resources, found.pressure[:, found.row[node], -1].tolist(), strict=True)
-    return {name: one for name, one in parts if one > 0}
+    return {name: pressure for name, pressure in parts if pressure > 0}
 
 
 def full_shares(policy: Policy) -> dict[str, float]:
@@ -129,11 +131,11 @@ def describe_load(
     def describe(name: str) -> str:
         if full := (full_at or {}).get(name):
             return f"{name} {format_share(scores[name] * full)} (limit {format_share(full)})"
-        total, use = (round(100 * one) for one in (scores[name], scores[name] - (pressure or {}).get(name, 0.0)))
+        total, use = (round(100 * score) for score in (scores[name], scores[name] - (pressure or {}).get(name, 0.0)))
         parts = f" ({use}% use + {total - use}% pressure)" if total > use else ""  # rounded so that they add up
         return f"{name} {format_share(scores[name])}{parts}"
 
-    return ", ".join(map(describe, sorted(scores, key=lambda one: -scores[one])))
+    return ", ".join(map(describe, sorted(scores, key=lambda name: -scores[name])))
 
 
 def reported_users(
@@ -147,10 +149,10 @@ def reported_users(
     age = max(0, round(now - (unix_seconds_or_none(run.get("at")) or now)))
     present = None if pods is None else {*map(str, pods)}
     return [
-        {key: value for key, value in one.items() if key != "node"}
+        {key: value for key, value in user.items() if key != "node"}
         | {"age": age, "stale": age > policy.signals.stale_after}
-        for one in run.get("topUsers") or ()
-        if (one["node"], one["resource"]) == (node, resource) and (present is None or one["pod"] in present)
+        for user in run.get("topUsers") or ()
+        if (user["node"], user["resource"]) == (node, resource) and (present is None or user["pod"] in present)
     ]
 
 

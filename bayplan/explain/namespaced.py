@@ -63,25 +63,26 @@ class NamespaceReader:
                 raise click.UsageError(f"there is no pod {self._namespace}/{name}, and no sign that it moved: {why}")
             return self._answer([], None) | past | {"node": None, "gone": True}
         moves = self.read_moves(name)
-        events = self._events_about({name, *(one["replaces"] for one in moves), *self._replaced_by(name)})
+        events = self._events_about({name, *(move["replaces"] for move in moves), *self._replaced_by(name)})
         return self._answer([pod], None) | {"node": pod.node, "gone": False, "moves": moves, "events": events}
 
     def explain_workload(self, name: str, *, kind: str | None) -> _Json:
         """Tell what happened to a workload's pods."""
         self._objects.read_workload(self._namespace, name)
         cluster = self._cluster()
-        for what, cause in () if cluster.workloads else cluster.unreadable.items():
+        if not cluster.workloads and cluster.unreadable:
+            what, cause = next(iter(cluster.unreadable.items()))
             raise ClusterUnreachable(f"the {what} cannot be listed: {cause}")
         ref = choose_workload(cluster, self._namespace, name, kind=kind)
         pods = [pod for pod in cluster.pods.values() if cluster.workload_of.get(pod.uid) == ref and not pod.ended]
         names = {pod.name for pod in pods}
-        moves = [one for one in self.read_moves() if one["pod"] in names]
-        names |= {one["replaces"] for one in moves} | self._replaced_by(*names)
+        moves = [move for move in self.read_moves() if move["pod"] in names]
+        names |= {move["replaces"] for move in moves} | self._replaced_by(*names)
         return self._answer(pods, ref) | {"moves": moves, "events": self._events_about(names, ref)}
 
     def trace_gone_pod(self, name: str) -> _Json:
         """Return what Events and its replacement say about a pod that is gone."""
-        moves = [one for one in self.read_moves() if one["replaces"] == name]
+        moves = [move for move in self.read_moves() if move["replaces"] == name]
         return {"moves": moves, "events": self._events_about({name})}
 
     def read_moves(self, name: str = "") -> list[_Json]:
@@ -96,7 +97,7 @@ class NamespaceReader:
             for raw in self._list(PODS, f"metadata.name={name}" if name else "")
             if MOVED_BECAUSE in (marks := raw["metadata"].get("annotations") or {})
         ]
-        return sorted(found, key=lambda one: one["at"], reverse=True)
+        return sorted(found, key=lambda move: move["at"], reverse=True)
 
     def _cluster(self) -> Cluster:
         cluster = self._objects.cluster()
@@ -147,8 +148,8 @@ class NamespaceReader:
     def _replaced_by(self, *names: str) -> set[str]:
         """Return the pods whose Events name one of these as their replacement."""
         wanted = set(names)
-        naming = (one for one in self._events if wanted.intersection(_REPLACEMENT.findall(one["message"])))
-        return {name for one in naming for name in self._pods_in(one)}
+        naming = (event for event in self._events if wanted.intersection(_REPLACEMENT.findall(event["message"])))
+        return {name for event in naming for name in self._pods_in(event)}
 
     def _events_about(self, pods: Collection[str], ref: WorkloadRef | None = None) -> list[_Json]:
         found: dict[str, _Json] = {}  # most Events stand both on the pod and on its workload
@@ -177,7 +178,8 @@ def _annotations(pods: Sequence[Pod], workload: Workload | None) -> Iterator[str
     for (key, value), where in found:
         if key in OWNERS_ANNOTATIONS and not value.endswith(OWN_DURATION):
             is_veto = veto_since_decision({key: value}, {key: value}) is not None  # under every policy
-            yield f"annotation {key}={value!r} on {where}" + ": Bayplan does not move it, but a drain does" * is_veto
+            effect = ": Bayplan does not move it, but a drain does" if is_veto else ""
+            yield f"annotation {key}={value!r} on {where}{effect}"
 
 
 def _protections(pods: Sequence[Pod], workload: Workload | None, cluster: Cluster) -> Iterator[str]:

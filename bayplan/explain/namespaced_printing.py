@@ -16,13 +16,13 @@ def describe_state(answer: _Json) -> str:
 
 def describe_moves(moves: Iterable[_Json]) -> list[str]:
     """Return a line for each replacement."""
-    return [f"{one['at']} {one['pod']} replaces {one['replaces'] or 'a pod'}, {one['cause']}" for one in moves]
+    return [f"{move['at']} {move['pod']} replaces {move['replaces'] or 'a pod'}, {move['cause']}" for move in moves]
 
 
 def describe_past(answer: _Json, most: int | None) -> Iterator[str]:
     """Yield the newest replacements and Events. Refusals repeat, so they must not crowd out a move."""
-    events = sorted(answer["events"], key=lambda one: one["reason"] == "EvictionRefused")
-    told = [f"{one['at'] or 'undated'} {one['reason']}: {one['message']}" for one in events]
+    events = sorted(answer["events"], key=lambda event: event["reason"] == "EvictionRefused")
+    told = [f"{event['at'] or 'undated'} {event['reason']}: {event['message']}" for event in events]
     for lines in (describe_moves(answer["moves"]), told):
         yield from lines[:most]
         if most is not None and len(lines) > most:

@@ -62,7 +62,7 @@ def _policy_line(answer: _Json) -> str:
     policy = f"policy {answer['policyHash']} ({origin})"
     mode = str(answer["mode"])
     if answer["judgedBy"]["origin"] == "installed":
-        recorded = ": evictions are only recorded" * (mode == "observe")
+        recorded = ": evictions are only recorded" if mode == "observe" else ""
         return policy if "enforce" in answer else f"{policy}, mode {mode}{recorded}"
     if answer["judgedBy"]["origin"] == Origin.DEFAULT:
         return (
@@ -128,7 +128,7 @@ def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
     if placement:
         title = "Nodes according to Bayplan's filter (kube-scheduler's own filters run first)"
         yield from _section(title, _nodes(placement, answer.get("node"), most))
-        opened = (f"if {one['change']}: {_some(one['opens'])}" for one in placement.get("whatIf", ()))
+        opened = (f"if {what_if['change']}: {_some(what_if['opens'])}" for what_if in placement.get("whatIf", ()))
         yield from _section("What would open more nodes", opened)
     if answer.get("plan"):
         yield from _section("Plan", _plan(answer["plan"]))
@@ -139,10 +139,12 @@ def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
 
 def _recorded_arrival(answer: _Json) -> Iterator[_Json]:
     """Yield the move that a pod came by. The extender, unlike admission, leaves no mark on the pod."""
-    for one in answer.get("records", ()) if answer["kind"] == "pod" else ():
-        if one["landing"] and one["replacement"] == answer["name"].rpartition("/")[2]:
-            cause = f"moved off {one['node']} ({one['rule']}): {one['reason']}"
-            yield {"at": one["at"], "pod": one["replacement"], "replaces": one["pod"], "cause": cause}
+    if answer["kind"] != "pod":
+        return
+    for record in answer.get("records", ()):
+        if record["landing"] and record["replacement"] == answer["name"].rpartition("/")[2]:
+            cause = f"moved off {record['node']} ({record['rule']}): {record['reason']}"
+            yield {"at": record["at"], "pod": record["replacement"], "replaces": record["pod"], "cause": cause}
 
 
 def _deferred_resize(found: _Json | None) -> list[str]:
@@ -155,10 +157,10 @@ def _objectives(found: _Json | None, most: int | None) -> list[str]:
     if found is None:
         return []
     about_node = (("the node is suspect", found["suspect"]), ("the node's limit", found["nodeLimit"]))
-    lines = [f"{title}: {one['message']}" for title, one in about_node if one]
-    for one in found["services"][:most]:
-        lines.append("{} ({}): {}".format(*service_cells(one)))
-        lines += [f"  evidence: {one['evidence']}"] if one["evidence"] else []
+    lines = [f"{title}: {finding['message']}" for title, finding in about_node if finding]
+    for service in found["services"][:most]:
+        lines.append("{} ({}): {}".format(*service_cells(service)))
+        lines += [f"  evidence: {service['evidence']}"] if service["evidence"] else []
     if most is not None and len(found["services"]) > most:
         lines.append(f"and {len(found['services']) - most} more (--all)")
     return [f"as of {format_duration(found['age'])} ago", *lines] if lines and found["stale"] else lines
@@ -176,8 +178,8 @@ def _consolidation(found: _Json | None, most: int | None) -> Iterator[str]:
         return
     yield found["message"]
     pins = found.get("pinnedBy", ())
-    rails = (one["rail"] + ("" if one["lasting"] else " (for now)") for one in pins)
-    yield from columns([("", one["pod"], rail, one["message"]) for one, rail in zip(pins[:most], rails, strict=False)])
+    rails = (pin["rail"] + ("" if pin["lasting"] else " (for now)") for pin in pins)
+    yield from columns([("", pin["pod"], rail, pin["message"]) for pin, rail in zip(pins[:most], rails, strict=False)])
     if most is not None and len(pins) > most:
         yield f"  and {len(pins) - most} more (--all)"
 
@@ -186,16 +188,17 @@ def _holds(holds: _Json | None, most: int | None) -> Iterator[str]:
     if holds is None:
         return
     rows = [
-        (one["pod"], one["node"], f"by {one['caller']}", f"{one['state']}: {one['message']}") for one in holds["open"]
+        (hold["pod"], hold["node"], f"by {hold['caller']}", f"{hold['state']}: {hold['message']}")
+        for hold in holds["open"]
     ]
     yield from columns(rows[:most])
     if most is not None and len(rows) > most:
         yield f"and {len(rows) - most} more (--all)"
     if holds["ended"]:
         yield f"ended: {holds['ended']['message']}"
-    for one in holds["last"][:most]:
-        gap = f"; no Ready pod for {format_duration(one['gapSeconds'])}" if one["gapSeconds"] else ""
-        yield f"  {one['requestedAt']} {one['pod']} by {one['caller']}: {one['message']}{gap}"
+    for hold in holds["last"][:most]:
+        gap = f"; no Ready pod for {format_duration(hold['gapSeconds'])}" if hold["gapSeconds"] else ""
+        yield f"  {hold['requestedAt']} {hold['pod']} by {hold['caller']}: {hold['message']}{gap}"
 
 
 def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
@@ -216,21 +219,21 @@ def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
     else:
         rows = [("now, with drains", on), ("without drains", off)]
     yield from [on] if on == off else columns(rows)
-    needs = [(flag, one["pod"]) for one in drain["pods"] for flag in one["kubectlNeeds"]]
+    needs = [(flag, pod["pod"]) for pod in drain["pods"] for flag in pod["kubectlNeeds"]]
     for flag in sorted({flag for flag, _ in needs}):
         yield f"kubectl refuses without {flag}: {_some([pod for other, pod in needs if other == flag])}"
     quiet = () if most is None else (Outcome.NO_GAP, Outcome.STAYS)
-    pods = [_drained_cells(one) for one in drain["pods"] if one["withDrains"]["outcome"] not in quiet]
+    pods = [_drained_cells(pod) for pod in drain["pods"] if pod["withDrains"]["outcome"] not in quiet]
     yield from columns([("", "pod", "without", "with drains", "why"), *pods[:most]]) if pods else ()
     if most is not None and len(pods) > most:
         yield f"  and {len(pods) - most} more (--all)"
 
 
-def _drained_cells(one: _Json) -> tuple[str, ...]:
-    on = one["withDrains"]
-    off = one["withoutDrains"]
+def _drained_cells(pod: _Json) -> tuple[str, ...]:
+    on = pod["withDrains"]
+    off = pod["withoutDrains"]
     why = on["message"] if on["outcome"] == off["outcome"] else f"{off['message']}; {on['message']}"
-    return "", one["pod"], off["outcome"], on["outcome"], why
+    return "", pod["pod"], off["outcome"], on["outcome"], why
 
 
 def _node_state(answer: _Json) -> str | None:
@@ -254,30 +257,30 @@ def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
         load = describe_load(answer["load"], answer["fullAt"], pressure=answer.get("pressure"))
         after = describe_load(answer["loadWithoutEvicted"], answer["fullAt"])
         yield "load", load + (f"; without the evicted pods, {after}" if after else "")
-    users = columns([(one["pod"], describe_user(one)) for one in answer["topUsers"]])
+    users = columns([(user["pod"], describe_user(user)) for user in answer["topUsers"]])
     yield from (("" if at else "top users", line) for at, line in enumerate(users))
     pods = answer["pods"]
-    wanted = sum(bool(one["rules"]) for one in pods)
-    evictable = [one for one in pods if one["verdict"] == "evictable"]
-    rails = Counter(rail for one in pods for rail in dict.fromkeys(each["rail"] for each in one["rails"]))
-    proposed = f", {wanted} proposed by a rule" if any(one["proposed"] is not None for one in pods) else ""
-    yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(one['rails']) for one in pods)} protected"
+    wanted = sum(bool(pod["rules"]) for pod in pods)
+    evictable = [pod for pod in pods if pod["verdict"] == "evictable"]
+    rails = Counter(rail for pod in pods for rail in dict.fromkeys(refusal["rail"] for refusal in pod["rails"]))
+    proposed = f", {wanted} proposed by a rule" if any(pod["proposed"] is not None for pod in pods) else ""
+    yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(pod['rails']) for pod in pods)} protected"
     if rails:
         yield "protected by", _some([f"{rail} ({count})" for rail, count in rails.most_common()])
     if evictable:
         yield "next", f"{evictable[0]['pod']}: {_verdict(evictable[0])}"
-    for one in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
-        yield "last cycle", _decision(one)
+    for decision in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
+        yield "last cycle", _decision(decision)
 
 
 def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
     """Describe a node's pods; unless all are asked for, only the first candidates and the top users."""
     pods = answer["pods"]
-    users = {one["pod"] for one in answer["topUsers"]}
+    users = {user["pod"] for user in answer["topUsers"]}
     if most is None or len(pods) <= most:
         yield from _pods(pods)
         return
-    first = sorted(pods, key=lambda one: (one["verdict"] != "evictable", one["pod"] not in users))
+    first = sorted(pods, key=lambda pod: (pod["verdict"] != "evictable", pod["pod"] not in users))
     yield from _pods(first[:_PODS_OF_NODE])
     yield f"and {format_count(len(pods) - _PODS_OF_NODE, 'other pod')} (--all)"
 
@@ -285,7 +288,7 @@ def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
 def _own_hold(answer: _Json) -> _Json | None:
     """Return the open hold of the pod that is explained."""
     holds = (answer.get("heldEvictions") or {}).get("open", ()) if answer["kind"] == "pod" else ()
-    return next((one for one in holds if one["pod"] == answer["name"]), None)
+    return next((hold for hold in holds if hold["pod"] == answer["name"]), None)
 
 
 def _headline(answer: _Json) -> str:
@@ -293,7 +296,7 @@ def _headline(answer: _Json) -> str:
     if hold := _own_hold(answer):
         return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
     eviction = answer.get("eviction") or {}
-    states = {one["state"] for one in answer.get("records", ()) if one["pod"] == answer["name"]}
+    states = {record["state"] for record in answer.get("records", ()) if record["pod"] == answer["name"]}
     if RecordState.OBSERVED in states and eviction.get("observed") and eviction["verdict"] == "stays":
         return f"{subject} on {answer['node']}: it stays; it would have left already, but is only observed"
     return _verdict_headline(answer, subject)
@@ -304,7 +307,9 @@ def _verdict_headline(answer: _Json, subject: str) -> str:
         action = f"moves it to {step['to']}" if step["to"] else "evicts it"
         return f"{subject} on {answer['node']}: plan {step['plan']} {action} ({step['reason']})"
     if eviction := answer.get("eviction"):
-        refused = [one["rail"] for one in (answer["lastRun"] or {}).get("decisions", ()) if "rail" in one]
+        refused = [
+            decision["rail"] for decision in (answer["lastRun"] or {}).get("decisions", ()) if "rail" in decision
+        ]
         if refused and eviction["verdict"] != "stays":
             return f"{subject} on {answer['node']}: no rail protects it now, but the last cycle refused ({refused[0]})"
         destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
@@ -327,7 +332,7 @@ def _verdict_if_listed(eviction: _Json) -> str:
         return "it is detached, and serves until its replacement is Ready"
     if eviction["verdict"] == "evictable" and (action := eviction["rules"][0].get("action")):
         return f"it can be {_ACTIONS[action]}"
-    if any(one["rail"] == READABLE for one in eviction["rails"]):  # for this user; Bayplan has its own rights
+    if any(refusal["rail"] == READABLE for refusal in eviction["rails"]):  # for this user; Bayplan has its own rights
         return "whether it stays is not known, as some objects could not be read"
     return _VERDICTS[eviction["verdict"]]
 
@@ -353,12 +358,12 @@ def _some(names: Sequence[str]) -> str:
 
 def _rules(eviction: _Json) -> list[str]:
     lines = [
-        f"{one['rule']} wants it {_ACTIONS[one.get('action')]} ({_rank(one)}): {one['reason']}"
-        for one in eviction["rules"]
+        f"{proposal['rule']} wants it {_ACTIONS[proposal.get('action')]} ({_rank(proposal)}): {proposal['reason']}"
+        for proposal in eviction["rules"]
     ]
     lines += [
-        f"{one['rule']} sees {one['trouble']}, but does not propose moving it ({one['why']})"
-        for one in eviction["declined"]
+        f"{declined['rule']} sees {declined['trouble']}, but does not propose moving it ({declined['why']})"
+        for declined in eviction["declined"]
     ]
     return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
 
@@ -370,14 +375,15 @@ def _rank(rule: _Json) -> str:
 
 
 def _other_rules(eviction: _Json) -> list[str]:
-    lines = [f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ())]
+    lines = [f"{skipped['rule']} does not apply: {skipped['why']}" for skipped in eviction.get("notProposed", ())]
     if unknown := eviction.get("notEvaluated"):
-        lines.insert(0, f"not evaluated here ({', '.join(one['rule'] for one in unknown)}): {unknown[0]['why']}")
+        rules = ", ".join(skipped["rule"] for skipped in unknown)
+        lines.insert(0, f"not evaluated here ({rules}): {unknown[0]['why']}")
     return lines
 
 
 def _rails(eviction: _Json) -> list[str]:
-    return columns([(one["rail"], one["message"]) for one in eviction["rails"]])
+    return columns([(refusal["rail"], refusal["message"]) for refusal in eviction["rails"]])
 
 
 def _surge(surge: _Json | None) -> list[str]:
@@ -391,18 +397,18 @@ def _surge(surge: _Json | None) -> list[str]:
 
 
 def _what_if(changes: Iterable[_Json]) -> Iterator[str]:
-    for one in changes:
-        lifts = f"lifts {', '.join(one['lifts'])}; " if one["lifts"] else ""
-        left = f"it stays ({', '.join(one['leaves'])})" if one["leaves"] else "nothing else keeps it"
-        yield f"if {', and '.join(one['changes'])}: {lifts}{left}"
+    for what_if in changes:
+        lifts = f"lifts {', '.join(what_if['lifts'])}; " if what_if["lifts"] else ""
+        left = f"it stays ({', '.join(what_if['leaves'])})" if what_if["leaves"] else "nothing else keeps it"
+        yield f"if {', and '.join(what_if['changes'])}: {lifts}{left}"
 
 
 def _pods(pods: Iterable[_Json]) -> Iterator[str]:
-    for one in pods:
-        yield f"{one['pod']} on {one['node']}: {_verdict(one)}"
-        if (one.get("surge") or {}).get("detachedUntil"):
+    for pod in pods:
+        yield f"{pod['pod']} on {pod['node']}: {_verdict(pod)}"
+        if (pod.get("surge") or {}).get("detachedUntil"):
             continue
-        yield from (f"  {line}" for line in (*(() if one["proposed"] is None else _rules(one)), *_rails(one)))
+        yield from (f"  {line}" for line in (*(() if pod["proposed"] is None else _rules(pod)), *_rails(pod)))
 
 
 def sparkline(values: Sequence[float | None], *, threshold: float, bad: str) -> tuple[str, str]:
@@ -413,24 +419,24 @@ def sparkline(values: Sequence[float | None], *, threshold: float, bad: str) -> 
     """
     worst = max if bad == "above" else min
     size = max(1, math.ceil(len(values) / _WIDTH))
-    groups = ([one for one in values[at : at + size] if one is not None] for at in range(0, len(values), size))
+    groups = ([sample for sample in values[at : at + size] if sample is not None] for at in range(0, len(values), size))
     points = [worst(group) if group else None for group in groups]
-    scale = [0.0, threshold, *(one for one in points if one is not None)]
+    scale = [0.0, threshold, *(point for point in points if point is not None)]
     low = min(scale)
     span = max(scale) - min(scale) or 1.0
-    bars = ("·" if one is None else _BARS[round((one - low) / span * (len(_BARS) - 1))] for one in points)
-    marks = (" " if one is None or worst(one, threshold) == threshold else "^" for one in points)
+    bars = ("·" if point is None else _BARS[round((point - low) / span * (len(_BARS) - 1))] for point in points)
+    marks = (" " if point is None or worst(point, threshold) == threshold else "^" for point in points)
     return "".join(bars), "".join(marks)
 
 
 def _sparklines(series: Iterable[_Json]) -> list[str]:
     rows = []
-    for one in series:
-        bars, marks = sparkline(one["values"], threshold=one["threshold"], bad=one["bad"])
-        average = f", average {_number(one['average'])}" if "average" in one else ""
-        span = duration_text(one["step"] * (len(one["values"]) - 1))
-        figures = f"{span}, now {_number(one['values'][-1])}{average}, threshold {one['threshold']:g}"
-        rows += [(one["name"], bars, figures)] + ([("", marks, "")] if "^" in marks else [])
+    for curve in series:
+        bars, marks = sparkline(curve["values"], threshold=curve["threshold"], bad=curve["bad"])
+        average = f", average {_number(curve['average'])}" if "average" in curve else ""
+        span = duration_text(curve["step"] * (len(curve["values"]) - 1))
+        figures = f"{span}, now {_number(curve['values'][-1])}{average}, threshold {curve['threshold']:g}"
+        rows += [(curve["name"], bars, figures)] + ([("", marks, "")] if "^" in marks else [])
     return columns(rows)
 
 
@@ -476,10 +482,10 @@ def _score(row: _Json) -> str:
 
 def _node_cells(row: _Json) -> tuple[str, ...]:
     resources = ", ".join(
-        f"{name} {one['state'] if one['score'] is None else _number(one['score'])}"
-        + (f" ({one['pressure']:.2f} of it pressure)" if round(one.get("pressure", 0), 2) else "")
-        + (f" ({one['assumed']:+.2f} assumed)" if one["assumed"] else "")
-        for name, one in row["resources"].items()
+        f"{name} {reading['state'] if reading['score'] is None else _number(reading['score'])}"
+        + (f" ({reading['pressure']:.2f} of it pressure)" if round(reading.get("pressure", 0), 2) else "")
+        + (f" ({reading['assumed']:+.2f} assumed)" if reading["assumed"] else "")
+        for name, reading in row["resources"].items()
     )
     slack = "" if row.get("slack") is None else f", slack {row['slack']:.2f}"
     return row["node"], f"headroom {_number(row.get('headroom'))}{slack}", resources + _expected(row)
@@ -488,19 +494,22 @@ def _node_cells(row: _Json) -> tuple[str, ...]:
 def _expected(row: _Json) -> str:
     """Describe a node's expected load, if nodes are ranked by it."""
     return "".join(
-        f"; {name} expected to peak at {one['peak']:.0%}"
+        f"; {name} expected to peak at {expected['peak']:.0%}"
         + (
-            f", above {one['limit']:.0%} for {share:.0%} of the time"
-            if (share := round(one["timeOverLimit"], 2))
+            f", above {expected['limit']:.0%} for {share:.0%} of the time"
+            if (share := round(expected["timeOverLimit"], 2))
             else ""
         )
-        for name, one in row.get("expected", {}).items()
+        for name, expected in row.get("expected", {}).items()
     )
 
 
-def _decision(one: _Json) -> str:
-    why = f"by {one['rail']}: {one['message']}" if "rail" in one else f"to {one.get('destination', 'any node')}"
-    return f"{one.get('pod', one.get('trouble'))} {one['decision']} {why}"
+def _decision(decision: _Json) -> str:
+    if "rail" in decision:
+        why = f"by {decision['rail']}: {decision['message']}"
+    else:
+        why = f"to {decision.get('destination', 'any node')}"
+    return f"{decision.get('pod', decision.get('trouble'))} {decision['decision']} {why}"
 
 
 def _descheduler(answer: _Json, most: int | None) -> Iterator[str]:
@@ -509,10 +518,10 @@ def _descheduler(answer: _Json, most: int | None) -> Iterator[str]:
         yield f"state, {state.get('updatedAt', 'undated')}: {state['state']}{cause}"
     if run := answer.get("lastRun"):
         yield f"last cycle, {run.get('at', 'undated')}: {run.get('summary', 'no summary')}"
-        yield from (f"  {_decision(one)}" for one in run["decisions"][:most])
+        yield from (f"  {_decision(decision)}" for decision in run["decisions"][:most])
         if most is not None and len(run["decisions"]) > most:
             yield f"  and {len(run['decisions']) - most} more (--all)"
-    yield from (f"{one['reason']}, {one['at']}: {one['message']}" for one in answer.get("events", ()))
+    yield from (f"{event['reason']}, {event['at']}: {event['message']}" for event in answer.get("events", ()))
 
 
 def _plan(plan: _Json) -> Iterator[str]:
@@ -522,43 +531,49 @@ def _plan(plan: _Json) -> Iterator[str]:
     if plan["vector"]:
         yield "chosen by " + ", ".join(f"{name} {value}" for name, value in plan["vector"].items())
     yield from (
-        f"{one['type']}: {one['status']} ({one['reason']}) {one['message']}" for one in plan["conditions"] or ()
+        f"{condition['type']}: {condition['status']} ({condition['reason']}) {condition['message']}"
+        for condition in plan["conditions"] or ()
     )
-    steps = [[one[key] or "-" for key in _STEP] for one in plan["entries"]]
+    steps = [[entry[key] or "-" for key in _STEP] for entry in plan["entries"]]
     yield from ["", *columns([_STEP, *steps])] if steps else ()
 
 
-def _record_title(one: _Json) -> str:
-    return f"{one['at']} {one['pod']} from {one['node']}: {one['state']} (record {one['name']})"
+def _record_title(record: _Json) -> str:
+    return f"{record['at']} {record['pod']} from {record['node']}: {record['state']} (record {record['name']})"
 
 
 def _record_titles(records: Sequence[_Json], most: int | None) -> Iterator[str]:
-    for one in records[:most]:
-        yield _record_title(one) + {True: ", helped", False: ", in vain", None: ""}[one["helped"]]
+    for record in records[:most]:
+        yield _record_title(record) + {True: ", helped", False: ", in vain", None: ""}[record["helped"]]
     if most is not None and len(records) > most:
         yield f"and {len(records) - most} older (--all)"
 
 
 def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
-    for one in records[:most]:
-        yield _record_title(one)
-        changes = (f"{name} {_number(one['before'].get(name))} to {value:.2f}" for name, value in one["after"].items())
+    for record in records[:most]:
+        yield _record_title(record)
+        changes = (
+            f"{name} {_number(record['before'].get(name))} to {value:.2f}" for name, value in record["after"].items()
+        )
         lines = {
-            f"rule {one['rule']}": one["reason"],
-            "evidence": ", ".join(f"{name} {value:.3g}" for name, value in one["evidence"].items()),
-            "policy": one["policyHash"],
-            "expected on": one["destination"],
-            "possible nodes": _some(one["alternatives"]),
-            "surge": one["surge"] and ": ".join(filter(None, (one["surge"]["phase"], one["surge"]["message"]))),
-            "Eviction API": one["answer"],
-            "landing": one["landing"],
-            "replacement": one["replacement"] and f"{one['replacement']} on {one['replacementNode'] or 'no node'}",
+            f"rule {record['rule']}": record["reason"],
+            "evidence": ", ".join(f"{name} {value:.3g}" for name, value in record["evidence"].items()),
+            "policy": record["policyHash"],
+            "expected on": record["destination"],
+            "possible nodes": _some(record["alternatives"]),
+            "surge": record["surge"]
+            and ": ".join(filter(None, (record["surge"]["phase"], record["surge"]["message"]))),
+            "Eviction API": record["answer"],
+            "landing": record["landing"],
+            "replacement": record["replacement"]
+            and f"{record['replacement']} on {record['replacementNode'] or 'no node'}",
             "as expected": {"destination": "yes", "alternative": "no, on another possible node", "other": "no"}.get(
-                one["landedOn"]
+                record["landedOn"]
             ),
             "effect": ", ".join(changes),
-            "benefit": one["benefit"] and one["benefit"]["message"] + ("" if one["benefit"]["final"] else " so far"),
-            "helped": {True: "yes", False: "no"}.get(one["helped"]),
+            "benefit": record["benefit"]
+            and record["benefit"]["message"] + ("" if record["benefit"]["final"] else " so far"),
+            "helped": {True: "yes", False: "no"}.get(record["helped"]),
         }
         yield from columns([("", name, text) for name, text in lines.items() if text])
     if most is not None and len(records) > most:

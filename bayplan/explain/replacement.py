@@ -39,7 +39,9 @@ def _demands(constraints: Constraints) -> Iterator[str]:
         yield f"a node with {_terms(constraints.node_terms)}"
     yield from (f"pod affinity by {term.topology_key}" for term in constraints.affinity)
     yield from (f"pod anti-affinity by {term.topology_key}" for term in constraints.anti_affinity)
-    yield from (f"spread by {one.topology_key} with maxSkew {one.max_skew}" for one in constraints.spread)
+    yield from (
+        f"spread by {constraint.topology_key} with maxSkew {constraint.max_skew}" for constraint in constraints.spread
+    )
     yield from (f"host port {port.port}/{port.protocol}" for port in constraints.host_ports)
     yield from (f"the node feature {feature}" for feature in constraints.node_features)
 
@@ -47,9 +49,10 @@ def _demands(constraints: Constraints) -> Iterator[str]:
 def _from_profile(made: Pod, placed: Pod) -> Iterator[str]:
     name = placed.scheduler_name
     constraints = placed.constraints
-    for one in constraints.spread[len(made.constraints.spread) :]:
-        among = " and ".join(map(str, one.selector.requirements if one.selector else ()))
-        yield f"defaultConstraints of {name}: maxSkew {one.max_skew} by {one.topology_key}, among pods with {among}"
+    for constraint in constraints.spread[len(made.constraints.spread) :]:
+        among = " and ".join(map(str, constraint.selector.requirements if constraint.selector else ()))
+        spread = f"maxSkew {constraint.max_skew} by {constraint.topology_key}"
+        yield f"defaultConstraints of {name}: {spread}, among pods with {among}"
     if constraints.added_node_terms is not None:
         yield f"addedAffinity of {name}: a node with {_terms(constraints.added_node_terms)}"
 

@@ -39,28 +39,40 @@ class ServiceFindings:
         """Return the verdict with the descheduler's decisions for the rules that lacked a history here."""
         rules = self._unevaluated_rules(pod)
         node = pod.node or ""
-        on_node = [one for one in self._decisions or () if one.get("rule") in rules and one.get("node") == node]
+        on_node = [
+            decision
+            for decision in self._decisions or ()
+            if decision.get("rule") in rules and decision.get("node") == node
+        ]
         if not rules or (self._rows is not None and not self.load_of(node) and not on_node):
             return eviction  # in the second case, the services do not measure its node either
-        wanted = {one["rule"]: _proposal(one, at) for at, one in enumerate(on_node, 1) if one.get("pod") == str(pod)}
+        wanted = {
+            decision["rule"]: _proposal(decision, at)
+            for at, decision in enumerate(on_node, 1)
+            if decision.get("pod") == str(pod)
+        }
         wanted = wanted or self._observed_before(pod, on_node)
-        declined = [_declined(one) for one in on_node if not wanted and "pod" not in one and "rail" in one]
-        heard = {*wanted, *(one["rule"] for one in declined)}
+        declined = [
+            _declined(decision) for decision in on_node if not wanted and "pod" not in decision and "rail" in decision
+        ]
+        heard = {*wanted, *(proposal["rule"] for proposal in declined)}
         verdict = {"proposed": True, "verdict": "stays" if eviction["rails"] else "evictable"} if wanted else {}
         return (eviction | verdict) | {
             "rules": [*eviction["rules"], *wanted.values()],
             "declined": [*eviction["declined"], *declined],
-            "notProposed": [one for one in eviction["notProposed"] if one["rule"] not in rules],
+            "notProposed": [skipped for skipped in eviction["notProposed"] if skipped["rule"] not in rules],
             "notEvaluated": [{"rule": rule, "why": self._why(node)} for rule in rules if rule not in heard],
         }
 
     def _observed_before(self, pod: Pod, on_node: list[Json]) -> dict[str, Json]:
         """An observed move uses up its node's limit, so the next cycles report the trouble without naming the pod."""
-        waiting = {one["rule"] for one in on_node if "pod" not in one and one.get("rail") == LIMITS}
+        waiting = {decision["rule"] for decision in on_node if "pod" not in decision and decision.get("rail") == LIMITS}
         return {
-            one.rule: _proposal({"rule": one.rule, "reason": one.reason}, 1) | {"record": one.name}
-            for one in self._case.context.view.pod_records(pod.uid)
-            if one.state is RecordState.OBSERVED and one.rule in waiting and one.policy_hash == self._policy_hash
+            record.rule: _proposal({"rule": record.rule, "reason": record.reason}, 1) | {"record": record.name}
+            for record in self._case.context.view.pod_records(pod.uid)
+            if record.state is RecordState.OBSERVED
+            and record.rule in waiting
+            and record.policy_hash == self._policy_hash
         }
 
     def _unevaluated_rules(self, pod: Pod) -> list[str]:

@@ -111,7 +111,7 @@ class SavedInputs:
         """Return the UIDs of the pods whose workloads want more replicas than were saved."""
         cluster = self.snapshot.cluster
         found = Counter(cluster.workload_of.values())
-        short = {ref for ref, one in cluster.workloads.items() if found[ref] < (one.wanted or 0)}
+        short = {ref for ref, workload in cluster.workloads.items() if found[ref] < (workload.wanted or 0)}
         return frozenset(uid for uid, ref in cluster.workload_of.items() if ref in short)
 
     def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
@@ -164,7 +164,7 @@ class SavedInputs:
             self.missing["the drain of pods whose replicas are missing"] = _NOT_JUDGED
             pods = [pod for pod in pods if pod.uid not in short]
         found = [*map(DrainPreviewer(case.context, occupancy=occupancy).preview, pods)]
-        if any(one.held.outcome is Outcome.SURGES for one in found):
+        if any(preview.held.outcome is Outcome.SURGES for preview in found):
             self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
         return found
 
@@ -213,9 +213,9 @@ class SavedInputs:
         )
         computed = runner.attempt(stop)
         entries = () if computed.plan is None else computed.plan.entries
-        if target := next((one.target for one in entries if one.uid == pod.uid and not one.disrupts), None):
+        if target := next((entry.target for entry in entries if entry.uid == pod.uid and not entry.disrupts), None):
             does = "place it" if pod.node is None else "let it grow"
-            found = f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would {does} on {target}"
+            found = f"a plan with {sum(entry.disrupts for entry in entries)} disruption(s) would {does} on {target}"
             return [", but ".join(filter(None, (found, runner.why_observed(computed))))]
         why = runner.explain(computed, stop) or computed.refusal or computed.why_none
         does = "places it" if pod.node is None else "lets it grow"

@@ -29,7 +29,8 @@ def explain_steering(pod: Pod, context: EvictionContext | None) -> dict[str, Any
     if why_not:
         messages.append(f"its replacement would not be steered: {why_not}")
     elif context is not None:
-        gate = ", and in a surge wait behind a gate until that is nominated" * context.policy.steering.gates
+        has_gates = context.policy.steering.gates
+        gate = ", and in a surge wait behind a gate until that is nominated" if has_gates else ""
         messages.append(f"if Bayplan moved it, its replacement would prefer the checked node{gate}")
     return {"pod": str(pod), "steeredTo": node, "whyNot": why_not, "messages": messages}
 
