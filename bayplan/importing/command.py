@@ -47,7 +47,7 @@ def _read(file: Path) -> str:
 
 def _picked(found: list[FoundPolicy], pick: int | None) -> FoundPolicy:
     if (pick is None and len(found) > 1) or (pick or 1) > len(found):
-        listed = "; ".join(f"{number} is {one.origin}" for number, one in enumerate(found, start=1))
+        listed = "; ".join(f"{number} is {candidate.origin}" for number, candidate in enumerate(found, start=1))
         raise CannotImportError(f"choose one of the file's policies with --pick NUMBER: {listed}")
     return found[(pick or 1) - 1]
 
@@ -61,7 +61,7 @@ def _validated(text: str) -> Policy:
 
 
 def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> list[str]:
-    lines = [f"Read {found.origin}.", *(f"warning: {one}" for one in found.caveats), ""]
+    lines = [f"Read {found.origin}.", *(f"warning: {caveat}" for caveat in found.caveats), ""]
     notes = sorted(translation.notes, key=lambda note: [*Outcome].index(note.outcome))
     lines += [*(f"{note.outcome:<{_WIDEST}}  {note.setting}: {note.text}" for note in notes), ""]
     if policy.plan.consolidation.enabled:

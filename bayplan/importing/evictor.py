@@ -74,7 +74,7 @@ def read_evictor(args: Settings) -> Evictor:
     config = protections.section("config")
     claims = config.section(_CLAIMS)
     entries = claims.sections("protectedStorageClasses")
-    classes = [name for one in entries if (name := one.get("name", str))]
+    classes = [name for entry in entries if (name := entry.get("name", str))]
     if classes and _CLAIMS in chosen:
         claims.note(Outcome.SAME, "protectedStorageClasses", "eviction.protectedStorageClasses")
     elif classes:
@@ -88,8 +88,8 @@ def read_evictor(args: Settings) -> Evictor:
         is_preference_mandatory=_is_mandatory(args),
     )
     args.skip("apiVersion", "kind")
-    for one in (args, protections, config, claims, *entries):
-        one.refuse_unknown()
+    for section in (args, protections, config, claims, *entries):
+        section.refuse_unknown()
     return evictor
 
 
@@ -97,17 +97,17 @@ def _protections(args: Settings, lists: Settings) -> set[str]:
     """Return the protections that are lifted or added, in either spelling."""
     chosen = set()
     for key in ("defaultDisabled", "extraEnabled"):
-        known = [name for name, one in _PROTECTIONS.items() if one.listed_in == key]
+        known = [name for name, protection in _PROTECTIONS.items() if protection.listed_in == key]
         for name in lists.words(key):
             if name not in known:
                 raise CannotImportError(f"{lists.name(key)}: expected one of {', '.join(known)}, got {shown(name)}")
             lists.note(_PROTECTIONS[name].outcome, f"{key}.{name}", _PROTECTIONS[name].text)
             chosen.add(name)
     has_lists = bool(chosen)
-    for name, one in _PROTECTIONS.items():
-        is_set = args.get(one.switch, bool)
+    for name, protection in _PROTECTIONS.items():
+        is_set = args.get(protection.switch, bool)
         if is_set:
-            args.note(one.outcome, one.switch, one.text)
+            args.note(protection.outcome, protection.switch, protection.text)
             chosen.add(name)
             if has_lists:
                 args.note(Outcome.NEVER_RAN, "", "it rejects the old switches beside podProtections; both are imported")

@@ -86,21 +86,25 @@ def find_policies(text: str) -> list[FoundPolicy]:
         places = [*_mappings(documents, (), {}, repeated)]
     except RecursionError:
         raise CannotImportError("the file is nested too deeply") from None
-    found = [one for place in places if (one := _explicit(place, places)) is not None]
+    found = [explicit for place in places if (explicit := _explicit(place, places)) is not None]
     found = found or [_from_values(place) for place in places if _uses_chart_defaults(place)][:1]
     if not found:
         raise CannotImportError(_why_none(places))
     twice = tuple(f"the key {key} is given twice, and only its last value counts" for key in dict.fromkeys(repeated))
-    found = [replace(one, caveats=one.caveats + twice) for one in found]
-    return [one for index, one in enumerate(found) if all(one.policy != other.policy for other in found[:index])]
+    found = [replace(candidate, caveats=candidate.caveats + twice) for candidate in found]
+    return [
+        candidate
+        for index, candidate in enumerate(found)
+        if all(candidate.policy != other.policy for other in found[:index])
+    ]
 
 
 def _undescribed(text: str) -> list[str]:
     """Return the policies in the output of `kubectl describe`, each on its own lines; or else the text itself."""
     if not re.match(r"\s*Name: +\S+\s+Namespace:", text):
         return [text]
-    values = (one for one in _DESCRIBED.finditer(text) if _names_policy(one[1]))
-    return ["\n" * text.count("\n", 0, one.start()) + one[1] for one in values]
+    values = (match for match in _DESCRIBED.finditer(text) if _names_policy(match[1]))
+    return ["\n" * text.count("\n", 0, match.start()) + match[1] for match in values]
 
 
 def _parse(text: str, repeated: list[str]) -> list[Any]:
@@ -112,7 +116,8 @@ def _parse(text: str, repeated: list[str]) -> list[Any]:
     try:
         return parse_foreign_yaml(text, repeated=repeated)
     except InputError as error:
-        raise CannotImportError(f"{error}{'; render templates first' * ('{{' in text)}") from None
+        hint = "; render templates first" if "{{" in text else ""
+        raise CannotImportError(f"{error}{hint}") from None
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,7 +156,7 @@ def _embedded(text: str, path: tuple[str, ...], holder: Raw, repeated: list[str]
         return []
     is_ours = _names_policy(text) or _chart_version(holder) is not None
     try:
-        return [one for one in _parse(text, repeated if is_ours else []) if isinstance(one, dict)]
+        return [document for document in _parse(text, repeated if is_ours else []) if isinstance(document, dict)]
     except CannotImportError as error:
         if is_ours:
             raise CannotImportError(f"in {'.'.join(path)}: {error}") from None
@@ -185,7 +190,9 @@ def _workload(place: _Place) -> Raw | None:
     if raw is not place.holder or raw.get("kind") not in _WORKLOADS:
         return None
     containers = _at(_at(raw, "spec", "jobTemplate") or raw, "spec", "template", "spec", "containers")
-    for container in containers if isinstance(containers, list) else ():
+    if not isinstance(containers, list):
+        return None
+    for container in containers:
         lists = (_at(container, key) for key in ("command", "args"))
         line = " ".join(str(word) for words in lists if isinstance(words, list) for word in words)
         flags = {name: value or True for name, value in re.findall(r"--([\w-]+)(?:[= ]+(?!-)(\S+))?", line)}
@@ -210,7 +217,7 @@ def _uses_chart_defaults(place: _Place) -> bool:
 
 
 def _has_values(release: Raw) -> bool:
-    return any(_uses_chart_defaults(one) for one in _mappings(release["spec"], ("spec",), release, []))
+    return any(_uses_chart_defaults(place) for place in _mappings(release["spec"], ("spec",), release, []))
 
 
 def _chart_version(release: Raw) -> str | None:
@@ -244,9 +251,9 @@ def _from_values(place: _Place) -> FoundPolicy:
     running = {"kind": "CronJob", "schedule": "*/2 * * * *"} if is_cron else {"deschedulingInterval": "5m"}
     running |= {key: value for key, value in values.items() if value is not None}
     uses_default = "profiles" in policy and "profiles" not in own
-    origin = (
-        "Helm values" + (f" in {place}" if str(place) else "") + (", with the chart's default profile" * uses_default)
-    )
+    origin = f"Helm values in {place}" if str(place) else "Helm values"
+    if uses_default:
+        origin += ", with the chart's default profile"
     return FoundPolicy(policy=policy, origin=origin, running=running, caveats=tuple(caveats))
 
 

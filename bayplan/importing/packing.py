@@ -50,7 +50,9 @@ def read_packing(profiles: list[Profile], rules: Rules, schedule: Schedule | Non
     `rules` are those of the other plugins, and `limits` those that the original sets for all evictions.
     """
     found = None
-    for profile in (one for one in profiles if PACKING in one.plugins):
+    for profile in profiles:
+        if PACKING not in profile.plugins:
+            continue
         args = profile.plugins[PACKING]
         mark = len(args.notes)
         try:
@@ -72,9 +74,11 @@ def read_packing(profiles: list[Profile], rules: Rules, schedule: Schedule | Non
 
 def _translate(args: Settings, evictor: Evictor, rules: Rules, limits: list[Raw]) -> tuple[Packing, str | None]:
     """Return the translation, and why it must not be used, if so."""
-    by_scope = {one.scope: one.model_dump(mode="json", exclude_none=True) for one in ConsolidationSettings().limits}
+    by_scope = {
+        limit.scope: limit.model_dump(mode="json", exclude_none=True) for limit in ConsolidationSettings().limits
+    }
     settings: Raw = {"mode": "observe", "requestedBelow": percentages(args, "thresholds")}
-    own = {one["scope"]: one | {"max": one["max"] // 2 if rules else one["max"]} for one in limits}
+    own = {limit["scope"]: limit | {"max": limit["max"] // 2 if rules else limit["max"]} for limit in limits}
     if own:
         settings["limits"] = [*(by_scope | own).values()]
     validate(ConsolidationSettings, settings)
@@ -87,7 +91,7 @@ def _translate(args: Settings, evictor: Evictor, rules: Rules, limits: list[Raw]
     if namespaces:
         args.note(Outcome.SAME, "evictableNamespaces", "eviction.protectedNamespaces")
     obstacle = _unsupported(args, evictor) or _conflict(rules, excluded, evictor.scope.get("podSelector"))
-    if not all(one["max"] for one in own.values()):
+    if not all(limit["max"] for limit in own.values()):
         obstacle = obstacle or "a maxNoOfPodsToEvict setting is too low to leave it any evictions"
     args.skip("apiVersion", "kind", "evictableNamespaces")
     args.refuse_unknown()
@@ -97,7 +101,7 @@ def _translate(args: Settings, evictor: Evictor, rules: Rules, limits: list[Raw]
         plan |= {"eviction": {"minPodAge": age}} if given.min_pod_age > PlanEviction().min_pod_age else {}
     scope = {key: value for key, value in evictor.scope.items() if key == "podSelector"}
     eviction = {"protectedNamespaces": [*protected, *excluded]} if excluded else {}
-    taken = {name: one["max"] for name, one in own.items()} if rules else {}
+    taken = {name: limit["max"] for name, limit in own.items()} if rules else {}
     return Packing(plan=plan, scope=scope, eviction=eviction, evictor=evictor, taken=taken), obstacle
 
 

@@ -95,7 +95,7 @@ def _failed_pods(args: Settings) -> Rules:
 def _pod_lifetime(args: Settings) -> Rules:
     rule = _seconds(args, "maxPodLifeTimeSeconds", to="olderThan")
     rule |= args.carry_over("states", list) | args.carry_over("exitCodes", list)
-    if conditions := [_condition(one) for one in args.sections("conditions")]:
+    if conditions := [_condition(section) for section in args.sections("conditions")]:
         args.note(Outcome.OTHERWISE, "conditions", "conditions; of a Ready pod, only the condition Ready is known")
         rule["conditions"] = conditions
     rule = _required(args, "maxPodLifeTimeSeconds", rule) | _init_containers(args)

@@ -58,14 +58,15 @@ def read_profiles(policy: Settings) -> list[Profile]:
         raise CannotImportError(f"apiVersion: expected {_V2} or {_V1}, got {shown(version)}")
     if version == _V1:
         strategies = list(_strategies(policy))
-        for key in () if strategies else filter(policy.values.get, _V1_SWITCHES):
-            policy.note(Outcome.NEVER_RAN, key, "no strategy is enabled")
+        if not strategies:
+            for key in filter(policy.values.get, _V1_SWITCHES):
+                policy.note(Outcome.NEVER_RAN, key, "no strategy is enabled")
         return strategies
     for name in policy.section("strategies").values:
         policy.note(Outcome.NEVER_RAN, f"strategies.{name}", "v1alpha2 ignores strategies")
     listed = policy.sections("profiles")
-    profiles = (_profile(one, is_alone=len(listed) == 1) for one in listed)
-    return [one for one in profiles if one.plugins]
+    profiles = (_profile(section, is_alone=len(listed) == 1) for section in listed)
+    return [profile for profile in profiles if profile.plugins]
 
 
 def _profile(profile: Settings, *, is_alone: bool) -> Profile:

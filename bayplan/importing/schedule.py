@@ -60,12 +60,13 @@ def _from_cron(running: Settings) -> Schedule | None:
         return _every(text.removeprefix("@every ").strip(), running, "schedule")
     try:
         minute, hour, day, month, weekday = split_fields(text)
-        minutes, hours = field_values(minute, 0, _MINUTES - 1), field_values(hour, 0, _HOURS - 1)
-        days = [DAYS[one] for one in weekday_values(weekday)]
+        minutes = field_values(minute, 0, _MINUTES - 1)
+        hours = field_values(hour, 0, _HOURS - 1)
+        days = [DAYS[number] for number in weekday_values(weekday)]
     except ValueError:
         running.note(Outcome.NOT_HERE, "schedule", f"expected five fields of a crontab, got {shown(text)}")
         return None
-    starts = [one * _MINUTES + at for one in hours for at in minutes]
+    starts = [start_hour * _MINUTES + at for start_hour in hours for at in minutes]
     interval = 60.0 * min(late - early for early, late in pairwise([*starts, starts[0] + _HOURS * _MINUTES]))
     base: Raw = {"days": days} if len(days) < len(DAYS) else {}
     # "Every few hours" sets a pace. Named hours are the times at which evictions are welcome.
@@ -84,8 +85,8 @@ def _from_cron(running: Settings) -> Schedule | None:
 
 def _spans(hours: list[int]) -> list[Raw]:
     """Join consecutive hours into spans with a start and an end."""
-    starts = (one for one in hours if one - 1 not in hours)
-    ends = (one + 1 for one in hours if one + 1 not in hours)
+    starts = (hour for hour in hours if hour - 1 not in hours)
+    ends = (hour + 1 for hour in hours if hour + 1 not in hours)
     return [
         {"start": f"{start:02}:00", "end": f"{end % _HOURS:02}:00"} for start, end in zip(starts, ends, strict=True)
     ]

@@ -18,8 +18,8 @@ def selector(args: Settings, key: str, *, to: str) -> Raw:
     """Return a label selector under its name in a rule's scope, or nothing if it selects everything."""
     given = args.section(key)
     expressions = [
-        {name: value for name, value in one.values.items() if value is not None}
-        for one in given.sections("matchExpressions")
+        {name: value for name, value in expression.values.items() if value is not None}
+        for expression in given.sections("matchExpressions")
     ]
     parts = {"matchLabels": given.get("matchLabels", dict), "matchExpressions": expressions}
     given.refuse_unknown()
@@ -86,7 +86,7 @@ def other_nodes(text: str) -> Iterator[Raw]:
             raise CannotImportError(f"nodeSelector: expected =, !=, in, notin or a label's key, got {shown(text)}")
         at = found.end()
         if found["sign"] or found["word"]:
-            values = [found["value"]] if found["sign"] else [one.strip() for one in found["values"].split(",")]
+            values = [found["value"]] if found["sign"] else [word.strip() for word in found["values"].split(",")]
             is_negative = found["sign"] == "!=" or found["word"] == "notin"
             opposite = {"operator": "In" if is_negative else "NotIn", "values": values}
         else:

@@ -75,7 +75,7 @@ class Settings:
     def words(self, key: str) -> list[str]:
         """Return a list of strings, which is empty if the key is missing."""
         items = self.get(key, list) or []
-        if not all(isinstance(one, str) for one in items):
+        if not all(isinstance(element, str) for element in items):
             raise CannotImportError(f"{self.name(key)}: expected a list of strings, got {shown(items)}")
         return list(dict.fromkeys(items))
 
@@ -86,9 +86,9 @@ class Settings:
     def sections(self, key: str) -> list["Settings"]:
         """Return a list of mappings."""
         items = self.get(key, list) or []
-        if not all(isinstance(one, dict) for one in items):
+        if not all(isinstance(element, dict) for element in items):
             raise CannotImportError(f"{self.name(key)}: expected a list of mappings, got {shown(items)}")
-        return [Settings(one, f"{self.name(key)}[{index}]", self.notes) for index, one in enumerate(items)]
+        return [Settings(element, f"{self.name(key)}[{index}]", self.notes) for index, element in enumerate(items)]
 
     def skip(self, *keys: str) -> None:
         """Count keys as read."""
@@ -113,7 +113,7 @@ class Settings:
     def _unknown(self) -> Iterable[tuple[str, str]]:
         for key in self.unread():
             near = difflib.get_close_matches(str(key), self._read, n=1)
-            yield str(key), "unknown key" + "".join(f" (did you mean {one}?)" for one in near)
+            yield str(key), "unknown key" + "".join(f" (did you mean {suggestion}?)" for suggestion in near)
 
     def note_unknown(self) -> None:
         """Report the keys that were not read, which the descheduler ignores at this place."""

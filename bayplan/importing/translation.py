@@ -63,7 +63,9 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     result: Raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"} | ({"preset": preset} if preset else {})
     result |= _signals(policy, preset)
     result["scope"] = {"schedulerNames": [DEFAULT_SCHEDULER]} | _nodes(policy) | _shared_selector(rules)
-    result["rules"] = {name: {key: one for key, one in rule.items() if one != {}} for name, rule in rules.items()}
+    result["rules"] = {
+        name: {key: setting for key, setting in rule.items() if setting != {}} for name, rule in rules.items()
+    }
     result["eviction"] = {"mode": "observe", "minReadyReplicas": 1, "surge": {"enabled": True}}
     if any(RULE_TYPES[rule.get("type", name)].must_last for name, rule in rules.items()):
         result["eviction"]["misplacedFor"] = "0s"  # the original acts at first sight, and may run only once a day
@@ -82,7 +84,9 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
 
 def _rules(profiles: list[Profile], schedule: Schedule | None, *, window: str) -> tuple[Rules, list[Evictor]]:
     """Return the rules of all profiles, and the evictors of those that have any."""
-    translated = [one for profile in profiles if (one := _translate_profile(profile, schedule, window=window))]
+    translated = [
+        translation for profile in profiles if (translation := _translate_profile(profile, schedule, window=window))
+    ]
     evictors = [evictor for evictor, _ in translated]
     rules: Rules = {}
     for _, own in translated:
@@ -114,7 +118,7 @@ def _translate_profile(profile: Profile, schedule: Schedule | None, *, window: s
         plugin = PLUGINS[name]
         mark = len(notes)
         try:
-            own = {key: _completed(key, one, evictor, schedule, window) for key, one in plugin.rules(args).items()}
+            own = {key: _completed(key, rule, evictor, schedule, window) for key, rule in plugin.rules(args).items()}
         except CannotImportError as error:
             del notes[mark:]
             args.note(Outcome.NEVER_RAN, "", f"left out, because {error}")
@@ -141,7 +145,7 @@ def _completed(name: str, rule: Raw, evictor: Evictor, schedule: Schedule | None
 def _shared_selector(rules: Rules) -> Raw:
     """Move a `podSelector` that all of several rules have to the policy's scope."""
     selectors = [rule["scope"].get("podSelector") for rule in rules.values()]
-    if not selectors[1:] or selectors[0] is None or any(one != selectors[0] for one in selectors):
+    if not selectors[1:] or selectors[0] is None or any(selector != selectors[0] for selector in selectors):
         return {}
     for rule in rules.values():
         del rule["scope"]["podSelector"]
@@ -187,7 +191,7 @@ def _given_limits(policy: Settings, window: str) -> dict[str, Raw]:
 
 
 def _limits(policy: Settings, window: str, *, is_assumed: bool, taken: Mapping[str, int]) -> Raw:
-    limits: dict[str, Raw] = {one.scope: one.model_dump(mode="json", exclude_none=True) for one in DEFAULT_LIMITS}
+    limits: dict[str, Raw] = {limit.scope: limit.model_dump(mode="json", exclude_none=True) for limit in DEFAULT_LIMITS}
     given = _given_limits(policy, window)
     for key, limit in given.items():
         assumed = "; pass --interval if it ran at another interval" if is_assumed else ""
@@ -195,8 +199,8 @@ def _limits(policy: Settings, window: str, *, is_assumed: bool, taken: Mapping[s
         more = f", and plan.consolidation.limits {shared}," if shared else ""
         policy.note(Outcome.OTHERWISE, key, f"eviction.limits allows {limit['max']}{more} in any {window}{assumed}")
         limits[_LIMITS[key]] = limit
-    kept = (one for scope, one in limits.items() if scope not in {_LIMITS[key] for key in given})
-    text = ", ".join(f"{one['max']} per {one['scope']} in {one['window']}" for one in kept)
+    kept = (limit for scope, limit in limits.items() if scope not in {_LIMITS[key] for key in given})
+    text = ", ".join(f"{limit['max']} per {limit['scope']} in {limit['window']}" for limit in kept)
     policy.note(Outcome.OTHERWISE, "no limit", f"eviction.limits allows {text}")
     per_node = given.get("maxNoOfPodsToEvictPerNode", {}).get("max")
     return ({"limits": [*limits.values()]} if given else {}) | ({"victimsPerNode": per_node} if per_node else {})
@@ -205,15 +209,18 @@ def _limits(policy: Settings, window: str, *, is_assumed: bool, taken: Mapping[s
 def _protections(evictors: list[Evictor], policy: Settings) -> Raw:
     """Return the settings that hold for the whole policy. Where profiles differ, the stricter one wins."""
     found: Raw = {}
-    if evictors and all(one.evicts_local_storage for one in evictors):
+    if evictors and all(evictor.evicts_local_storage for evictor in evictors):
         found |= {"discardEmptyDirs": {"all": True}, "evictPodsWithHostPaths": True}
-    if any(one.protects_claims for one in evictors):
+    if any(evictor.protects_claims for evictor in evictors):
         found["evictPodsWithClaims"] = False
-    elif classes := sorted({name for one in evictors for name in one.protected_classes}):
+    elif classes := sorted({name for evictor in evictors for name in evictor.protected_classes}):
         found["protectedStorageClasses"] = classes
-    if len({(one.evicts_local_storage, one.protects_claims, one.protected_classes) for one in evictors}) > 1:
+    storage_settings = {
+        (evictor.evicts_local_storage, evictor.protects_claims, evictor.protected_classes) for evictor in evictors
+    }
+    if len(storage_settings) > 1:
         policy.note(Outcome.NOT_HERE, "storage by profile", "the volumes that one profile protects, all rules protect")
-    is_mandatory = any(one.is_preference_mandatory for one in evictors)
+    is_mandatory = any(evictor.is_preference_mandatory for evictor in evictors)
     text = "it protects a pod from every rule" if is_mandatory else "it protects no pod; it raises the cost of a move"
     policy.note(Outcome.SAME if is_mandatory else Outcome.OTHERWISE, "annotation prefer-no-eviction", text)
     annotations = {"evictLiftsRails": True, "noEvictionPolicy": "Mandatory" if is_mandatory else "Preferred"}
