@@ -80,8 +80,10 @@ class _WithValidators(GenerateJsonSchema):
     def model_schema(self, schema: core_schema.ModelSchema) -> JsonSchemaValue:
         found = super().model_schema(schema)
         for key, field in fields_by_yaml_key(schema["cls"]).items():
-            for one in field.metadata:
-                found["properties"][key] |= {to: getattr(one, at) for at, to in _BOUNDS.items() if hasattr(one, at)}
+            for constraint in field.metadata:
+                found["properties"][key] |= {
+                    to: getattr(constraint, at) for at, to in _BOUNDS.items() if hasattr(constraint, at)
+                }
         return found
 
     def function_before_schema(self, schema: core_schema.BeforeValidatorFunctionSchema) -> JsonSchemaValue:
@@ -106,7 +108,7 @@ def _checked_by(function: object) -> Schema:
 
 def _field(field: Schema) -> Schema:
     """Convert the schema of a value to what Helm may accept for it."""
-    members = [one for one in field.get("anyOf", ()) if one.get("type") != "null"]
+    members = [member for member in field.get("anyOf", ()) if member.get("type") != "null"]
     bounds = {key: field[key] for key in _COPIED if key in field}
     bounds |= {key: field[name] for name, key in _BOUNDS.items() if name in field}
     if field.get("format") in _BY_NAME:
@@ -146,14 +148,16 @@ def _mapping(field: Schema) -> Schema:
 def _rules() -> Schema:
     """Return the schema of `rules`, where an entry's `type`, or else its name, selects its settings."""
     types = {kind: {"$ref": f"#/definitions/{settings.__name__}"} for kind, settings in RULE_TYPES.items()}
-    by_type = [{"if": {"properties": {"type": {"const": kind}}}, "then": one} for kind, one in types.items()]
+    by_type = [
+        {"if": {"properties": {"type": {"const": kind}}}, "then": type_schema} for kind, type_schema in types.items()
+    ]
     named = {
         "type": ["object", "null"],
         "if": {"required": ["type"]},
         "then": {"properties": {"type": {"enum": [*types]}}, "allOf": by_type},
         "else": {"anyOf": [*types.values()]},  # `policyText` may have the type
     }
-    properties = {kind: _or_null(one) for kind, one in types.items()}
+    properties = {kind: _or_null(type_schema) for kind, type_schema in types.items()}
     return {"type": "object", "types": True, "properties": properties, "additionalProperties": named}
 
 
@@ -186,7 +190,8 @@ def _section(name: str, section: Schema) -> Schema:
         found = _or_operation(found) if is_list else found
         properties[key] = found | ({"default": field["default"]} if has_default else {})
     more = {"needs": section.get("required") if name != "Policy" else None, "notBelow": NOT_BELOW.get(name)}
-    head = {"type": "object", "additionalProperties": False} | {key: one for key, one in more.items() if one}
+    keywords = {keyword: argument for keyword, argument in more.items() if argument}
+    head = {"type": "object", "additionalProperties": False} | keywords
     return head | {"properties": properties}
 
 
@@ -231,8 +236,8 @@ def _lines(value: object, depth: int) -> Iterator[str]:
         yield json.dumps(value)
         return
     yield "{"
-    for index, (key, one) in enumerate(value.items(), start=1):
-        lines = [*_lines(one, depth - 1)]
+    for index, (key, member) in enumerate(value.items(), start=1):
+        lines = [*_lines(member, depth - 1)]
         lines[0] = f"{json.dumps(key)}: {lines[0]}"
         lines[-1] += "," if index < len(value) else ""
         yield from (f"  {line}" for line in lines)

@@ -44,7 +44,7 @@ def parse_crontab(text: str) -> Crontab:
     """Parse five fields or a nickname. Raises ValueError if the text is neither."""
     minute, hour, day, month, weekday = split_fields(text)
     return Crontab(
-        starts=[one * 60 + at for one in field_values(hour, 0, 23) for at in field_values(minute, 0, 59)],
+        starts=[start_hour * 60 + at for start_hour in field_values(hour, 0, 23) for at in field_values(minute, 0, 59)],
         days=field_values(day, 1, 31),
         months=field_values(_numbered(month, _MONTHS, first=1), 1, len(_MONTHS)),
         weekdays=weekday_values(weekday),
@@ -54,7 +54,7 @@ def parse_crontab(text: str) -> Crontab:
 
 def weekday_values(field: str) -> list[int]:
     """Return the days of a field such as `mon-fri`, with 0 for Sunday. Raises ValueError if it is invalid."""
-    return sorted({one % len(DAYS) for one in field_values(_numbered(field, DAYS, first=0), 0, len(DAYS))})
+    return sorted({day % len(DAYS) for day in field_values(_numbered(field, DAYS, first=0), 0, len(DAYS))})
 
 
 def _numbered(field: str, names: Sequence[str], *, first: int) -> str:

@@ -322,7 +322,9 @@ def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path 
 
 def refuse_overwriting(file: Path | None, *, inputs: tuple[Path | None, ...]) -> None:
     """Reject an output file that is one of the command's inputs."""
-    if file is not None and file.is_file() and any(one and one.is_file() and file.samefile(one) for one in inputs):
+    if file is None or not file.is_file():
+        return
+    if any(input_file and input_file.is_file() and file.samefile(input_file) for input_file in inputs):
         raise click.UsageError(f"{file} is an input of this command and would be overwritten; choose another file")
 
 

@@ -63,7 +63,7 @@ class PageForwarder:
         none = f"there is no extender pod in namespace {self._namespace}; set Bayplan's namespace with --namespace"
         if not errors and find_replicas(self._client, self._namespace, service="steering"):
             none = _NO_PAGE
-        forbidden = any(isinstance(one, Forbidden | ForwardingForbidden) for one in errors.values())
+        forbidden = any(isinstance(error, Forbidden | ForwardingForbidden) for error in errors.values())
         raise (ForwardingForbidden if forbidden else Unreachable)("\n".join(map(str, errors.values())) or none)
 
     def _candidates(self) -> Iterator[ExtenderPod]:

@@ -121,12 +121,14 @@ def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> No
         )
     results = {name: asdict(_play(name, open_playback)) for name, open_playback in runs.items()}
     if output == "json":
-        named = {name: {to_camel(key): value for key, value in one.items()} for name, one in results.items()}
+        named = {name: {to_camel(key): value for key, value in result.items()} for name, result in results.items()}
         echo_document(json.dumps(named, indent=2))
         return
     table = Table("", *(_TITLES[name] for name in results), box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     for key, label, spec in _ROWS:
-        table.add_row(label, *("n/a" if one[key] is None else format(one[key], spec) for one in results.values()))
+        table.add_row(
+            label, *("n/a" if result[key] is None else format(result[key], spec) for result in results.values())
+        )
     console().print(table)
 
 

@@ -19,7 +19,7 @@ from sources.runtime import Clock, SystemClock
 
 _Raw: TypeAlias = Mapping[str, Any]
 _SECONDS: Final = 3.0
-# an idle leader renews its Lease every 5 s, and retries after 2 s
+# An idle leader renews its Lease every 5 s, and retries after 2 s. The polls together last longer than that.
 _RENEWAL_POLLS = 16
 _POLL_SECONDS = 0.5
 _DESCHEDULER: Final = "bayplan-descheduler"
@@ -78,21 +78,21 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
     accounts, leaders, reports = (_list(api, trace) for trace in (_ACCOUNT, _LEADER, _REPORT))
     ran = {*(leaders or ()), *(reports or ())}
     if leaders is None:
-        ran.update(one for one in likely if (_exists(api, _LEADER, one) if read_only else _has_run(api, one)))
+        ran.update(name for name in likely if (_exists(api, _LEADER, name) if read_only else _has_run(api, name)))
     if accounts is None:
         # Where the user may not look for the ServiceAccount, having run has to do.
-        answers = {one: _exists(api, _ACCOUNT, one) for one in sorted(ran.union(likely))}
-        current = {one for one, exists in answers.items() if exists or (exists is None and one in ran)}
+        answers = {name: _exists(api, _ACCOUNT, name) for name in sorted(ran.union(likely))}
+        current = {name for name, exists in answers.items() if exists or (exists is None and name in ran)}
     else:
         current = set(accounts)
-    current |= {one for one in ran.union(likely) - current if _still_runs(api, one)}
+    current |= {name for name in ran.union(likely) - current if _still_runs(api, name)}
     complete = accounts is not None or leaders is not None
     return Installations(frozenset(current), frozenset(ran - current), complete)
 
 
 def _still_runs(api: KubeApi, namespace: str) -> bool:
     """Return whether an installation without the usual ServiceAccount has a workload, or a leader."""
-    return any(_exists(api, one, namespace) for one in _WORKLOADS) or has_leader(api, namespace, SystemClock())
+    return any(_exists(api, trace, namespace) for trace in _WORKLOADS) or has_leader(api, namespace, SystemClock())
 
 
 def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:
@@ -194,8 +194,8 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
             return None, None
         return response.body, response.date
 
-    (report, _) = read(_REPORT)
-    (lease, date) = read(_LEADER)
+    report, _ = read(_REPORT)
+    lease, date = read(_LEADER)
     status = report["status"] if report and isinstance(report.get("status"), dict) else {}
     return Activity(
         leader=None if lease is None else _live_holder(lease, now=date or SystemClock().now()),
@@ -210,7 +210,7 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
 def cause_kind(status: _Raw) -> CauseKind:
     """Return the kind of the cause in a report's status."""
     stored = status.get("causeKind") or earlier_cause_kind(str(status.get("cause") or ""))
-    kind = next((one for one in CauseKind if one == stored), CauseKind.OTHER)
+    kind = next((kind for kind in CauseKind if kind == stored), CauseKind.OTHER)
     return CauseKind.RUN_ERROR if kind is CauseKind.OTHER and repeats_trouble(status) else kind
 
 

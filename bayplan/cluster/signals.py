@@ -82,7 +82,7 @@ def _ask(
 ) -> dict[str, Any]:
     cause = f"no {service} pod is Ready in {namespace}"
     try:
-        replicas = [one for one in find_replicas(api, namespace, service=service) if one.ready]
+        replicas = [replica for replica in find_replicas(api, namespace, service=service) if replica.ready]
     except ApiError as error:
         raise NoExtenderError(str(error)) from error
     for replica in replicas[:_REPLICAS_TRIED]:
@@ -109,8 +109,8 @@ class ServiceMeasurements:
         signal = policy.signals.resources[resource]
         anchors = Anchors(signal.zero, signal.full)
         found = {}
-        for name, one in self.standings.items():
-            score = one.scores.get(resource, math.nan) - one.assumed.get(resource, 0.0)
+        for name, standing in self.standings.items():
+            score = standing.scores.get(resource, math.nan) - standing.assumed.get(resource, 0.0)
             use = min(score, 1 / anchors.span) * full_capacity(cluster.nodes[name], resource, anchors)
             if use >= 0:  # NaN fails the comparison
                 found[name] = use
@@ -144,7 +144,7 @@ def read_measurements(api: KubeClient, namespace: str, cluster: Cluster, policy:
     """
     rows = (row for row in ask_for_scores(api, namespace, policy)["nodes"] if row["node"] in cluster.nodes)
     standings = {row["node"]: _standing(row) for row in rows if row["resources"]}
-    if not any(one.scores.keys() & policy.signals.resources.keys() for one in standings.values()):
+    if not any(standing.scores.keys() & policy.signals.resources.keys() for standing in standings.values()):
         raise NoExtenderError("the services have no fresh score of the policy's resources")
     use: dict[str, dict[str, float]] = defaultdict(dict)
     uids = {str(pod): pod.uid for pod in live_pods(cluster.pods.values())}
@@ -165,10 +165,10 @@ def _standing(row: Mapping[str, Any]) -> NodeStanding:
         filter_buoyancy=row["buoyancy"]["filter"],
         score_buoyancy=row["buoyancy"]["score"],
         contested=row["contested"],
-        scores={name: one["score"] for name, one in resources if one["score"] is not None},
-        assumed={name: one["assumed"] for name, one in resources if one["assumed"]},
-        absent={name: one["state"] for name, one in resources if one["score"] is None},
-        pressure={name: one["pressure"] for name, one in resources if "pressure" in one},
+        scores={name: reading["score"] for name, reading in resources if reading["score"] is not None},
+        assumed={name: reading["assumed"] for name, reading in resources if reading["assumed"]},
+        absent={name: reading["state"] for name, reading in resources if reading["score"] is None},
+        pressure={name: reading["pressure"] for name, reading in resources if "pressure" in reading},
     )
 
 
@@ -178,16 +178,19 @@ def _reported_use(api: KubeApi, namespace: str, cluster: Cluster, policy: Policy
         report = api.request("GET", reports_path(namespace, reporter.NAME)).body.get("status") or {}
     except ApiError:
         return
-    for node, resource in {(one["node"], one["resource"]) for one in (report.get("lastRun") or {}).get("topUsers", ())}:
+    top_users = (report.get("lastRun") or {}).get("topUsers", ())
+    for node, resource in {(user["node"], user["resource"]) for user in top_users}:
         users = reported_users(report, node, resource, pods=None, policy=policy, now=cluster.now)
-        yield from ((resource, one["pod"], one["use"]) for one in users if "use" in one and not one["stale"])
+        yield from ((resource, user["pod"], user["use"]) for user in users if "use" in user and not user["stale"])
 
 
 def _metrics_server_use(api: KubeApi, cluster: Cluster) -> Iterator[tuple[str, str, float]]:
     with suppress(ApiError, KeyError, TypeError, ValueError):  # it is optional
         source = PresentUse.from_metrics(cluster, nodes=(), pods=list_raw(api, PODS_PATH).items)
         for resource in RESOURCES:
-            yield from ((resource, one.pod, float(one.values[0])) for one in source.of_pods(resource, np.zeros(1)))
+            yield from (
+                (resource, pod_use.pod, float(pod_use.values[0])) for pod_use in source.of_pods(resource, np.zeros(1))
+            )
 
 
 def open_prometheus(

@@ -60,8 +60,9 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
         if only in {None, "nodes"} and (nodes := _list_nodes(api, required=only == "nodes")) is not None:
             owners |= _namespaces(closed_by(node) for node in nodes)
             done &= _open_nodes(api, nodes, dry_run=dry_run, required=only == "nodes")
-        for owner in () if dry_run else sorted(owners):
-            _warn_if_acting(api, owner)
+        if not dry_run:
+            for owner in sorted(owners):
+                _warn_if_acting(api, owner)
     if not done:
         sys.exit(1)
 

@@ -218,12 +218,12 @@ def _warn_of_drains(api: KubeApi, namespace: str) -> None:
         holds = [decode_checked(decode_hold, raw) for raw in items]
     except (ApiError, MalformedObject):
         return
-    if opened := [one for one in holds if not (one.ended or one.observed or one.phase is HoldPhase.EVICTED)]:
-        nodes = ", ".join(sorted({one.node for one in opened}))
+    if opened := [hold for hold in holds if not (hold.ended or hold.observed or hold.phase is HoldPhase.EVICTED)]:
+        nodes = ", ".join(sorted({hold.node for hold in opened}))
         echo(
             f"warning: a pause stops no drain: {format_count(len(opened), 'pod')} on {nodes} may now be evicted "
             "without a Ready replacement. A detached pod that its PDB keeps is given back after about "
-            f"{format_duration(max(one.retries_within for one in opened))}",
+            f"{format_duration(max(hold.retries_within for hold in opened))}",
             err=True,
         )
 
@@ -256,7 +256,7 @@ def _confirm_pause(api: KubeApi, namespace: str, current: Pause | None, *, wait:
 
 
 def _confirm_resume(api: KubeApi, namespace: str, *, wait: float) -> None:
-    seen = _await(api, namespace, lambda one: not _shows_lease(one), wait=wait)
+    seen = _await(api, namespace, lambda activity: not _shows_lease(activity), wait=wait)
     if seen.state is None:
         echo(f"The descheduler's state is unknown: {seen.trouble}")
     elif seen.leader == "":

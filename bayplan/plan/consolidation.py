@@ -63,8 +63,14 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
     most = _SAMPLE_ROWS if large else _MOST_ROWS
     yield headline(answer)
     yield from (f"  {line}" for line in (*_summary(answer, priced=priced), *answer.notes))
-    nodes = [(one.name, str(one.moves), *[format_number(one.price)] * priced) for one in answer.nodes]
-    head = ("node", "moves", *["price"] * priced)
+    head: tuple[str, ...]
+    nodes: list[tuple[str, ...]]
+    if priced:
+        head = ("node", "moves", "price")
+        nodes = [(node.name, str(node.moves), format_number(node.price)) for node in answer.nodes]
+    else:
+        head = ("node", "moves")
+        nodes = [(node.name, str(node.moves)) for node in answer.nodes]
     yield from _table("Nodes that could go, cheapest to empty first", head, nodes, most)
     yield from _table("Moves, in order", ("pod", "from", "to", "note"), [*map(_move_row, answer.moves)], most)
     if large:
@@ -88,7 +94,9 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
 
 def describe_gain(gain: PinGain, answer: Consolidation, *, priced: bool) -> str:
     """Say in one sentence how many nodes could go now, and how many if some workloads may move."""
-    now, then = (f" (cost {format_number(one.saving)})" if priced and one.nodes else "" for one in (answer, gain))
+    now, then = (
+        f" (cost {format_number(result.saving)})" if priced and result.nodes else "" for result in (answer, gain)
+    )
     names = [f"{ref.namespace}/{ref.name}" for ref in gain.workloads[:_NAMED]]
     more = f" and {len(gain.workloads) - _NAMED} more" if len(gain.workloads) > _NAMED else ""
     today = f"{format_count(len(answer.nodes), 'node') if answer.nodes else 'No node'} could go now{now}"
@@ -98,12 +106,20 @@ def describe_gain(gain: PinGain, answer: Consolidation, *, priced: bool) -> str:
 def _first_changes(gain: PinGain) -> list[str]:
     """Return as many of the changes that a gain needs as fit a screen."""
     more = len(gain.changes) - _MOST_CHANGES
-    return [*gain.changes[:_MOST_CHANGES], *[f"and {more} more (-o json)"] * (more > 0)]
+    changes = [*gain.changes[:_MOST_CHANGES]]
+    if more > 0:
+        changes.append(f"and {more} more (-o json)")
+    return changes
 
 
 def _move_row(move: Move) -> tuple[str, ...]:
-    notes = [_reason(move)] * (move.serves != move.source) + ["by a surge"] * move.surge_only
-    notes += ["by the autoscaler's drain, to any node"] * move.by_drain
+    notes = []
+    if move.serves != move.source:
+        notes.append(_reason(move))
+    if move.surge_only:
+        notes.append("by a surge")
+    if move.by_drain:
+        notes.append("by the autoscaler's drain, to any node")
     return move.pod, move.source, move.target, ", ".join(notes)
 
 
@@ -122,9 +138,11 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
     if priced and answer.nodes:
         yield f"Their cost is {format_number(answer.saving)}"
     if answer.proven:
-        yield from ["This is optimal"] * bool(answer.nodes)
+        if answer.nodes:
+            yield "This is optimal"
     elif answer.bound <= answer.saving:
-        yield from ["No more can be freed, but fewer moves might do"] * bool(answer.nodes)
+        if answer.nodes:
+            yield "No more can be freed, but fewer moves might do"
     else:
         most = f"a cost of {format_number(answer.bound)}" if priced else format_count(answer.nodes_bound, "node")
         yield f"This may not be the best answer, but none frees more than {most}"

@@ -258,7 +258,7 @@ def _consolidate(
         chosen.announce()
         with progress("reading the nodes' use"):
             use = inputs.source.of_nodes(DEFAULT_PAST_DAYS * 86400.0, lambda _: None) if needs_use(inputs) else None
-    echo(*(f"warning: {one}" for one in (*inputs.unknown, *(use.problems if use else ()))), err=True)
+    echo(*(f"warning: {problem}" for problem in (*inputs.unknown, *(use.problems if use else ()))), err=True)
     stop_on_signals(search.stop)
     with progress("solving"):
         answer = consolidate_inputs(inputs, chosen, search, use=use)

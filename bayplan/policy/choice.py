@@ -148,7 +148,7 @@ def with_installations(chosen: ChosenPolicy, api: KubeApi, namespace: str) -> Ch
 def _in_place_of_none(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool) -> ChosenPolicy:
     chosen = with_installations(default, api, namespace)
     using = f"using {default}, because no policy is installed in {namespace}"
-    if others := [one for one in chosen.installations if one != namespace]:
+    if others := [other for other in chosen.installations if other != namespace]:
         choice = others[0] if len(others) == 1 else "NAME"
         echo(f"warning: {using}; Bayplan is in {', '.join(others)}: add --namespace {choice}", err=True)
     elif chosen.installations or expected:

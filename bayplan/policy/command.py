@@ -204,7 +204,7 @@ def preset(name: str | None, *, describe: bool = False) -> None:
         _require_preset(name)
     if describe or (name is None and sys.stdout.isatty()):
         formatter = click.HelpFormatter()
-        formatter.write_dl([(one, preset_purpose(one)) for one in preset_names() if name in {None, one}])
+        formatter.write_dl([(known, preset_purpose(known)) for known in preset_names() if name in {None, known}])
         echo(*formatter.getvalue().splitlines())
     elif name is None:
         echo(*preset_names())
@@ -258,10 +258,10 @@ def _print_tables(loaded: LoadedPolicy, name: str) -> None:
     echo(*describe_powers(powers_of(loaded.policy)))
     if loaded.preset is not None:
         wide.print(_differences_table(loaded))
-    if warnings := tuple(one for one in loaded.warnings if one.only_with != "single-run"):
+    if warnings := tuple(warning for warning in loaded.warnings if warning.only_with != "single-run"):
         wide.print(_warnings(warnings))
     # A file does not show how the descheduler runs, so this is a fact about the policy and no advice.
-    if paths := [one.path for one in loaded.warnings if one.only_with == "single-run"]:
+    if paths := [warning.path for warning in loaded.warnings if warning.only_with == "single-run"]:
         echo(f"Because of {name_some(paths)}, this policy is for a descheduler that runs as a Deployment.")
 
 

@@ -56,14 +56,16 @@ class _ClusterReport(Report):
 def _messages(report: Report) -> dict[str, list[str]]:
     """Return the errors, warnings and notes. Objectives that cannot be checked count as an error."""
     found = {"error": report.errors, "warning": report.warnings, "note": report.notes}
-    for one in report.findings if isinstance(report, _ClusterReport) else ():
-        found["error" if one.severity is Severity.UNCHECKED else one.severity].append(f"{one.seen} ({one.fix})")
+    if isinstance(report, _ClusterReport):
+        for finding in report.findings:
+            severity = "error" if finding.severity is Severity.UNCHECKED else finding.severity
+            found[severity].append(f"{finding.seen} ({finding.fix})")
     return found
 
 
 def _probes(report: Report) -> tuple[Probe, ...]:
     slos = report.objectives.slos if isinstance(report, _ClusterReport) else None
-    return tuple(probe for one in (report, slos) if one and not one.lost for probe in one.probes)
+    return tuple(probe for part in (report, slos) if part and not part.lost for probe in part.probes)
 
 
 def _objectives(report: Report) -> list[dict[str, Any]]:
@@ -90,7 +92,8 @@ def probe_cluster(
         report = probe_signals(local, api, listed, namespace=namespace, direct=direct)
         if report.lost and not (direct and policy.signals.source == "prometheus"):
             with suppress(NoExtenderError):
-                report, why = _probe_extender(policy, api, listed, namespace), report.lost
+                why = report.lost
+                report = _probe_extender(policy, api, listed, namespace)
                 service = "descheduler" if policy.steers_by_webhook else "extender"
                 echo(f"using the {service}'s results, for nodes only: {why}", err=True)
         now = clock.now()
@@ -102,8 +105,8 @@ def probe_cluster(
 def _with_objectives(report: Report, objectives: ObjectiveProbes) -> _ClusterReport:
     findings = objective_findings(objectives)
     if report.lost and report.policy.signals.source == "prometheus":  # which is said once
-        findings = [one for one in findings if one.severity is not Severity.UNCHECKED]
-    own = {one.name: getattr(report, one.name) for one in fields(report)}
+        findings = [finding for finding in findings if finding.severity is not Severity.UNCHECKED]
+    own = {field.name: getattr(report, field.name) for field in fields(report)}
     return _ClusterReport(**own, objectives=objectives, findings=tuple(findings))
 
 
@@ -184,7 +187,7 @@ def as_json(report: Report) -> dict[str, Any]:
         **{f"{kind}s": texts for kind, texts in messages.items()},
         "effective": {} if report.lost else _effective(report.policy),
         "leftOut": dict(report.left_out),
-        "queries": [_fields(one) for one in _probes(report)],
+        "queries": [_fields(probe) for probe in _probes(report)],
         "objectives": _objectives(report),
     }
 
@@ -219,8 +222,8 @@ def print_report(report: Report) -> None:
     if probes := _probes(report):
         names = ("query", "series", "matched", "fresh", "age", "interval", "window", "state")
         table = Table(*(Column(name, overflow="fold") for name in names), title="Signals")
-        for one in probes:
-            table.add_row(*_row(one))
+        for probe in probes:
+            table.add_row(*_row(probe))
         out.print(table)
         out.print("in effect: " + ", ".join(f"{name} {value}" for name, value in _effective(report.policy).items()))
     if rows := _objectives(report):
@@ -246,7 +249,7 @@ def _objectives_table(rows: list[dict[str, Any]]) -> Table:
 def _summary(report: Report) -> str:
     if not report.probes:
         return "the policy has no queries"
-    if untested := [one.name for one in report.probes if not one.expected and not one.matched]:
+    if untested := [probe.name for probe in report.probes if not probe.expected and not probe.matched]:
         return f"no query failed, but the cluster has no nodes or pods to compare with: {', '.join(untested)}"
     return "every query works"
 

@@ -93,7 +93,7 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
         why = "eviction.mode: observe overrides the list" if lists["overridden"] else "enforce is empty"
         return f"{_NOWHERE} ({why}); all namespaces in scope are observed"
     where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))
-    return where + "; all else in scope is observed" * (EVERYWHERE not in lists["enforce"])
+    return where if EVERYWHERE in lists["enforce"] else f"{where}; all else in scope is observed"
 
 
 def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
@@ -102,7 +102,7 @@ def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
     listed = policy.enforce or ()
     if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
         return listed
-    drained = (one for one in policy.drains.enforce or () if one != EVERYWHERE)
+    drained = (namespace for namespace in policy.drains.enforce or () if namespace != EVERYWHERE)
     return [*dict.fromkeys((*included, *drained))] if included and right is _DETACH else included
 
 
@@ -110,8 +110,11 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     mode = _mode(enforced=policy.moves_pods)
     plan = policy.plan
     by_label = policy.enforce is None
-    placed = f"pods of {', '.join(policy.scope.scheduler_names)}" + " and of enrolled namespaces" * policy.enrols
-    placed += " in labelled namespaces" * (policy.steers_by_webhook and by_label)
+    placed = f"pods of {', '.join(policy.scope.scheduler_names)}"
+    if policy.enrols:
+        placed += " and of enrolled namespaces"
+    if policy.steers_by_webhook and by_label:
+        placed += " in labelled namespaces"
     any_pod = _ANY_POD if by_label else "pods of any scheduler"
     rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
     for_load = {rule.name for rule in rules if rule.needs_signals}
@@ -124,6 +127,7 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
         "keepRoom": plan.keep_room,
     }
     switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
+    which_mode = "by eviction.mode, not plan.mode; " if by_label else ""
 
     yield _power("moves for load", mode, for_load, placed)
     yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, any_pod)
@@ -131,24 +135,24 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     yield _power(
         "surges",
         mode,
-        ["eviction.surge"] * policy.eviction.surge.enabled,
+        ["eviction.surge"] if policy.eviction.surge.enabled else [],
         "two copies of a Deployment's pod run while it moves",
     )
-    yield _power("swaps", mode, swaps, "by eviction.mode, not plan.mode; " * by_label + f"stop them with {switches}")
+    yield _power("swaps", mode, swaps, f"{which_mode}stop them with {switches}")
     yield _power(
         "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
     )
     yield _power(
         "consolidation",
         _mode(enforced=policy.consolidates),
-        ["plan.consolidation"] * plan.consolidation.enabled,
+        ["plan.consolidation"] if plan.consolidation.enabled else [],
         f"closes nodes, and moves {placed}",
     )
     yield _at_admission(policy)
     yield _power(
         "drains",
         policy.eviction.mode,
-        ["drains.enabled"] * policy.drains.enabled,
+        ["drains.enabled"] if policy.drains.enabled else [],
         "other callers' evictions wait while a second copy of the pod starts",
     )
 
@@ -157,10 +161,13 @@ def _at_admission(policy: Policy) -> dict[str, Any]:
     """Describe what is done to the new pods of labelled or listed namespaces."""
     if not policy.steers_by_webhook:
         detail = f"new pods of {'labelled' if policy.enforce is None else 'listed'} namespaces get {SECOND_SCHEDULER}"
-        return _power("enrolment", "always", ["scope.enrolment"] * policy.enrols, detail)
-    gates = policy.steering.gates
-    detail = "a replacement gets a preferred node" + ", and a gate that the webhook lifts by patching it" * gates
-    return _power("steering", _mode(enforced=policy.moves_pods), ["steering.by", *["steering.gates"] * gates], detail)
+        return _power("enrolment", "always", ["scope.enrolment"] if policy.enrols else [], detail)
+    settings = ["steering.by"]
+    detail = "a replacement gets a preferred node"
+    if policy.steering.gates:
+        settings.append("steering.gates")
+        detail += ", and a gate that the webhook lifts by patching it"
+    return _power("steering", _mode(enforced=policy.moves_pods), settings, detail)
 
 
 def _has_signals(rule: Rule, policy: Policy) -> bool:
@@ -199,22 +206,28 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     """Return the lines for `powers_of`, to which a cluster may add `rightsGranted`, `onlyUndoing` and `enrolled`."""
     where = describe_lists(powers["lists"]) if powers.get("lists") else _describe_namespaces(powers["namespaces"])
     head = f"Bayplan acts {where}" if where.startswith(_NOWHERE) else f"What may act, {where}"
-    lines = [head + " (evictions are paused)" * powers["paused"]]
+    if powers["paused"]:
+        head += " (evictions are paused)"
+    lines = [head]
     if absent := powers.get("absent"):
         lines.append(f"  {'not found':<14}  listed, but there is no such namespace: {', '.join(absent)}")
-    for one in powers["powers"]:
-        if one["mode"] != _OFF:
-            now = powers.get("enrolled") if one["name"] in {"enrolment", "steering"} else None
+    for power in powers["powers"]:
+        if power["mode"] != _OFF:
+            now = powers.get("enrolled") if power["name"] in {"enrolment", "steering"} else None
             enrolled = "" if now is None else f"; enrolled now: {', '.join(now) or 'none'}"
-            lines.append(f"  {one['name']:<14}  {one['mode']:<7}  {', '.join(one['by'])}: {one['detail']}{enrolled}")
-    if off := [one["name"] for one in powers["powers"] if one["mode"] == _OFF]:
+            lines.append(
+                f"  {power['name']:<14}  {power['mode']:<7}  {', '.join(power['by'])}: {power['detail']}{enrolled}"
+            )
+    if off := [power["name"] for power in powers["powers"] if power["mode"] == _OFF]:
         lines.append(f"  {_OFF:<14}  {', '.join(off)}")
     if (granted := powers.get("rightsGranted")) is None:
         return [*lines, f"  {'rights needed':<14}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
     lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
     lines += _fence(powers)
-    lacking = [one for one in powers["rightsNeeded"] if not any(_covers(each, one) for each in granted)]
-    return lines + [f"  {'rights lacking':<14}  {_describe_rights(lacking)}"] * bool(lacking)
+    lacking = [needed for needed in powers["rightsNeeded"] if not any(_covers(given, needed) for given in granted)]
+    if lacking:
+        lines.append(f"  {'rights lacking':<14}  {_describe_rights(lacking)}")
+    return lines
 
 
 def _fence(powers: Mapping[str, Any]) -> list[str]:
@@ -223,12 +236,15 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
         uses = (("moves", lists["enforce"]), ("drains", lists["drains"]))
         admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
         summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
-        return [f"  {'fenced':<14}  {summary}", *(f"  {'fence differs':<14}  {one}" for one in lists["disagreements"])]
+        return [
+            f"  {'fenced':<14}  {summary}",
+            *(f"  {'fence differs':<14}  {disagreement}" for disagreement in lists["disagreements"]),
+        ]
     granted = powers.get("rightsGranted")
     needed = powers["rightsNeeded"]
     fenced = powers.get("onlyUndoing")
-    observes = all(one["right"] != _EVICT.words for one in needed)
-    observes &= all(one["mode"] != "enforce" for one in powers["powers"])  # drains need no right to evict
+    observes = all(right["right"] != _EVICT.words for right in needed)
+    observes &= all(power["mode"] != "enforce" for power in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
     return [f"  {'fenced':<14}  {_FENCED[fenced]}"]
@@ -236,10 +252,11 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
 
 def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:
     if include := namespaces["include"]:
-        protected = ", ".join(one for one in include if one in namespaces["protected"])
-        return f"only in {', '.join(include)}" + f" (protected: {protected})" * bool(protected)
+        protected = ", ".join(namespace for namespace in include if namespace in namespaces["protected"])
+        note = f" (protected: {protected})" if protected else ""
+        return f"only in {', '.join(include)}{note}"
     spared = ", ".join(dict.fromkeys([*namespaces["exclude"], *namespaces["protected"]]))
-    return "in every namespace" + f" but {spared}" * bool(spared)
+    return f"in every namespace but {spared}" if spared else "in every namespace"
 
 
 def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:
@@ -249,11 +266,12 @@ def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:
 
 def _describe_rights(rights: Iterable[Mapping[str, Any]]) -> str:
     by_place: dict[str, list[str]] = {}
-    for one in rights:
-        place = f"in {', '.join(one['namespaces'])}" if one["namespaces"] else "cluster-wide"
-        place = "in Bayplan's namespace" if one.get("ownNamespace") else place
-        place += " for gates" * one.get("forGates", False)
-        by_place.setdefault(place, []).append(one["right"])
+    for right in rights:
+        place = f"in {', '.join(right['namespaces'])}" if right["namespaces"] else "cluster-wide"
+        place = "in Bayplan's namespace" if right.get("ownNamespace") else place
+        if right.get("forGates"):
+            place += " for gates"
+        by_place.setdefault(place, []).append(right["right"])
     return (
         "; ".join(f"{', '.join(words)} {place}" for place, words in by_place.items()) or "none to change pods or nodes"
     )

@@ -87,27 +87,31 @@ class Period:
 
     def as_json(self, *, detailed: bool) -> dict[str, Any]:
         """Return the period for programs. With `detailed`, it has each namespace and day."""
-        return {
+        found: dict[str, Any] = {
             "since": rfc3339(self.start),
             "until": rfc3339(self.now),
             "countingSince": rfc3339(self.totals.since),
             "notes": [*self.caveats()],
             "done": None,
             "observed": None,
-        } | {"observed" if one.observed else "done": self._as_json(one, detailed=detailed) for one in self.balances}
+        }
+        for balance in self.balances:
+            key = "observed" if balance.observed else "done"
+            found[key] = self._as_json(balance, detailed=detailed)
+        return found
 
     def _as_json(self, balance: Balance, *, detailed: bool) -> dict[str, Any]:
         observed = balance.observed
         found: dict[str, Any] = {
-            "summary": {one.topic: one.sentence for one in balance.results()},
+            "summary": {result.topic: result.sentence for result in balance.results()},
             "total": _plain(balance.figures),
             "estimated": [*map(str, Figure if observed else ESTIMATED)],
         }
         if detailed:
             names = self.by_namespace(observed=observed)
             days = self.by_day(observed=observed)
-            found["namespaces"] = [{"namespace": name, **_plain(one)} for name, one in names.items()]
-            found["days"] = [{"date": date, **_plain(one)} for date, one in days.items()]
+            found["namespaces"] = [{"namespace": name, **_plain(figures)} for name, figures in names.items()]
+            found["days"] = [{"date": date, **_plain(figures)} for date, figures in days.items()]
         return found
 
 

@@ -25,7 +25,7 @@ def report_lines(period: Period) -> Iterator[str]:
     """Yield the period, then for what was done and what was observed the sentences and the namespaces."""
     yield from _heading(period)
     for balance in period.balances:
-        yield from ("", balance.title, *(f"  {one.sentence}" for one in balance.results()))
+        yield from ("", balance.title, *(f"  {result.sentence}" for result in balance.results()))
         if names := period.by_namespace(observed=balance.observed):
             shown = _measures(names)
             rows = [*[*names.items()][:_MOST_NAMESPACES], ("in all", balance.figures)]
@@ -40,7 +40,7 @@ def report_lines(period: Period) -> Iterator[str]:
 
 def _table(rows: list[tuple[str, Figures]], shown: list[Measure]) -> list[str]:
     heads = zip(("", "Namespace"), *map(_in_two_lines, shown), strict=True)
-    cells = ((_NAMES.get(name, name), *(one.cell(figures) for one in shown)) for name, figures in rows)
+    cells = ((_NAMES.get(name, name), *(measure.cell(figures) for measure in shown)) for name, figures in rows)
     return ["", *(f"  {line.rstrip()}" for line in columns([*heads, *cells]) if line.strip())]
 
 
@@ -54,12 +54,12 @@ def _heading(period: Period) -> list[str]:
 
 
 def _measures(names: Mapping[str, Figures]) -> list[Measure]:
-    return [one for one in MEASURES if any(map(one.occurs_in, names.values()))]
+    return [measure for measure in MEASURES if any(map(measure.occurs_in, names.values()))]
 
 
 def report_html(period: Period) -> str:
     """Return the whole document."""
-    balances = "".join(_balance(period, one) for one in period.balances)
+    balances = "".join(_balance(period, balance) for balance in period.balances)
     intro = " ".join(_heading(period))
     return render_file("Bayplan report", f"{balances}<p>{prose(' '.join(_METHOD))}</p>", at=period.now, intro=intro)
 
@@ -67,22 +67,25 @@ def report_html(period: Period) -> str:
 def _balance(period: Period, balance: Balance) -> str:
     days = period.by_day(observed=balance.observed)
     names = period.by_namespace(observed=balance.observed)
-    cards = render_cards((one.topic, one.gist, one.sentence, _daily(days, one.figure)) for one in balance.results())
+    cards = render_cards(
+        (result.topic, result.gist, result.sentence, _daily(days, result.figure)) for result in balance.results()
+    )
     shown = _measures(names)
     rows = [[*_cells(_NAMES.get(name, name), figures, shown)] for name, figures in names.items()]
-    table = render_table(["Namespace", *(one.title for one in shown)], rows, of="namespaces")
-    return f"<h2>{balance.title}</h2>{cards}" + f"<section><h2>By namespace</h2>{table}</section>" * bool(names)
+    table = render_table(["Namespace", *(measure.title for measure in shown)], rows, of="namespaces")
+    by_namespace = f"<section><h2>By namespace</h2>{table}</section>" if names else ""
+    return f"<h2>{balance.title}</h2>{cards}{by_namespace}"
 
 
 def _cells(name: str, figures: Figures, shown: list[Measure]) -> Iterator[Cell]:
     yield name, f"<b>{text(name)}</b>"
-    for one in shown:
-        yield -(figures[one.figure] or 0), f"{one.amount(figures)}<small>{one.lasting(figures)}</small>"
+    for measure in shown:
+        yield -(figures[measure.figure] or 0), f"{measure.amount(figures)}<small>{measure.lasting(figures)}</small>"
 
 
 def _daily(days: Mapping[str, Figures], figure: Figure) -> str:
     """Draw a figure with a bar for each day."""
-    amounts = {date: max(0, one[figure] or 0) for date, one in days.items()}
+    amounts = {date: max(0, figures[figure] or 0) for date, figures in days.items()}
     if len(days) <= 1 or not (most := max(amounts.values())):
         return ""
     bars = "".join(

@@ -20,7 +20,7 @@ _REFERENCE: Final = "see docs/reference/objectives.md"
 def objective_findings(probes: ObjectiveProbes) -> list[Finding]:
     """Return the findings, causes first. A team's annotation is never an error of the installation."""
     steps = (_without_effect, _invalid, _ignored, _of_slos, _unmeasured, _partly, _unknown, _suspects, _measured)
-    return [replace(one, seen=printable(one.seen)) for step in steps for one in step(probes)]
+    return [replace(finding, seen=printable(finding.seen)) for step in steps for finding in step(probes)]
 
 
 def _by_text(texts: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
@@ -39,7 +39,7 @@ def _without_effect(probes: ObjectiveProbes) -> Iterator[Finding]:
         return
     if policy.signals.source == "none":
         yield warning("no objective is measured: signals.source is none", "use a layout that measures load")
-    elif any(one.enabled and isinstance(one, ObjectivesRule) for one in policy.rules.values()):
+    elif any(rule.enabled and isinstance(rule, ObjectivesRule) for rule in policy.rules.values()):
         yield warning("the rule `objectives` is idle: no CPU use is measured", "add an additive signals.resources.cpu")
     else:
         yield (warning if lines else note)(
@@ -49,7 +49,7 @@ def _without_effect(probes: ObjectiveProbes) -> Iterator[Finding]:
 
 
 def _invalid(probes: ObjectiveProbes) -> Iterator[Finding]:
-    causes = _by_text((name, one.problem) for name, one in probes.goals.items() if one.goal is None)
+    causes = _by_text((name, goal.problem) for name, goal in probes.goals.items() if goal.goal is None)
     for text, names in causes[:_MOST_CAUSES]:
         yield warning(f"{names}: {text}", "correct the annotation")
     if len(causes) > _MOST_CAUSES:
@@ -58,7 +58,7 @@ def _invalid(probes: ObjectiveProbes) -> Iterator[Finding]:
 
 def _ignored(probes: ObjectiveProbes) -> Iterator[Finding]:
     policy = probes.policy
-    ignored = sorted(name for name, one in probes.goals.items() if one.goal is not None and one.problem)
+    ignored = sorted(name for name, goal in probes.goals.items() if goal.goal is not None and goal.problem)
     outside = {name for name in ignored if not policy.scope.namespaces.cover(name.partition("/")[0])}
     if unlisted := [name for name in ignored if name not in outside]:
         namespaces = name_some(sorted({name.partition("/")[0] for name in unlisted}))
@@ -70,7 +70,7 @@ def _ignored(probes: ObjectiveProbes) -> Iterator[Finding]:
     if outside:
         seen = f"objectives outside the policy's scope are ignored: {name_some(sorted(outside))}"
         yield note(seen, "if that is not intended, widen `scope.namespaces`")
-    idle = {name for name, one in probes.goals.items() if not one.pods and not one.problem}
+    idle = {name for name, goal in probes.goals.items() if not goal.pods and not goal.problem}
     if absent := sorted(idle & policy.objectives.latency.keys()):
         yield warning(f"no pod runs for {name_some(absent)}", "check the names in `objectives.latency`")
 
@@ -95,7 +95,8 @@ def _unmeasured(probes: ObjectiveProbes) -> Iterator[Finding]:
             f"the descheduler has disabled the objective of {names}: {text}",
             f"{_REFERENCE}; if it cannot reach Prometheus, {_ADDRESS}" if probes.lost else _REFERENCE,
         )
-    for text, names in _by_text((name, theirs.get(name, "")) for name, one in probes.here.items() if one.pods):
+    measured_here = (name for name, measurement in probes.here.items() if measurement.pods)
+    for text, names in _by_text((name, theirs.get(name, "")) for name in measured_here):
         yield warning(f"this machine can measure {names}, but the descheduler cannot: {text}", _ADDRESS)
 
 
@@ -108,8 +109,8 @@ def _partly(probes: ObjectiveProbes) -> Iterator[Finding]:
 def _unknown(probes: ObjectiveProbes) -> Iterator[Finding]:
     policy = probes.policy
     known = probes.here.keys() | probes.reported.keys()
-    unknown = {name: one for name, one in sorted(in_force(probes.goals).items()) if name not in known}
-    unread = [name for name, one in unknown.items() if needs_prometheus(one, policy)]
+    unknown = {name: goal for name, goal in sorted(in_force(probes.goals).items()) if name not in known}
+    unread = [name for name, goal in unknown.items() if needs_prometheus(goal, policy)]
     if probes.unlisted and policy.objectives.namespaces:
         yield unchecked(
             f"the annotations of {name_some(probes.unlisted)} are unknown", "run as a user who may list them"

@@ -64,15 +64,15 @@ class ObjectiveProbes:
 
     def rows(self) -> Iterator[dict[str, Any]]:
         """Yield each objective in one line as JSON. `measured` is None if that is unknown."""
-        for name, one in sorted(self.goals.items()):
+        for name, goal in sorted(self.goals.items()):
             found = self.here.get(name) or self.reported.get(name)
             yield {
                 "workload": name,
-                "objective": None if one.goal is None else str(one.goal),
-                "pods": len(one.pods),
+                "objective": None if goal.goal is None else str(goal.goal),
+                "pods": len(goal.pods),
                 "measured": None if found is None else found.pods,
                 "by": (found and found.by) or None,
-                "problem": one.problem or (found and found.problem) or None,
+                "problem": goal.problem or (found and found.problem) or None,
             }
 
 
@@ -85,7 +85,8 @@ def read_tolerances(api: KubeApi, namespace: str, *, policy_hash: str, at: float
     """Return what the descheduler reports, without the services if that is old or was found under another policy."""
     with suppress(ApiError):  # Bayplan need not be installed
         report = api.request("GET", reports_path(namespace, reporter.NAME)).body
-        known, run = decode_tolerances(report), report.get("status", {}).get("lastRun", {})
+        known = decode_tolerances(report)
+        run = report.get("status", {}).get("lastRun", {})
         counts = run.get("policyHash") == policy_hash and at - known.at <= _RECENT
         return known if counts else replace(known, services={})
     return NO_TOLERANCES
@@ -100,19 +101,19 @@ def probe_objectives(
         policy=policy,
         goals=goals,
         reported={
-            name: _Measurement(one.measured, "the descheduler", one.problem)
-            for name, one in known.services.items()
-            if _is_current(one, goals.get(name), policy)
+            name: _Measurement(service.measured, "the descheduler", service.problem)
+            for name, service in known.services.items()
+            if _is_current(service, goals.get(name), policy)
         },
         unlisted=tuple(kind.name for kind in ANNOTATED_KINDS if kind.name in cluster.unreadable),
         suspects=tuple(sorted(node for node, until in known.suspects.items() if until > cluster.now)),
     )
-    asked = {name: one for name, one in in_force(goals).items() if needs_prometheus(one, policy)}
+    asked = {name: goal for name, goal in in_force(goals).items() if needs_prometheus(goal, policy)}
     with_slos = policy.slos and policy.signals.source != "prometheus"
     if not (asked or with_slos):
         return found
     began = monotonic()
-    (source, not_proxied) = connect()
+    source, not_proxied = connect()
     logging.disable(logging.WARNING)  # the result has every warning of the readers
     try:
         source.instant("vector(1)", cluster.now)  # a server that hangs costs one timeout, not one for each query
@@ -141,7 +142,7 @@ def _measure(policy: Policy, source: QuerySource, goals: Goals, at: float) -> It
         readings = LatencyReader(policy, source, runner).read(goals, times, whole=True)
     history = with_readings(SignalHistory(times=times, step=policy.signals.step), goals, readings)
     lacks = {**history.unmeasured, **history.partly_measured}
-    for name, one in readings.items():
-        pods = 0 if one.cells is None else int(np.isfinite(one.cells[:, -1, VALUE]).sum())
-        by = one.histogram if goal_of(goals[name]).percentile else "CPU pressure"
+    for name, reading in readings.items():
+        pods = 0 if reading.cells is None else int(np.isfinite(reading.cells[:, -1, VALUE]).sum())
+        by = reading.histogram if goal_of(goals[name]).percentile else "CPU pressure"
         yield name, _Measurement(pods, by, lacks.get(name, ""))

@@ -24,7 +24,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
     named = dict.fromkeys(filter(None, (*surge_namespaces(policy), *eviction_namespaces(policy))))
 
     def accounts_of(service: str) -> set[str]:
-        return {one.account for one in installation.containers if one.service == service}
+        return {container.account for container in installation.containers if container.service == service}
 
     def review(right: Right) -> dict[str, Any] | None:
         accounts = accounts_of(STEERING if right.for_gates else DESCHEDULER)
@@ -64,7 +64,7 @@ def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, 
     return {
         "enforce": [] if reach.observing else sorted(reach.enforced),
         "drains": [] if reach.observing else sorted(reach.drained),
-        "disagreements": [one.seen for one in compare_lists(policy, reach)],
+        "disagreements": [finding.seen for finding in compare_lists(policy, reach)],
     }
 
 
@@ -89,7 +89,7 @@ def steered_namespaces(installation: InstallationReader, policy: Policy) -> list
 
 def _opted_in(installation: InstallationReader, policy: Policy | None) -> list[str]:
     if policy is not None and policy.enforce is not None:
-        names = (one["metadata"]["name"] for one in list_raw(installation.api, "/api/v1/namespaces").items)
+        names = (raw["metadata"]["name"] for raw in list_raw(installation.api, "/api/v1/namespaces").items)
         return [*filter(policy.lists, names)]
     labelled = list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items
-    return [one["metadata"]["name"] for one in labelled]
+    return [raw["metadata"]["name"] for raw in labelled]

@@ -23,13 +23,13 @@ def describe_moves(records: Sequence[EvictionRecord], *, acting: bool = False) -
 
     While Bayplan is `acting`, real moves come first, or those observed in unlisted namespaces would crowd them out.
     """
-    newest = sorted(records, key=lambda one: one.at, reverse=True)
-    finished = [one for one in newest if not _is_under_way(one)]
-    last = sorted(finished, key=lambda one: acting and one.state is RecordState.OBSERVED)
+    newest = sorted(records, key=lambda record: record.at, reverse=True)
+    finished = [record for record in newest if not _is_under_way(record)]
+    last = sorted(finished, key=lambda record: acting and record.state is RecordState.OBSERVED)
     return {
-        "underWay": [_move(one, "under way", _progress(one)) for one in newest if _is_under_way(one)],
-        "last": [_move(one, *_outcome(one)) for one in last[:_MOST_FINISHED]],
-        "outcomes": dict(Counter(_outcome(one)[0] for one in finished).most_common()),
+        "underWay": [_move(record, "under way", _progress(record)) for record in newest if _is_under_way(record)],
+        "last": [_move(record, *_outcome(record)) for record in last[:_MOST_FINISHED]],
+        "outcomes": dict(Counter(_outcome(record)[0] for record in finished).most_common()),
         "since": rfc3339(finished[-1].at) if finished else None,
     }
 

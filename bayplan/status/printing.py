@@ -102,7 +102,7 @@ def _head(status: _Json, now: float) -> Iterator[str]:
             f"{run['evictable']} of {run['candidates']} evictable"
             if run.get("candidates")
             else "no pod may move, see the refusals"
-            if any(one["lastCycle"] and one["rail"] in RAIL_NAMED for one in status["refusals"] or ())
+            if any(refusal["lastCycle"] and refusal["rail"] in RAIL_NAMED for refusal in status["refusals"] or ())
             else "no rule proposed a pod"
         )
         summary = (run["summary"] or "no summary") if run.get("candidates") is None else counts
@@ -130,10 +130,10 @@ def _totals(totals: _Json, now: float) -> Iterator[str]:
             yield f"{title} in {_age(totals['since'], now)}: {balance.gains}; cost: {balance.costs}"
 
 
-def _service(one: _Json) -> str:
-    if "schedule" in one:
-        return f"{one['workload']} ({'suspended' if one['suspended'] else one['schedule']})"
-    return f"{one['workload']} ({one['ready']}/{one['wanted']} Ready)"
+def _service(service: _Json) -> str:
+    if "schedule" in service:
+        return f"{service['workload']} ({'suspended' if service['suspended'] else service['schedule']})"
+    return f"{service['workload']} ({service['ready']}/{service['wanted']} Ready)"
 
 
 def _objectives(found: _Json | None, most: int) -> list[str]:
@@ -142,7 +142,7 @@ def _objectives(found: _Json | None, most: int) -> list[str]:
     counts = ", ".join(f"{count} {state}" for state, count in found["counts"].items() if count)
     age = f", as of {format_duration(found['age'])} ago" if found["stale"] else ""
     lines = _section(f"Objectives: {counts}{age}", [*map(service_cells, found["services"])], most)
-    if suspects := [one["node"] for one in found["suspects"]]:
+    if suspects := [suspect["node"] for suspect in found["suspects"]]:
         lines.append(f"  Suspect: {name_some(suspects)}, where services miss their objectives at low load")
     return lines
 
@@ -166,7 +166,7 @@ def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
     for node in hot[:most]:
         score = {node["resource"]: node["scores"][node["resource"]]}
         head = node["node"], describe_load(score, load["fullAt"], pressure=node.get("pressure"))
-        tails = [(one["pod"], describe_user(one)) for one in (node["topUsers"] or ())[:users]] or [("", "")]
+        tails = [(user["pod"], describe_user(user)) for user in (node["topUsers"] or ())[:users]] or [("", "")]
         rows += [(*(("", "") if at else head), *tail) for at, tail in enumerate(tails)]
     return _section(title + (f" ({len(hot) - most} more in -o json)" if len(hot) > most else ""), rows, None)
 
@@ -192,7 +192,7 @@ def _under_way(status: _Json, now: float, most: int) -> Iterator[str]:
     if status["moves"] is None:
         yield "Moves: unknown"
         return
-    rows = [(*_move_cells(one, now), _move_details(one)) for one in status["moves"]["underWay"]]
+    rows = [(*_move_cells(move, now), _move_details(move)) for move in status["moves"]["underWay"]]
     yield from _section(f"Moves under way: {len(rows)}", rows, most) or ["Moves under way: none"]
 
 
@@ -201,8 +201,8 @@ def _held_evictions(status: _Json, most: int) -> list[str]:
     if (holds := status.get("heldEvictions")) is None:
         return ["Held evictions: unknown"] if HELD_EVICTIONS in status["missing"] else []
     nodes: dict[str, list[_Json]] = {}
-    for one in sorted(holds["open"], key=lambda one: not one["held"]):
-        nodes.setdefault(one["node"], []).append(one)
+    for hold in sorted(holds["open"], key=lambda hold: not hold["held"]):
+        nodes.setdefault(hold["node"], []).append(hold)
     rows = [
         (
             node,
@@ -212,7 +212,7 @@ def _held_evictions(status: _Json, most: int) -> list[str]:
         )
         for node, (first, *others) in nodes.items()
     ]
-    held = sum(one["held"] for one in holds["open"])
+    held = sum(hold["held"] for hold in holds["open"])
     passing = len(holds["open"]) - held
     title = f"Held evictions: {held or 'none'}" + (f", {passing} let through" if passing else "")
     ended = [f"  Ended: {holds['ended']['message']}"] if holds["ended"] else []
@@ -237,7 +237,7 @@ def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:
 def _staying(found: _Json) -> Iterator[str]:
     """Yield the most common reasons why nodes stay, each with an example if the report has one."""
     for reason, count in Counter(found.get("stayingByReason") or {}).most_common(_MOST_REASONS):
-        node = next((one for one in found.get("staying", ()) if one["reason"] == reason), None)
+        node = next((staying for staying in found.get("staying", ()) if staying["reason"] == reason), None)
         example = ", such as " + ": ".join(filter(None, map(node.get, ("name", "pod", "message")))) if node else ""
         yield f"  {format_count(count, 'node')} kept ({reason}){example}"
 
@@ -254,15 +254,15 @@ def _last_moves(moves: _Json | None, now: float, most: int) -> list[str]:
     if not moves["last"]:
         return ["Last moves: none on record"]
     outcomes = ", ".join(f"{count} {outcome}" for outcome, count in moves["outcomes"].items())
-    rows = [(*_move_cells(one, now), _move_details(one, one["outcome"])) for one in moves["last"]]
+    rows = [(*_move_cells(move, now), _move_details(move, move["outcome"])) for move in moves["last"]]
     return _section(f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", rows[:most], None)
 
 
 def _budgets(budgets: Sequence[_Json] | None, now: float, most: int) -> list[str]:
     if not budgets:
         return [f"Budgets: {'unknown' if budgets is None else 'no limits'}"]
-    used = [one for one in budgets if one["left"] < one["max"] or not one["max"]]
-    rows = [(_limit(one), one["member"] or "", _left(one, now)) for one in used]
+    used = [budget for budget in budgets if budget["left"] < budget["max"] or not budget["max"]]
+    rows = [(_limit(budget), budget["member"] or "", _left(budget, now)) for budget in used]
     return _section("Budgets in use", rows, most) or [
         f"Budgets: none of {format_count(len(budgets), 'limit')} is in use"
     ]
@@ -286,8 +286,12 @@ def _left(budget: _Json, now: float) -> str:
 def _refusals(refusals: Sequence[_Json] | None, most: int) -> list[str]:
     if not refusals:
         return [f"Refusals: {'unknown' if refusals is None else 'none'}"]
-    rows = [(one["rail"], str(one["lastCycle"]), _example(one["example"])) for one in refusals if one["lastCycle"]]
-    earlier = ", ".join(f"{one['rail']} ({one['total']})" for one in refusals[:_MOST_ROWS])
+    rows = [
+        (refusal["rail"], str(refusal["lastCycle"]), _example(refusal["example"]))
+        for refusal in refusals
+        if refusal["lastCycle"]
+    ]
+    earlier = ", ".join(f"{refusal['rail']} ({refusal['total']})" for refusal in refusals[:_MOST_ROWS])
     return _section("Refused in the last cycle", rows, most) or [f"Refusals: none in the last cycle; before, {earlier}"]
 
 

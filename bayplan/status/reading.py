@@ -204,9 +204,11 @@ class StatusReader:
         pause = self._part("pause", self._pause)
         idle = None if services is None else _why_not_running(services)
         if idle is not None and not self._part("leader", self._has_leader):
-            state, cause = _NOT_RUNNING, idle + (f"; it was last {state}" if state else "")
+            cause = f"{idle}; it was last {state}" if state else idle
+            state = _NOT_RUNNING
         elif stale_at is not None and stale_at < self._installation.clock.now():
-            state, cause = STALE, f"the descheduler has stopped reporting; it was last {state}"
+            cause = f"the descheduler has stopped reporting; it was last {state}"
+            state = STALE
         elif pause is not None and state is not None:
             state = State.PAUSED
             cause = str(pause)
@@ -223,8 +225,8 @@ class StatusReader:
         installation = self._installation
         if report != {}:
             return why_starting(installation, report or {}) if state == State.BLIND else None
-        workloads = (one.workload for one in installation.containers if one.service == DESCHEDULER)
-        created = (unix_seconds_or_none(one["metadata"].get("creationTimestamp")) for one in workloads)
+        workloads = (container.workload for container in installation.containers if container.service == DESCHEDULER)
+        created = (unix_seconds_or_none(workload["metadata"].get("creationTimestamp")) for workload in workloads)
         is_new = any(at and installation.clock.now() - at < _FIRST_CYCLE for at in created)
         return "has just been installed, and has not finished a cycle yet" if is_new else None
 
@@ -340,22 +342,24 @@ def _brief(cause: str) -> str:
 def _services(containers: Sequence[InstalledContainer]) -> list[Json]:
     """Describe each Deployment, DaemonSet or CronJob of the installation."""
     found: dict[str, Json] = {}
-    for one in containers:
-        row = found.setdefault(str(one), {"workload": str(one), "runs": [], **_readiness(one)})
-        row["runs"].append(one.service)
+    for container in containers:
+        row = found.setdefault(str(container), {"workload": str(container), "runs": [], **_readiness(container)})
+        row["runs"].append(container.service)
     return [*found.values()]
 
 
 def _why_not_running(services: Sequence[Json]) -> str | None:
     """Return why no workload runs the descheduler, or None if one does or will on its schedule."""
     causes = []
-    for one in (one for one in services if DESCHEDULER in one["runs"]):
-        if one.get("suspended"):
-            causes.append(f"{one['workload']} is suspended")
-        elif "schedule" in one or (one["ready"] and one["wanted"]):
+    for service in services:
+        if DESCHEDULER not in service["runs"]:
+            continue
+        if service.get("suspended"):
+            causes.append(f"{service['workload']} is suspended")
+        elif "schedule" in service or (service["ready"] and service["wanted"]):
             return None
         else:
-            causes.append(f"{one['workload']} {'has no Ready pod' if one['wanted'] else 'is scaled to zero'}")
+            causes.append(f"{service['workload']} {'has no Ready pod' if service['wanted'] else 'is scaled to zero'}")
     return ", and ".join(causes) or "no Deployment or CronJob runs the descheduler"
 
 
@@ -372,10 +376,11 @@ def _readiness(container: InstalledContainer) -> Json:
 def _budgets(policy: Policy, records: Sequence[EvictionRecord], now: float) -> list[Json]:
     """Return the rolling limits: those that are used up first, then those with the smallest share left."""
     budgets = [*describe_budgets(policy, records, now=now), *describe_rule_budgets(policy, records, now=now)]
-    for one in budgets if policy.needs_steering else ():
-        one["kept"] = urgent_part(one["max"]) if one["section"] == "eviction" else 0
-    budgets.sort(key=lambda one: one["left"] / max(1, one["max"]))
-    return [one | {"freesAt": one["freesAt"] and rfc3339(one["freesAt"])} for one in budgets]
+    if policy.needs_steering:
+        for budget in budgets:
+            budget["kept"] = urgent_part(budget["max"]) if budget["section"] == "eviction" else 0
+    budgets.sort(key=lambda budget: budget["left"] / max(1, budget["max"]))
+    return [budget | {"freesAt": budget["freesAt"] and rfc3339(budget["freesAt"])} for budget in budgets]
 
 
 def _refusals(report: Json) -> list[Json]:
@@ -383,7 +388,7 @@ def _refusals(report: Json) -> list[Json]:
     run = report.get("lastRun") or {}
     totals = dict(_counts_under("refusals/", report.get("totals") or {}))
     last = run.get("refusals") or {}
-    examples = {one["rail"]: one for one in reversed(run.get("decisions") or ()) if "rail" in one}
+    examples = {decision["rail"]: decision for decision in reversed(run.get("decisions") or ()) if "rail" in decision}
     rails = sorted({*totals, *last}, key=lambda rail: (-last.get(rail, 0), -totals.get(rail, 0), rail))
     return [
         {"rail": rail, "lastCycle": last.get(rail, 0), "total": totals.get(rail, 0), "example": examples.get(rail)}

@@ -107,7 +107,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
         else ("Bayplan", _default_policy(consolidates=scales, drains=loaded.has_drains, services=loaded.has_services))
     )
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
-    holds = any(one is not None and one.drains.enabled for _, one in (first, second))
+    holds = any(tried is not None and tried.drains.enabled for _, tried in (first, second))
     report = TrialReport(
         source=scenario,
         seed=seed,
@@ -158,7 +158,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     was not recorded.
     """
     refuse_overwriting(html, inputs=(file, policy, compare))
-    policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]
+    policies = [_named_policy(path, enforce=enforce) for path in (policy, compare) if path is not None]
     try:
         with progress(f"reading {file}"):
             recording = read_recording(file, whole=whole)
@@ -176,7 +176,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
         return ReplayTrial(recording, tried, seed=seed, enrol_all=not keep_schedulers)
 
     _run_and_print(report, policies, open_trial, html=html, output=output)
-    if not recording.from_snapshot and any(one.missing_queries for one in report.outcomes):
+    if not recording.from_snapshot and any(outcome.missing_queries for outcome in report.outcomes):
         raise click.exceptions.Exit(Exit.BAD_SIGNALS)
 
 
@@ -251,7 +251,9 @@ def _run_and_print(
     html: Path | None,
     output: str,
 ) -> None:
-    solves = any(one is not None and one.keeps_planner_ready and one.plan.solver != "command" for _, one in policies)
+    solves = any(
+        policy is not None and policy.keeps_planner_ready and policy.plan.solver != "command" for _, policy in policies
+    )
     if solves and importlib.util.find_spec("ortools") is None:
         raise NotInstalled("plans need OR-Tools: install `bayplan[optimiser]`, or use a policy with plans disabled")
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show

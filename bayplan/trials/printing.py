@@ -85,7 +85,7 @@ class TrialReport:
 
     def settings(self) -> dict[str, tuple[object, object]]:
         """Return the settings in which the policies differ."""
-        policies = [one.policy for one in self.outcomes if one.policy is not None]
+        policies = [outcome.policy for outcome in self.outcomes if outcome.policy is not None]
         return changed_settings(*policies) if len(policies) > 1 else {}
 
     def warnings(self) -> Iterator[str]:
@@ -96,7 +96,7 @@ class TrialReport:
     def conclusions(self) -> Iterator[str]:
         """Yield, for each replay of a recording, a sentence that says whether its policy helped."""
         if self.start is not None:
-            yield from (f"{one.name} {_conclusion(one)}." for one in self.outcomes)
+            yield from (f"{outcome.name} {_conclusion(outcome)}." for outcome in self.outcomes)
 
 
 def _verdict(outcome: TrialOutcome) -> str:
@@ -116,8 +116,8 @@ def _conclusion(outcome: TrialOutcome) -> str:
     before = outcome.overload.before
     after = outcome.overload.after
     verdict = _verdict(outcome)
-    moves = format_count(sum(one.happened for one in outcome.evictions), "eviction")
-    was, now = (format_number(round(one.seconds / 60, 1)) for one in (before, after))
+    moves = format_count(sum(eviction.happened for eviction in outcome.evictions), "eviction")
+    was, now = (format_number(round(overload.seconds / 60, 1)) for overload in (before, after))
     if verdict == "no-overload":
         return f"had no overload to remove: no node was above {_LIMIT} ({moves})"
     if verdict == "unchanged":
@@ -149,14 +149,14 @@ def _totals(outcome: TrialOutcome) -> dict[str, float]:
     waits = outcome.waits.values()
     plans = outcome.plans.values()
     return {
-        "evictions": sum(one.happened for one in outcome.evictions),
-        "observedEvictions": sum(not one.happened for one in outcome.evictions),
+        "evictions": sum(eviction.happened for eviction in outcome.evictions),
+        "observedEvictions": sum(not eviction.happened for eviction in outcome.evictions),
         "plans": len(plans),
-        "completedPlans": sum(one.phase is PlanPhase.COMPLETED and not one.observing for one in plans),
+        "completedPlans": sum(plan.phase is PlanPhase.COMPLETED and not plan.observing for plan in plans),
         "preemptions": len(outcome.preempted),
         "waitingPods": len(waits),
-        "pendingAtEnd": sum(one.pending for one in waits),
-        "waitingPodSeconds": sum(one.seconds for one in waits),
+        "pendingAtEnd": sum(wait.pending for wait in waits),
+        "waitingPodSeconds": sum(wait.seconds for wait in waits),
         **outcome.measures,
         **_overload_totals(outcome),
     }
@@ -173,8 +173,8 @@ def _overload_totals(outcome: TrialOutcome) -> dict[str, float]:
 def total_rows(outcomes: Sequence[TrialOutcome]) -> Iterator[tuple[str, ...]]:
     """Yield the label of each total, followed by its value in each run."""
     totals = [*map(_totals, outcomes)]
-    for key in dict.fromkeys(key for one in totals for key in one):
-        yield _TOTALS[key], *(_total_text(key, one.get(key)) for one in totals)
+    for key in dict.fromkeys(key for run_totals in totals for key in run_totals):
+        yield _TOTALS[key], *(_total_text(key, run_totals.get(key)) for run_totals in totals)
 
 
 def _total_text(key: str, value: float | None) -> str:
@@ -186,7 +186,7 @@ def _total_text(key: str, value: float | None) -> str:
 
 
 def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
-    return Counter(one.rail for one in outcome.refusals.values())
+    return Counter(refusal.rail for refusal in outcome.refusals.values())
 
 
 def report_as_dict(report: TrialReport) -> dict[str, Any]:
@@ -215,11 +215,11 @@ def _outcome_as_dict(outcome: TrialOutcome) -> dict[str, Any]:
             "before": asdict(outcome.overload.before),
             "after": asdict(outcome.overload.after),
         },
-        "evictions": [_eviction_as_dict(one, outcome) for one in outcome.evictions],
-        "heldEvictions": [_hold_as_dict(one, outcome) for one in outcome.holds.values()],
+        "evictions": [_eviction_as_dict(eviction, outcome) for eviction in outcome.evictions],
+        "heldEvictions": [_hold_as_dict(hold, outcome) for hold in outcome.holds.values()],
         "refusalsByRail": _refusals_by_rail(outcome),
         "refusals": [*map(asdict, outcome.refusals.values())],
-        "plans": [{"at": outcome.elapsed(one.started_at), **plan_as_dict(one)} for one in outcome.plans.values()],
+        "plans": [{"at": outcome.elapsed(plan.started_at), **plan_as_dict(plan)} for plan in outcome.plans.values()],
         "whyNoPlan": outcome.no_plan or None,
         "waiting": [*map(asdict, outcome.waits.values())],
         "preempted": [*outcome.preempted.values()],
@@ -264,12 +264,12 @@ def print_report(report: TrialReport, out: Console) -> None:
     out.print()
     out.print(_totals_table(report.outcomes))
     _section(out, "Warnings", [*report.warnings()])
-    names = [one.name for one in report.outcomes]
+    names = [outcome.name for outcome in report.outcomes]
     settings = [_both(path, names, [*map(default_text, values)]) for path, values in report.settings().items()]
     _section(out, "Settings that differ", settings)
     if report.compares:
-        pods = [_both(one.pod, names, one.sides) for one in pod_differences(report.outcomes)]
-        held = any(one.holds for one in report.outcomes)
+        pods = [_both(difference.pod, names, difference.sides) for difference in pod_differences(report.outcomes)]
+        held = any(outcome.holds for outcome in report.outcomes)
         _section(out, "Pods with different outcomes", pods or ["none, held evictions aside" if held else "none"])
     for outcome in report.outcomes:
         _print_decisions(outcome, out, brief=report.compares)
@@ -277,13 +277,13 @@ def print_report(report: TrialReport, out: Console) -> None:
 
 
 def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
-    columns = (Column(Text(one.name), justify="right", overflow="fold") for one in outcomes)
+    columns = (Column(Text(outcome.name), justify="right", overflow="fold") for outcome in outcomes)
     table = Table("", *columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     rails = [*map(_refusals_by_rail, outcomes)]
     for row in total_rows(outcomes):
         table.add_row(*row)
-    for rail in sorted({rail for one in rails for rail in one}):
-        table.add_row(f"refused by {rail}", *(str(one[rail]) for one in rails))
+    for rail in sorted({rail for refusals in rails for rail in refusals}):
+        table.add_row(f"refused by {rail}", *(str(refusals[rail]) for refusals in rails))
     return table
 
 
@@ -294,19 +294,22 @@ def _both(subject: str, names: Sequence[str], sides: Sequence[str]) -> list[str]
 def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> None:
     """Print plans and refusals and, unless `brief`, every eviction and waiting pod."""
     if not brief:
-        evictions = [f"{one.namespace}/{one.pod} {eviction_text(one, outcome)}" for one in outcome.evictions]
+        evictions = [
+            f"{eviction.namespace}/{eviction.pod} {eviction_text(eviction, outcome)}" for eviction in outcome.evictions
+        ]
         _section(out, "Evictions", evictions)
-        _section(out, "Waiting pods", [f"{one.pod} {wait_text(one)}" for one in outcome.waits.values()])
-    plans = [_plan_text(one, outcome) for one in outcome.plans.values()]
+        _section(out, "Waiting pods", [f"{wait.pod} {wait_text(wait)}" for wait in outcome.waits.values()])
+    plans = [_plan_text(plan, outcome) for plan in outcome.plans.values()]
     _section(
         out,
         f"Plans of {outcome.name}",
         plans + ([f"last attempt that found no plan: {outcome.no_plan}"] if outcome.no_plan else []),
     )
-    _section(out, f"Held evictions of {outcome.name}", [_hold_text(one, outcome) for one in outcome.holds.values()])
+    _section(out, f"Held evictions of {outcome.name}", [_hold_text(hold, outcome) for hold in outcome.holds.values()])
     first: dict[str, str] = {}
-    for one in outcome.refusals.values():
-        first.setdefault(one.rail, f"{format_elapsed(one.first)} {one.rail}: {one.subject}: {one.message}")
+    for refusal in outcome.refusals.values():
+        line = f"{format_elapsed(refusal.first)} {refusal.rail}: {refusal.subject}: {refusal.message}"
+        first.setdefault(refusal.rail, line)
     _section(out, f"Refusals of {outcome.name} (first one per rail)", [*first.values()])
 
 
@@ -316,7 +319,8 @@ def _hold_text(hold: EvictionHold, outcome: TrialOutcome) -> str:
 
 
 def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:
-    actions = ", ".join(f"{action} {count}" for action, count in Counter(one.action for one in plan.entries).items())
+    counts = Counter(entry.action for entry in plan.entries)
+    actions = ", ".join(f"{action} {count}" for action, count in counts.items())
     end = f"{plan.phase}: {plan.reason}" if plan.reason else plan.phase
     return f"{format_elapsed(outcome.elapsed(plan.started_at))} {actions}; {end}"
 

@@ -92,8 +92,8 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
     refuse_overwriting(file, inputs=(*policies, kubeconfig))
     logging.getLogger().addHandler(logging.NullHandler())  # the recorder reports failures itself
     with cluster_connection(kubeconfig) as api, ExitStack() as stack:
-        samplers = [_sampler(api, stack, namespace=namespace, policy=one) for one in policies or (None,)]
-        if past and any(isinstance(one, MetricsServerSampler) for one in samplers):
+        samplers = [_sampler(api, stack, namespace=namespace, policy=path) for path in policies or (None,)]
+        if past and any(isinstance(sampler, MetricsServerSampler) for sampler in samplers):
             raise click.UsageError("metrics-server keeps no history: record with --watch DURATION and without --past")
         recorder = ClusterRecorder(
             path=file,
@@ -175,7 +175,9 @@ def _names_in(policy: Policy) -> Iterator[str]:
     yield from (name for slo in policy.slos for name in slo.namespaces)
     yield from (name for name in (*policy.objectives.namespaces, *policy.objectives.latency) if name != "*")
     for selector in (scope.pod_selector, policy.drains.namespace_selector, *(slo.selector for slo in policy.slos)):
-        yield from (name for one in selector.compiled().requirements for name in (one.key, *one.values))
+        yield from (
+            name for requirement in selector.compiled().requirements for name in (requirement.key, *requirement.values)
+        )
 
 
 def _print_summary(recorder: ClusterRecorder, output: str) -> None:
