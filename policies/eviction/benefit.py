@@ -173,7 +173,9 @@ def judge_moves(
 ) -> Iterator[tuple[EvictionRecord, Benefit]]:
     """Yield each move that is due, with its benefit after one more sample. `moves` come from `unjudged`."""
     running = [record for record in moves if _replacement_runs(record, cluster)]
-    rates = {name: _overload_removed(running, name, one, cluster, policy) for name, one in use.items()}
+    rates = {
+        name: _overload_removed(running, name, resource_use, cluster, policy) for name, resource_use in use.items()
+    }
     for record in moves:
         if not is_due(record, cluster.now):
             continue
@@ -252,7 +254,9 @@ def _overload_removed(
         known = [amount for amount in amounts.values() if amount is not None]
         if len(known) == len(group):
             freed = {node: loads[node] - load for node, load in before.items() if resource != MEMORY}
-            unseen = (one for node, one in freed.items() if 0 < one < min(use.nodes[node] - full_from, SMALL_SHARE))
+            unseen = (
+                relief for node, relief in freed.items() if 0 < relief < min(use.nodes[node] - full_from, SMALL_SHARE)
+            )
             found |= dict.fromkeys(amounts, (math.fsum(known) - math.fsum(unseen)) / len(group))
     return found
 
@@ -262,7 +266,10 @@ def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]
     group: list[EvictionRecord] = []
     for record in moves:
         nodes = {record.node, record.verification.node}
-        joins = any(_same_kind_of_plan(record, one) and nodes & {one.node, one.verification.node} for one in group)
+        joins = any(
+            _same_kind_of_plan(record, earlier) and nodes & {earlier.node, earlier.verification.node}
+            for earlier in group
+        )
         if group and not joins:
             yield group
             group = []
@@ -271,8 +278,8 @@ def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]
         yield group
 
 
-def _same_kind_of_plan(one: EvictionRecord, other: EvictionRecord) -> bool:
-    return one.rule == other.rule and ((one.is_swap and other.is_swap) or one.rule in _PLANS_FOR_LOAD)
+def _same_kind_of_plan(record: EvictionRecord, other: EvictionRecord) -> bool:
+    return record.rule == other.rule and ((record.is_swap and other.is_swap) or record.rule in _PLANS_FOR_LOAD)
 
 
 def _undo(

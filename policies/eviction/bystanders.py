@@ -81,8 +81,8 @@ def check_relief(
     closed = 0.0
     count = 0
     for member in _members(victim, overload, context, check=check, forecast=forecast):
-        closed = closed + overload.relief(member)
-        count = count + 1
+        closed += overload.relief(member)
+        count += 1
         if not below(closed, needed):
             return _in_set(victim, count=count, outstanding=needed - own)
     who = f"the {count} pods that can be evicted within an hour" if count > 1 else f"evicting {candidate.pod}"
@@ -135,7 +135,7 @@ def _members(
     allowance.use(first.candidate)
     room.take(first)
     yield first.candidate
-    _, *smaller = dropwhile(lambda each: each.pod.uid != first.candidate.pod.uid, overload.pods)
+    _, *smaller = dropwhile(lambda neighbour: neighbour.pod.uid != first.candidate.pod.uid, overload.pods)
     for candidate in smaller:
         if not below(0.0, overload.relief(candidate)) or not allowance.covers(candidate):
             continue
@@ -160,7 +160,7 @@ class _Allowance:
         siblings = sum(context.ref(member) == context.ref(candidate) for member in self._members)
         if siblings * eviction.cool_down.initial >= SET_WITHIN:
             return False
-        for limit in (sized_limit(one, candidate, context) for one in eviction.limits):
+        for limit in (sized_limit(written, candidate, context) for written in eviction.limits):
             key = limit_key_of(candidate, limit, context)
             used = sum(limit_key_of(member, limit, context) == key for member in self._members)
             # Evictions drop out of a short window long before the set is complete.

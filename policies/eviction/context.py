@@ -65,57 +65,90 @@ _NO_VICTIMS = VictimIndex((), _EMPTY_INDEX.cluster)
 class EvictionContext:
     """The state against which a candidate is checked. Build it with `live_context` or `preview_context`.
 
-    `records` is the whole ledger, including refused and observed evictions. `victims` are the pods already chosen in
-    this cycle, which count as if they had a record. `proposed` holds the UIDs of all candidates in the cycle.
-
-    If `observing` is set, evictions that were only observed in earlier runs count too. If `hypothetical` is set as
-    well, other schedulers' pods are treated as if they were in scope.
-
-    `own_namespace` is the namespace that Bayplan runs in. `section` is the policy section to name in refusal messages:
-    `eviction`, or `plan.eviction` for plans. `per_workload` is how many evictions of one workload may be in flight at
-    once. Only plans may allow more than one. `purpose` names the plan's purpose, and `for_rule` the rule that asked for
-    a relief plan. `single_limits` keeps `eviction.limits` where the policy has those of plans in their place.
-
-    `measured` holds the nodes known to have metrics. Fargate, virtual-kubelet and Windows nodes are ignored unless they
-    are among these nodes. `controls` says whether evictions are paused, which extenders are live and whether the newest
-    policy was rejected. `idle` names the workloads (`namespace/name`) that use almost no CPU. `surge_obstacle` looks
-    for obstacles to a surge that are not visible in a snapshot. It is called only for pods that would otherwise be
-    chosen, as is `autoscaler_of`. `beside_plan` narrows a candidate's destinations to those that the running plan
-    leaves it.
+    A context never changes. Choosing a victim makes a new one, with `plus`.
     """
+
+    # --- The cluster, the policy and the mode ---
 
     cluster: Cluster
     policy: Policy
+    # Whether evictions are only reported. Those that earlier cycles reported then count as if they had happened.
     observing: bool
-    records: tuple[EvictionRecord, ...] = ()
-    victims: tuple[Victim, ...] = ()
-    proposed: frozenset[str] = frozenset()
-    own_namespace: str = _USUAL_NAMESPACE
-    section: str = "eviction"
-    per_workload: float = 1
-    purpose: str = ""
-    for_rule: str = ""
-    unheld: bool = False  # whether the plan is for pods whose room no extender holds
-    single_limits: tuple[Limit, ...] = ()
+    # Whether other schedulers' pods are treated as if they were in scope. This is set only while observing.
     hypothetical: bool = False
+    # The namespace that Bayplan runs in.
+    own_namespace: str = _USUAL_NAMESPACE
+    # Whether evictions are paused, which extenders are live, and whether the newest policy was rejected.
     controls: Controls = field(default_factory=Controls)
+
+    # --- What happened earlier, and what this cycle has decided so far ---
+
+    # The whole ledger of evictions, including those that were refused or only observed.
+    records: tuple[EvictionRecord, ...] = ()
+    # False if the ledger was not read. An empty `records` then does not mean that nothing was evicted.
+    has_ledger: bool = True
+    # Since when earlier cycles have seen each problem. None if nothing is known of them, so that nothing waits.
+    sightings: Sightings | None = None
+    # The UIDs of all candidates in this cycle.
+    proposed: frozenset[str] = frozenset()
+    # The pods already chosen in this cycle. They count as if they had a record.
+    victims: tuple[Victim, ...] = ()
+
+    # --- The measured load. These are the fields of `KnownLoad`, and `with_load` replaces them together. ---
+
+    # The nodes known to have metrics. Fargate, virtual-kubelet and Windows nodes are ignored unless they are here.
     measured: Container[str] = field(default=(), repr=False, compare=False)
+    # The newest scores of each node, by its name.
     standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
-    sightings: Sightings | None = None  # None if nothing is known of earlier cycles, so that nothing waits
+    # The nodes with a sustained overload.
+    troubled: Collection[str] = ()
+    # The nodes that are overloaded, but not yet for long enough for a rule to act.
+    heating: frozenset[str] = frozenset()
+    # The workloads (`namespace/name`) that use almost no CPU.
     idle: frozenset[str] = frozenset()
-    heating: frozenset[str] = frozenset()  # overloaded nodes whose debounce has yet to pass
+    # What the pods of each workload are expected to use.
     expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)
+    # The measurements behind the scores. They tell which pods' load a score already includes.
+    samples: Samples = field(default_factory=Samples, repr=False, compare=False)
+    # How much CPU use on a node each service tolerates, and which nodes are suspected of being slow.
+    tolerances: Tolerances = field(default=NO_TOLERANCES, repr=False, compare=False)
+
+    # --- Questions that a snapshot cannot answer. They are asked only about pods that would otherwise be chosen. ---
+
+    # Returns why a pod cannot surge, or None if it can.
     surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
+    # Returns a workload's autoscaler, if it has one.
     autoscaler_of: Callable[[WorkloadRef], Autoscaler | None] = field(default=lambda _: None, repr=False, compare=False)
+
+    # --- For a single move while a plan runs ---
+
+    # Narrows a candidate's destinations to those that the running plan leaves it.
     beside_plan: Callable[[Candidate, Sequence[str]], Sequence[str] | Refusal] | None = field(
         default=None, repr=False, compare=False
     )
-    troubled: Collection[str] = ()  # nodes with a sustained overload
-    samples: Samples = field(default_factory=Samples, repr=False, compare=False)
-    has_ledger: bool = True
-    autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)  # for plans, by pending pod
-    tolerances: Tolerances = field(default=NO_TOLERANCES, repr=False, compare=False)
+
+    # --- For the moves of a plan. The defaults are those of a single move. ---
+
+    # The plan's purpose, such as consolidation.
+    purpose: str = ""
+    # The rule that asked for the plan, if the plan is to relieve a node.
+    for_rule: str = ""
+    # The policy section to name in a refusal: `eviction`, or `plan.eviction` for plans.
+    section: str = "eviction"
+    # How many evictions of one workload may be in flight at once. Only plans may allow more than one.
+    per_workload: float = 1
+    # For a plan, `policy` has the limits of plans in place of `eviction.limits`. This keeps the original ones.
+    single_limits: tuple[Limit, ...] = ()
+    # Whether the plan is for pending pods whose room no extender holds, so that another pod could take it.
+    unheld: bool = False
+    # Each pending pod's wait for the node autoscaler.
+    autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)
+
+    # --- Indexes. `__post_init__` builds them, and a copy of the context reuses them while they are still valid. ---
+
+    # Lookups into `cluster` and `records`.
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
+    # Lookups into `victims`.
     chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)
 
     def __post_init__(self) -> None:
@@ -135,11 +168,15 @@ class EvictionContext:
     def scope(self) -> PodScope:
         """The pods that may move. While observing, every namespace is taken to be in `enforce`."""
         policy = self.policy
-        own = self.own_namespace
+        own_namespace = self.own_namespace
         observing = self.observing
-        # The memo keeps the policy, so that no other can get its id.
-        key = PodScope, id(policy), own, observing
-        return self.view.memo(key, lambda: (policy, PodScope.under(policy, own, self.cluster, observing=observing)))[1]
+        # The key has the policy's id, which Python reuses once an object is freed. So the memo holds on to the policy
+        # too, or else a new policy could be given the scope of an old one.
+        key = (PodScope, id(policy), own_namespace, observing)
+        _, scope = self.view.memo(
+            key, lambda: (policy, PodScope.under(policy, own_namespace, self.cluster, observing=observing))
+        )
+        return scope
 
     @property
     def kept_records(self) -> Sequence[EvictionRecord]:
@@ -208,12 +245,15 @@ class EvictionContext:
 
         The time this takes does not grow with the size of the workload.
         """
-        ready = self.view.ready_in(self.ref(candidate)) if self.ref(candidate) else frozenset()
-        # Another thread may be about to evict the pod of a record that it has just written.
+        ref = self.ref(candidate)
+        ready = self.view.ready_in(ref) if ref else frozenset()
+        # A record is written just before its eviction. Another thread may be between the two, so that its pod still
+        # looks Ready. Counting that pod could let both threads evict the workload's last two replicas.
         since = self.now - self.policy.eviction.landing_timeout
-        recent = (one for one in self.view.workload_records(self.ref(candidate)) if one.at > since and not one.surge)
-        leaving = {one.pod_uid for one in recent if one.state is RecordState.INTENT}
-        return len(ready) - len(ready & self.chosen.uids | ready & {candidate.pod.uid, *leaving})
+        recent = (record for record in self.view.workload_records(ref) if record.at > since and not record.surge)
+        about_to_go = {record.pod_uid for record in recent if record.state is RecordState.INTENT}
+        leaving = (ready & self.chosen.uids) | (ready & {candidate.pod.uid, *about_to_go})
+        return len(ready) - len(leaving)
 
     def unready_siblings(self, candidate: Candidate) -> Iterator[Pod]:
         """Yield the workload's other pods that are neither Ready nor terminating."""
@@ -317,4 +357,4 @@ def preview_context(  # noqa: PLR0913  # all but two by keyword
 
 
 def _fields_of(load: KnownLoad) -> dict[str, Any]:
-    return {one.name: getattr(load, one.name) for one in fields(load)}
+    return {load_field.name: getattr(load, load_field.name) for load_field in fields(load)}

@@ -70,7 +70,7 @@ class ClusterForecast:
     def measured(self) -> Mapping[str, NodeStanding]:
         """The scores of the nodes that have a fresh value for every resource, and at least one value of known age."""
         standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
-        return {name: each for name, each in standings if is_fully_measured(each)}
+        return {name: standing for name, standing in standings if is_fully_measured(standing)}
 
     @cached_property
     def whole(self) -> Mask:
@@ -91,7 +91,7 @@ class ClusterForecast:
         table = self.standings
         if isinstance(table, Standings):
             return self.occupancy.rows.named(table.marked(least))
-        ratings = ((name, rate_node(one, filter_below=least)) for name, one in table.items())
+        ratings = ((name, rate_node(standing, filter_below=least)) for name, standing in table.items())
         return self.occupancy.rows.named(name for name, rating in ratings if rating.below is not None)
 
     @cached_property
@@ -133,9 +133,10 @@ class ClusterForecast:
                 return {}
             scores = np.where(known, with_load(table.newest.scores, table.loads)[:, self._places(table)], np.nan)
             return dict(zip(table.resources, scores, strict=True))
-        found = [one.scores if one and one.refusable else {} for one in map(table.get, self.occupancy.rows.row)]
-        names = sorted({name for one in found for name in one})
-        return {name: np.array([one.get(name, np.nan) for one in found], np.float64) for name in names}
+        standings = map(table.get, self.occupancy.rows.row)
+        found = [standing.scores if standing and standing.refusable else {} for standing in standings]
+        names = sorted({name for node_scores in found for name in node_scores})
+        return {name: np.array([node_scores.get(name, np.nan) for node_scores in found], np.float64) for name in names}
 
     @cached_property
     def additive(self) -> frozenset[str]:
@@ -248,7 +249,9 @@ class ClusterForecast:
 
     def _unload(self, node: str, scores: Mapping[str, float]) -> None:
         row = self.occupancy.rows.row.get(node)
-        for name in scores.keys() & self.scores.keys() if row is not None else ():
+        if row is None:
+            return
+        for name in scores.keys() & self.scores.keys():
             column = self.scores[name]
             column[row] = np.maximum(0.0, column[row] - scores[name])
 

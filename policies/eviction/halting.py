@@ -29,7 +29,7 @@ def find_halt(policy: Policy, controls: Controls) -> Halt | None:
 def find_standstill(controls: Controls) -> Halt | None:
     """Return a lasting stop under which no plan goes on and no node is emptied, although a rule's surge may finish."""
     # A replica that serves any scheduler can still follow plans.
-    stop = next((one for one in controls.lasting_stops if one.rail != NO_EXTENDER or not controls.schedulers), None)
+    stop = next((stop for stop in controls.lasting_stops if stop.rail != NO_EXTENDER or not controls.schedulers), None)
     return None if stop is None else Halt(state_under(stop), str(stop))
 
 

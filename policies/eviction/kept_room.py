@@ -29,13 +29,16 @@ class Placeholder(Pod):
 def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
     """Return the combined `addedAffinity` terms of the schedulers in scope, or None if one of them has none."""
     stated = {profile.scheduler_name: profile.node_terms for profile in policy.scheduler.profiles}
-    each = [stated.get(name) for name in policy.scope.scheduler_names]
-    return None if None in each else tuple(term for terms in each for term in terms or ())
+    terms_of_schedulers = [stated.get(name) for name in policy.scope.scheduler_names]
+    return None if None in terms_of_schedulers else tuple(term for terms in terms_of_schedulers for term in terms or ())
 
 
 def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None = None) -> Placeholder:
     """Build the pod for a `keepRoom` entry, with the tolerations that ExtendedResourceToleration would add."""
-    tolerations = [Toleration(one.key, one.operator, one.value, one.effect) for one in entry.tolerations]
+    tolerations = [
+        Toleration(toleration.key, toleration.operator, toleration.value, toleration.effect)
+        for toleration in entry.tolerations
+    ]
     tolerations += [Toleration(name, "Exists", effect="NoSchedule") for name in entry.requests if is_extended(name)]
     return Placeholder(
         namespace="",

@@ -29,6 +29,8 @@ def predict_scheduling(candidate: Candidate, forecast: ClusterForecast) -> tuple
         possible[occupancy.row_of(pod)] = False
     if candidate.surge:
         return replace(placing, original=replace(pod, labels=detached_labels(pod))), possible
+    # `_is_placed_late` in rules/balance/destinations.py is a rougher form of this test, which looks at no node.
+    # Here the forecast tells exactly which nodes can take the replacement while the old pod is still terminating.
     if pod.grace_seconds and traits_of(pod.owner).replaces_at_once:
         at_once = possible & with_room(placing.pod, occupancy)
         beside = replace(placing.pod, uid="")

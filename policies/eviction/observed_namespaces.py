@@ -15,7 +15,7 @@ def listed_proposals(proposals: Iterable[Proposal], policy: Policy) -> Iterator[
     """Yield the proposals from which real moves are chosen."""
     for proposal in proposals:
         if proposal.candidates:
-            if listed := tuple(one for one in proposal.candidates if policy.lists(one.pod.namespace)):
+            if listed := tuple(candidate for candidate in proposal.candidates if policy.lists(candidate.pod.namespace)):
                 yield replace(proposal, candidates=listed)
         elif not _is_about_unlisted(proposal, policy):
             yield proposal
@@ -23,13 +23,13 @@ def listed_proposals(proposals: Iterable[Proposal], policy: Policy) -> Iterator[
 
 def unlisted_proposals(proposals: Iterable[Proposal], real: Iterable[Outcome], policy: Policy) -> Iterator[Proposal]:
     """Yield the rest of the proposals, except for the troubles that a real move answers."""
-    moved = {(one.victim.candidate.pod.uid, one.proposal.rule) for one in real if one.victim}
+    moved = {(outcome.victim.candidate.pod.uid, outcome.proposal.rule) for outcome in real if outcome.victim}
     for proposal in proposals:
         if not proposal.candidates:
             if _is_about_unlisted(proposal, policy):
                 yield proposal
-        elif moved.isdisjoint((one.pod.uid, proposal.rule) for one in proposal.candidates) and (
-            others := tuple(one for one in proposal.candidates if not policy.lists(one.pod.namespace))
+        elif moved.isdisjoint((candidate.pod.uid, proposal.rule) for candidate in proposal.candidates) and (
+            others := tuple(candidate for candidate in proposal.candidates if not policy.lists(candidate.pod.namespace))
         ):
             yield replace(proposal, candidates=others)
 
@@ -46,9 +46,10 @@ def is_observed_node(node: str, context: EvictionContext) -> bool:
 def listed_refusals(outcomes: Iterable[Outcome], context: EvictionContext) -> Iterator[Outcome]:
     """Yield the outcomes of nodes without the refusals of what is only observed."""
     policy = context.policy
-    for one in outcomes:
-        if not is_observed_node(one.proposal.node or "", context):
-            yield replace(one, refused=tuple(pair for pair in one.refused if policy.lists(pair[0].pod.namespace)))
+    for outcome in outcomes:
+        if not is_observed_node(outcome.proposal.node or "", context):
+            listed = tuple(pair for pair in outcome.refused if policy.lists(pair[0].pod.namespace))
+            yield replace(outcome, refused=listed)
 
 
 def _is_about_unlisted(proposal: Proposal, policy: Policy) -> bool:

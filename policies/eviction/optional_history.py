@@ -29,7 +29,7 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     """Yield each reason in the ledger not to send a pod to some nodes, with the names of those nodes."""
     view = context.view
     relieved = view.memo(
-        (_made_room, context.observing), lambda: {one.node for one in view.records if _made_room(one, context)}
+        (_made_room, context.observing), lambda: {record.node for record in view.records if _made_room(record, context)}
     )
     yield "relieved by an earlier move", relieved
     if packed := packed_nodes(context):

@@ -79,14 +79,16 @@ class OverloadGain:
 
     def at_most(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return the gain less the price for pods of one node, if they added nothing to their destinations."""
-        return np.asarray(self._known_relief(candidates, forecast) - [self.price(one, forecast) for one in candidates])
+        relief = self._known_relief(candidates, forecast)
+        prices = [self.price(candidate, forecast) for candidate in candidates]
+        return np.asarray(relief - prices)
 
     def _known_relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return what a node gains without each of these pods of it."""
         known = forecast.memo((self, expected_overload.relief), dict[tuple[str, float], float])
-        keys = [(one.pod.uid, one.scores[self.resource]) for one in candidates]
+        keys = [(candidate.pod.uid, candidate.scores[self.resource]) for candidate in candidates]
         if not all(key in known for key in keys):
-            uses = np.stack([self.use(one, forecast) for one in candidates])
+            uses = np.stack([self.use(candidate, forecast) for candidate in candidates])
             known.update(zip(keys, self._relief(candidates, uses, forecast).tolist(), strict=True))
         return np.array([known[key] for key in keys])
 
@@ -167,7 +169,7 @@ class OverloadGain:
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
-        chosen = (one.candidate.pod.uid for one in context.victims if self._raises_price(one.candidate))
+        chosen = (victim.candidate.pod.uid for victim in context.victims if self._raises_price(victim.candidate))
         # The memo keeps the context, so that no other can get its id.
         _, moved = forecast.memo((self, id(context)), lambda: (context, self._recently_moved(context).union(chosen)))
         others = len(moved) - (candidate.pod.uid in moved)
@@ -181,7 +183,9 @@ class OverloadGain:
 
         def find() -> frozenset[str]:
             recent = context.view.records.after(context.now - expected_overload.PRICE_WINDOW, among=_has_gain)
-            return frozenset(one.pod_uid for one in recent if self._raises_price(one) and context.counts(one))
+            return frozenset(
+                record.pod_uid for record in recent if self._raises_price(record) and context.counts(record)
+            )
 
         return context.view.memo((type(self), context.observing, context.hypothetical), find)
 
@@ -271,7 +275,9 @@ def best_first(
     if not isinstance(gain, OverloadGain) or candidates[0].node not in rows:
         return [*candidates]
     groups = split_by_grace(candidates, gain.resource, policy=forecast.context.policy)
-    return [one for group in groups if group for one in _by_gain(group, gain, forecast=forecast, check=check)]
+    return [
+        candidate for group in groups if group for candidate in _by_gain(group, gain, forecast=forecast, check=check)
+    ]
 
 
 def _by_gain(
@@ -286,8 +292,9 @@ def _by_gain(
     Those that were refused on the way come first, so that the outcome says why they stay.
     """
     rows = forecast.occupancy.rows.row
-    bounds = dict(zip((one.pod.uid for one in candidates), gain.at_most(candidates, forecast).tolist(), strict=True))
-    waiting = sorted(candidates, key=lambda one: (-bounds[one.pod.uid], one.pod.priority))
+    uids = (candidate.pod.uid for candidate in candidates)
+    bounds = dict(zip(uids, gain.at_most(candidates, forecast).tolist(), strict=True))
+    waiting = sorted(candidates, key=lambda candidate: (-bounds[candidate.pod.uid], candidate.pod.priority))
     refused: list[Candidate] = []
     passed: list[Candidate] = []
     ratings: dict[str, tuple[bool, float]] = {}

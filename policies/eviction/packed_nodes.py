@@ -15,7 +15,7 @@ def packed_nodes(context: EvictionContext) -> frozenset[str]:
         packs = policy.plan.consolidation.node_selector.compiled()
         evens = [selector.compiled() for selector in policy.evening_out.values()]
         selected = (node for node in context.cluster.nodes.values() if packs.matches(node.labels))
-        return frozenset(node.name for node in selected if not any(one.matches(node.labels) for one in evens))
+        return frozenset(node.name for node in selected if not any(selector.matches(node.labels) for selector in evens))
 
     return context.view.memo(packed_nodes, find)
 

@@ -85,7 +85,7 @@ class ReservedNodes:
     @staticmethod
     def among(reservations: Iterable[Reservation], *, own: Reservation | None) -> "ReservedNodes":
         """Return the view of the pod that `own` waits for. Two replacements may have been checked for one node."""
-        nodes = frozenset(one.node for one in reservations)
+        nodes = frozenset(reservation.node for reservation in reservations)
         return ReservedNodes(own=own, others=nodes if own is None else nodes - {own.node})
 
     def choices(self) -> list[str]:
@@ -100,8 +100,10 @@ NOTHING_RESERVED: Final = ReservedNodes()
 
 def reserved_nodes(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ReservedNodes:
     """Return what the reservations in a snapshot's records mean for a pod."""
-    open_now = [one for one in map(Reservation.of, records) if one is not None and now < one.until]
-    return ReservedNodes.among(open_now, own=next((one for one in open_now if one.accepts(pod)), None))
+    reservations = (reservation for reservation in map(Reservation.of, records) if reservation is not None)
+    open_now = [reservation for reservation in reservations if now < reservation.until]
+    own = next((reservation for reservation in open_now if reservation.accepts(pod)), None)
+    return ReservedNodes.among(open_now, own=own)
 
 
 class LandedOn(StrEnum):

@@ -81,7 +81,7 @@ class CompiledRuleScope:
             return 1
         return self._view.memo(
             ("replicas", ref),
-            lambda: sum(not one.terminating and one.detached is None for one in self._view.pods_in(ref)),
+            lambda: sum(not sibling.terminating and sibling.detached is None for sibling in self._view.pods_in(ref)),
         )
 
     def _priority_of(self, priority_class: str) -> float:

@@ -50,12 +50,13 @@ def _find_residents(forecast: "ClusterForecast") -> _Residents:
         for pod, node, sign in forecast.shifted
         if sign > 0 and node in rows
     ]
-    coming = [one for one in coming if known.own_limit(one[1]) < math.inf]
+    coming = [(uid, name, row) for uid, name, row in coming if known.own_limit(name) < math.inf]
+    coming_limits = [known.own_limit(name) for _, name, _ in coming]
     return _Residents(
         uids=np.append(present.uids[stays], np.array([uid for uid, _, _ in coming], object)),
         workloads=np.append(present.workloads[stays], np.array([name for _, name, _ in coming], object)),
         rows=np.append(present.rows[stays], np.array([row for _, _, row in coming], np.intp)),
-        limits=np.maximum(SHARED_UP_TO, np.append(present.limits[stays], [known.own_limit(one[1]) for one in coming])),
+        limits=np.maximum(SHARED_UP_TO, np.append(present.limits[stays], coming_limits)),
     )
 
 
@@ -116,7 +117,7 @@ class MissCosts:
         residents = residents_of(self.forecast)
         row = self.forecast.occupancy.rows.row[candidates[0].node]
         here = np.flatnonzero(residents.rows == row)
-        stays = residents.uids[here] != np.array([one.pod.uid for one in candidates], object)[:, None]
+        stays = residents.uids[here] != np.array([candidate.pod.uid for candidate in candidates], object)[:, None]
         after = self._cost((self._load[row] - uses / self.nodes.capacity[row])[:, None, :], residents.limits[here])
         own = self._cost(self._load[row], np.array([*map(self._limit_at_source, candidates)]))
         return np.asarray(own + ((self._cost(self._load[row], residents.limits[here]) - after) * stays).sum(axis=1))

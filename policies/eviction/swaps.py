@@ -66,8 +66,10 @@ def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) 
     stuck = list[Proposal]()
     for outcome in outcomes:
         if outcome.proposal.rule in rules and (outcome.victim is None or outcome.victim.candidate.hypothetical):
-            lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
-            if pods := [one for one in lacking if not one.hypothetical]:
+            lacking = (
+                candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE}
+            )
+            if pods := [candidate for candidate in lacking if not candidate.hypothetical]:
                 stuck.append(replace(outcome.proposal, candidates=tuple(pods[:_PODS_PER_NODE])))
     first = turn_at(now, policy) * _HOT_NODES % len(stuck) if len(stuck) > _HOT_NODES else 0
     return (stuck[first:] + stuck[:first])[:_HOT_NODES]
@@ -95,7 +97,7 @@ def find_swaps(stuck: Sequence[Proposal], forecast: ClusterForecast, measure: Me
     measured = measure({pod.uid: pod for search in searches for pod in search.pods()}.values())
     swaps: list[Swap] = []
     for search in searches:
-        if (swap := search.best(measured, taken={one.partner.node for one in swaps})) is not None:
+        if (swap := search.best(measured, taken={swap.partner.node for swap in swaps})) is not None:
             swaps.append(swap)
     return tuple(swaps)
 
@@ -132,20 +134,28 @@ class _SwapSearch:
         forecast = self._forecast
         rule = self._candidates[0].rule
         found = (measured[pod.uid] for pod in self.pods() if pod.uid in measured)
-        known = [replace(one, rule=rule) for one in found if gain.resource in one.scores and one.node not in taken]
-        leaving, partners = ([one for one in known if (one.node == self._hot) is hot] for hot in (True, False))
+        known = [
+            replace(candidate, rule=rule)
+            for candidate in found
+            if gain.resource in candidate.scores and candidate.node not in taken
+        ]
+        leaving = [candidate for candidate in known if candidate.node == self._hot]
+        partners = [candidate for candidate in known if candidate.node != self._hot]
         if not leaving or not partners:
             return None
         gains = expected_overload.swap_gains(
             self._loads,
             self._rows.row[self._hot],
-            np.stack([gain.use(one, forecast) for one in leaving]),
-            partner_use=np.stack([gain.use(one, forecast) for one in partners]),
-            partner_nodes=np.array([self._rows.row[one.node] for one in partners]),
+            np.stack([gain.use(candidate, forecast) for candidate in leaving]),
+            partner_use=np.stack([gain.use(candidate, forecast) for candidate in partners]),
+            partner_nodes=np.array([self._rows.row[candidate.node] for candidate in partners]),
         )
-        prices = np.add.outer(*([gain.price(one, forecast) for one in side] for side in (leaving, partners)))
+        prices = np.add.outer(
+            [gain.price(candidate, forecast) for candidate in leaving],
+            [gain.price(candidate, forecast) for candidate in partners],
+        )
         protected: dict[str, bool] = {}
-        priorities = np.add.outer(*([one.pod.priority for one in side] for side in (leaving, partners)))
+        priorities = np.add.outer(*([candidate.pod.priority for candidate in side] for side in (leaving, partners)))
         paying = np.argwhere(gains > prices).tolist()
 
         def rank(cell: list[int]) -> tuple[tuple[bool, float], int]:
@@ -181,7 +191,7 @@ class _SwapSearch:
     def _coolest_nodes(self) -> list[str]:
         forecast = self._forecast
         policy = self._forecast.context.policy
-        usable = np.logical_or.reduce([self._allowed_nodes(one) for one in self._candidates])
+        usable = np.logical_or.reduce([self._allowed_nodes(candidate) for candidate in self._candidates])
         usable &= ~self._rows.named({*forecast.giving, *forecast.expecting})
         usable &= self._loads.load[:, 0] < self._gain.model.limit
         if policy.buoyancy.include_slack == "filter":
@@ -235,8 +245,9 @@ class _SwapSearch:
         """Return whether a node suits its services, and keeps its headroom where the exchange raises a score."""
         forecast = self._forecast
         row = self._rows.row[going.node]
-        scores = {name: one.item(row) for name, one in forecast.scores.items()}
-        added, freed = ({name: one.item(row) for name, one in forecast.load_of(pod).items()} for pod in (coming, going))
+        scores = {name: column.item(row) for name, column in forecast.scores.items()}
+        added = {name: column.item(row) for name, column in forecast.load_of(coming).items()}
+        freed = {name: column.item(row) for name, column in forecast.load_of(going).items()}
         intent = SWAP_LEAVER if coming.node == self._hot else SWAP_PARTNER
         if forecast.context.tolerances.services and check_tolerated(
             coming, going.node, intent, forecast, shift=0.0, freed=freed.get(CPU, 0.0)
@@ -251,11 +262,13 @@ class _SwapSearch:
         context = self._forecast.context
         occupancy = self._forecast.occupancy
 
-        def check(one: Candidate) -> Victim | Refusal:
-            gone = Victim(candidate=one, destination=second.node)
-            if one.surge and why_infeasible(beside_original(context.replacements.of(one.pod)), second.node, occupancy):
+        def check(candidate: Candidate) -> Victim | Refusal:
+            gone = Victim(candidate=candidate, destination=second.node)
+            if candidate.surge and why_infeasible(
+                beside_original(context.replacements.of(candidate.pod)), second.node, occupancy
+            ):
                 return Refusal(NO_DESTINATION, f"{second.node} has no room for both pods")
-            if (refusal := first_plan_refusal(one, context)) is not None:
+            if (refusal := first_plan_refusal(candidate, context)) is not None:
                 return refusal
             later = release_for_plan(second, context.plus(gone), asking=True)
             return later if isinstance(later, Refusal) else gone
@@ -278,7 +291,7 @@ class _SwapSearch:
             changes.append(f"from {before:.0%} to {after:.0%} on {node}")
         effect = f"the expected time above {format_share(gain.model.limit)} goes {' and '.join(changes)}"
         share = format_share(partner.scores[gain.resource])
-        proposed = next(one for one in self._candidates if one.pod.uid == leaving.pod.uid)
+        proposed = next(candidate for candidate in self._candidates if candidate.pod.uid == leaving.pod.uid)
         # The partner's move is judged by the oversubscribed node's resource and headroom, not by its own node's.
         on_node = {name: score for name, score in partner.node_scores.items() if name == gain.resource}
         own = as_evidence(node_scores=on_node, pod_scores=partner.pod_scores, headroom=proposed.headroom)
@@ -295,6 +308,6 @@ class _SwapSearch:
                 evidence={**own, **both},
             ),
             surge_only=frozenset(
-                one.pod.uid for one in (leaving, partner) if first_plan_refusal(one, forecast.context)
+                candidate.pod.uid for candidate in (leaving, partner) if first_plan_refusal(candidate, forecast.context)
             ),
         )

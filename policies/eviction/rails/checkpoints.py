@@ -118,11 +118,13 @@ def _failures(pod: Pod, job: JobState, context: EvictionContext) -> int:
     ref = context.cluster.workload_of.get(pod.uid)
 
     def find_terminating() -> frozenset[str]:
-        return frozenset(one.uid for one in view.pods_in(ref) if one.terminating and one.owner == pod.owner)
+        return frozenset(
+            sibling.uid for sibling in view.pods_in(ref) if sibling.terminating and sibling.owner == pod.owner
+        )
 
     ending = view.memo((_failures, pod.owner), find_terminating)
-    victims = (one.candidate.pod for one in context.chosen.of_workload(ref))
-    chosen = {one.uid for one in victims if one.owner == pod.owner and one.uid != pod.uid}
+    victim_pods = (victim.candidate.pod for victim in context.chosen.of_workload(ref))
+    chosen = {other.uid for other in victim_pods if other.owner == pod.owner and other.uid != pod.uid}
     leaving = max(len(ending), job.terminating) - (0 if job.awaits_exit else job.terminating)
     # A finalizer keeps a pod until its failure is in the status.
     return job.failed + leaving + sum(uid in context.cluster.pods for uid in chosen - ending)
@@ -148,12 +150,12 @@ def with_willing_jobs(context: EvictionContext) -> EvictionContext:
     cluster = context.cluster
     willing = {
         uid: replace(
-            one,
-            job=replace(one.job, checkpoints=True, on_eviction=OnEviction.IGNORE, has_deadline=False),
-            scheduler_name=_scheduler_to_name(one.scheduler_name, context),
+            template,
+            job=replace(template.job, checkpoints=True, on_eviction=OnEviction.IGNORE, has_deadline=False),
+            scheduler_name=_scheduler_to_name(template.scheduler_name, context),
         )
-        for uid, one in cluster.templates.items()
-        if one.job is not None
+        for uid, template in cluster.templates.items()
+        if template.job is not None
     }
     if not plan.wait_for_jobs or not willing:
         return context

@@ -82,12 +82,14 @@ def _needed(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[st
     for kind in _ALWAYS_NEEDED:
         yield kind, Scope.CLUSTER
     owner = candidate.pod.owner
-    for kind in _CONTROLLERS.get(owner.kind, ()) if owner else ():
-        yield kind, Scope.POD
+    if owner:
+        for kind in _CONTROLLERS.get(owner.kind, ()):
+            yield kind, Scope.POD
     if (above := traits_of(context.ref(candidate))).surges:  # it may bear a veto
         yield above.resource, Scope.POD
-    for kind in _VOLUMES if candidate.pod.claims else ():
-        yield kind, Scope.POD
+    if candidate.pod.claims:
+        for kind in _VOLUMES:
+            yield kind, Scope.POD
     if candidate.pod.claims or candidate.pod.disks:
         yield from ((kind, Scope.POD) for kind in _ATTACHING)
 
@@ -117,7 +119,7 @@ def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | No
 def _count_clean_ups(context: EvictionContext) -> int:
     recorded = context.view.memo(
         (_count_clean_ups, context.observing),
-        lambda: sum(one.action is Action.CLEAN_UP for one in context.kept_records),
+        lambda: sum(record.action is Action.CLEAN_UP for record in context.kept_records),
     )
     return recorded + sum(victim.candidate.action is Action.CLEAN_UP for victim in context.unrecorded_victims())
 
@@ -148,9 +150,11 @@ NO_EXTENDER: Final = "no-extender"
 
 def find_lagging_replica(policy: Policy, controls: Controls, namespace: str | None = None) -> str | None:
     """Describe a live replica whose list `enforce` lacks this namespace, or else any in which the policy acts."""
+    if not policy.steering.require_extender:
+        return None
     named = policy.enforce if policy.observes_others else policy.scope.namespaces.include
     names = (namespace,) if namespace else named or (EVERYWHERE,)
-    for lease, listed in controls.replica_lists if policy.steering.require_extender else ():
+    for lease, listed in controls.replica_lists:
         for name in names:
             if listed.isdisjoint((name, EVERYWHERE)) and policy.acts_in(name):
                 where = "every namespace" if name == EVERYWHERE else name

@@ -180,7 +180,7 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
     times = LandingTimes.of(context.policy)
 
     def find() -> EvictionRecord | None:
-        return next((one for one in reversed(records) if has_failed(one, view, times)), None)
+        return next((record for record in reversed(records) if has_failed(record, view, times)), None)
 
     record = view.memo((FAILED_REPLACEMENT, ref, times), find)
     if record is None and not candidate.surge:
@@ -266,7 +266,7 @@ def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespa
 def may_stop_cluster(context: EvictionContext) -> bool:
     """Return whether the ledger alone names enough workloads for `pods-not-starting` to need all pods."""
     surged = context.view.records.where(_is_unstarted_surge)
-    suspects = {one.workload for one in (*overdue_records(context), *surged)}
+    suspects = {record.workload for record in (*overdue_records(context), *surged)}
     return len(suspects) > context.policy.eviction.max_failed_workloads
 
 
@@ -303,7 +303,8 @@ def find_rest(ref: WorkloadRef | None, context: EvictionContext) -> Rest | None:
     if not failed:
         return None
     record, surge = failed[-1]
-    times = 1 + sum(later.started_at >= one.at for (one, _), (_, later) in pairwise(failed))  # a wave counts once
+    # Surges that ran at the same time count as one failure.
+    times = 1 + sum(later.started_at >= earlier.at for (earlier, _), (_, later) in pairwise(failed))
     left = record.at + cool_down_seconds(context.policy.eviction.cool_down, times=times) - context.now
     return Rest(record=record, message=surge.message, left=left) if left > 0 else None
 
@@ -328,10 +329,13 @@ def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
     view = context.view
     ref = context.cluster.workload_of.get(pod.uid)
     failed = view.memo(_failed_on_a_node, lambda: _failed_on_a_node(context))
+    if not failed or not pod.owner:
+        return []
     found = []
-    for record in failed.get((pod.namespace, pod.owner.name), ()) if failed and pod.owner else ():
-        there = (one for one in view.pods_on.get(record.verification.node, ()) if one.uid in view.ready_in(ref))
-        if not any(_is_new(one, record) for one in there):
+    for record in failed.get((pod.namespace, pod.owner.name), ()):
+        on_node = view.pods_on.get(record.verification.node, ())
+        ready_siblings = (sibling for sibling in on_node if sibling.uid in view.ready_in(ref))
+        if not any(_is_new(sibling, record) for sibling in ready_siblings):
             found.append(record.verification.node or "")
     return found
 
@@ -339,10 +343,10 @@ def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
 def _failed_on_a_node(context: EvictionContext) -> dict[tuple[str, str], list[EvictionRecord]]:
     found = dict[tuple[str, str], list[EvictionRecord]]()
     times = LandingTimes.of(context.policy)
-    for one in context.view.records.after(context.now - _AVOID_NODE_FOR, among=_may_have_failed):
-        failed = one.surge is not None or is_overdue(one, context.now, times, context.cluster)
-        if failed and one.verification.node and one.controller:
-            found.setdefault((one.namespace, one.controller.name), []).append(one)
+    for record in context.view.records.after(context.now - _AVOID_NODE_FOR, among=_may_have_failed):
+        failed = record.surge is not None or is_overdue(record, context.now, times, context.cluster)
+        if failed and record.verification.node and record.controller:
+            found.setdefault((record.namespace, record.controller.name), []).append(record)
     return found
 
 
@@ -361,7 +365,11 @@ def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
 
 def _still_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
     failed = ((context.cluster.workloads.get(ref), at) for ref, at in _unstarted(context).items())
-    return {one.ref: at for one, at in failed if one is not None and not is_known_standby(one, context.view)}
+    return {
+        workload.ref: at
+        for workload, at in failed
+        if workload is not None and not is_known_standby(workload, context.view)
+    }
 
 
 def _unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:

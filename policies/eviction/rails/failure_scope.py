@@ -40,7 +40,8 @@ class _NewPods(NamedTuple):
 
     def count_since(self, since: float) -> tuple[Counter[str], Counter[str]]:
         """Count by namespace the workloads with a started pod, and those with a stuck one."""
-        started, stuck = (Counter(ref.namespace for ref, at in one.items() if at >= since) for one in self)
+        started = Counter(ref.namespace for ref, at in self.started.items() if at >= since)
+        stuck = Counter(ref.namespace for ref, at in self.stuck.items() if at >= since)
         return started, stuck
 
 

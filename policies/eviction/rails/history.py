@@ -90,7 +90,7 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
 
 
 def _flying(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:
-    return [one for one in context.view.workload_records(context.ref(candidate)) if is_in_flight(one, context)]
+    return [record for record in context.view.workload_records(context.ref(candidate)) if is_in_flight(record, context)]
 
 
 def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str]:
@@ -319,7 +319,7 @@ def _unhelpful_restart(pod: Pod, context: EvictionContext) -> EvictionRecord | N
     """
     ref = context.cluster.workload_of.get(pod.uid)
     records = context.view.workload_records(ref) if ref is not None else ()
-    last = next((one for one in reversed(records) if one.attempt is not None and one.counts), None)
+    last = next((record for record in reversed(records) if record.attempt is not None and record.counts), None)
     if last is None or pod.created_at >= last.at - CLOCKS_APART:
         return last
     seen = last.verification
@@ -351,10 +351,10 @@ def resting_rules(context: EvictionContext) -> Iterator[Refusal]:
 def _since_last_help(rule: str, context: EvictionContext, namespace: str) -> list[EvictionRecord]:
     """Return a rule's moves for load since one helped, without those that a single other namespace has spoilt."""
     moves = context.view.memo((_unhelped_moves, rule), lambda: _unhelped_moves(rule, context))
-    broken = {one.namespace for one in moves if one.verification.landing is Landing.TIMED_OUT}
+    broken = {move.namespace for move in moves if move.verification.landing is Landing.TIMED_OUT}
     if len(broken) > 1 or namespace in broken:
         return moves
-    return [one for one in moves if one.verification.landing is not Landing.TIMED_OUT]
+    return [move for move in moves if move.verification.landing is not Landing.TIMED_OUT]
 
 
 def _unhelped_moves(rule: str, context: EvictionContext) -> list[EvictionRecord]:

@@ -21,4 +21,6 @@ def injected_empty_dirs(pod: Pod, cluster: Cluster) -> tuple[str, ...]:
     label = _REVISION_LABEL if kind.ordered else kind.hash_label
     if label not in pod.labels or pod.labels[label] != template.labels.get(label):
         return ()
-    return tuple(one.name for one in pod.node_volumes if not one.host_path and one.name not in template.empty_dirs)
+    return tuple(
+        volume.name for volume in pod.node_volumes if not volume.host_path and volume.name not in template.empty_dirs
+    )

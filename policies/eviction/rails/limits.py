@@ -96,12 +96,14 @@ def evictions_in_window(
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
     shares = partial(_shares_limit, candidate, limit, context)
-    counted = (one for one in records if counts(one) and shares(one.rule))
+    counted = (record for record in records if counts(record) and shares(record.rule))
     counted = (record for record in counted if rule is None or record.is_for_rule(rule))
     if not context.urgency(candidate).can_wait:
         counted = (_as_against(candidate, record, limit, context) for record in counted)
     victims = (victim.candidate for victim in context.unrecorded_victims())
-    chosen = (one for one in victims if rule in {None, one.rule, context.for_rule, *one.for_rules} and shares(one.rule))
+    chosen = (
+        move for move in victims if rule in {None, move.rule, context.for_rule, *move.for_rules} and shares(move.rule)
+    )
     begin = context.now - limit.window
     at = [record.at for record in counted if record.at > begin]
     at += [
@@ -118,7 +120,10 @@ def _shares_limit(candidate: Candidate, limit: Limit, context: EvictionContext, 
     if (own := policy.own_limits_of(rule)) is None or own == policy.own_limits_of(candidate.rule):
         return True
     general = policy.eviction.limits if context.section == "eviction" else context.single_limits
-    return any(policy.counts_against(rule, one) and sized_limit(one, candidate, context) == limit for one in general)
+    return any(
+        policy.counts_against(rule, written) and sized_limit(written, candidate, context) == limit
+        for written in general
+    )
 
 
 def _as_against(urgent: Candidate, record: EvictionRecord, limit: Limit, context: EvictionContext) -> EvictionRecord:
@@ -145,13 +150,13 @@ def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> b
     if limit.max != 1:
         return False
     urgency = context.urgency(begun)
-    for one in _records(begun, limit, context):
-        if one.rule in _URGENT_PLANS or not context.uses_limits(one):
+    for record in _records(begun, limit, context):
+        if record.rule in _URGENT_PLANS or not context.uses_limits(record):
             continue
-        other = context.policy.urgency_of(one.rule)
-        surge = one.surge
+        other = context.policy.urgency_of(record.rule)
+        surge = record.surge
         evicts = surge is None or surge.phase in {SurgePhase.EVICTING, SurgePhase.DONE}
-        if other < urgency and (evicts or not one.is_backup or one.node != begun.node):
+        if other < urgency and (evicts or not record.is_backup or record.node != begun.node):
             return True
         if other > urgency and evicts and surge is not None and not surge.plan:
             return True
@@ -197,10 +202,9 @@ def _records(candidate: Candidate, limit: Limit, context: EvictionContext) -> Se
 
     def group() -> dict[LimitKey, list[EvictionRecord]]:
         found: dict[LimitKey, list[EvictionRecord]] = {}
-        for one in context.view.records.after(context.now - limit.window, among=may_count):
-            found.setdefault(
-                limit_key(limit, workload=one.workload, namespace=one.namespace, node=one.node), []
-            ).append(one)
+        for record in context.view.records.after(context.now - limit.window, among=may_count):
+            key = limit_key(limit, workload=record.workload, namespace=record.namespace, node=record.node)
+            found.setdefault(key, []).append(record)
         return found
 
     by_key = context.view.memo((_records, limit.scope, limit.window), group) if context.records else None
@@ -250,16 +254,16 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 def check_node_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Ask only the limits that are the same for every pod of the candidate's node and rule."""
-    shared = (one for one in allowances(candidate, context) if one.limit.scope in {"cluster", "node"})
+    shared = (allowance for allowance in allowances(candidate, context) if allowance.limit.scope in {"cluster", "node"})
     return _first_exhausted(shared, candidate, context)
 
 
 def _first_exhausted(among: Iterable[Allowance], candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    for one in sorted(among, key=lambda one: _WIDTH[one.limit.scope]):
-        begun = candidate.replacement is not None and one.limit.max > 0
-        keeps_place = begun and not _is_overtaken(candidate, one.limit, context)
-        if not keeps_place and not one.left(candidate, context):
-            return _exhausted(one, candidate, context)
+    for allowance in sorted(among, key=lambda allowance: _WIDTH[allowance.limit.scope]):
+        begun = candidate.replacement is not None and allowance.limit.max > 0
+        keeps_place = begun and not _is_overtaken(candidate, allowance.limit, context)
+        if not keeps_place and not allowance.left(candidate, context):
+            return _exhausted(allowance, candidate, context)
     return None
 
 
@@ -268,26 +272,30 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
     policy = context.policy
     section = context.policy.own_limits_of(candidate.rule) or context.section
     if (settings := policy.rules.get(candidate.rule)) is not None and settings.has_own_limits:
-        for limit in (sized_limit(one, candidate, context) for one in tightened(policy.eviction.limits)):
+        for limit in (sized_limit(written, candidate, context) for written in tightened(policy.eviction.limits)):
             yield Allowance(limit, context.section, kept=urgent_part(limit.max))
-        yield from (Allowance(sized_limit(one, candidate, context), section, candidate.rule) for one in settings.limits)
+        yield from (
+            Allowance(sized_limit(written, candidate, context), section, candidate.rule) for written in settings.limits
+        )
         return
-    for limit in (sized_limit(one, candidate, context) for one in policy.eviction.limits):
+    for limit in (sized_limit(written, candidate, context) for written in policy.eviction.limits):
         kept = kept_places(limit.max, candidate, context)
         if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
             kept = max(kept, min(1, limit.max))
         yield Allowance(limit, section, kept=kept)
     if context.single_limits and is_paced_plan(context):
         yield from (
-            Allowance(sized_limit(one, candidate, context), "eviction") for one in tightened(context.single_limits)
+            Allowance(sized_limit(written, candidate, context), "eviction")
+            for written in tightened(context.single_limits)
         )
     # A plan's moves use up the limits of single moves too. It cannot be cut short, so it leaves just one place.
-    for limit in (sized_limit(one, candidate, context) for one in context.single_limits):
+    for limit in (sized_limit(written, candidate, context) for written in context.single_limits):
         if kept_places(limit.max, candidate, context):
             yield Allowance(limit, "eviction", kept=1)
     rule = context.for_rule or candidate.rule
-    for limit in policy.rules[rule].limits if rule in policy.rules else ():
-        yield Allowance(sized_limit(limit, candidate, context), f"rules.{rule}", rule)
+    if rule in policy.rules:
+        for limit in policy.rules[rule].limits:
+            yield Allowance(sized_limit(limit, candidate, context), f"rules.{rule}", rule)
 
 
 def urgent_part(most: int) -> int:
@@ -308,19 +316,19 @@ def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> in
         return part
     # Not a swap, which needs two places: other moves may have left no more.
     single = urgency is Urgency.LOAD and bool(candidate.rule) and context.section == "eviction" and not context.purpose
-    return int(single and part > 1 and any(one.enabled and one.urgency < urgency for one in policy.rules.values()))
+    return int(single and part > 1 and any(rule.enabled and rule.urgency < urgency for rule in policy.rules.values()))
 
 
 def limits_for(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[Limit, str | None]]:
     """Yield each limit on a candidate as a plain `max`, with the rule that it belongs to, if any."""
-    return ((one.limit, one.rule) for one in allowances(candidate, context))
+    return ((allowance.limit, allowance.rule) for allowance in allowances(candidate, context))
 
 
 def limits_never_allow(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether a limit of 0 applies. A share only raises `max`, so most policies need no limit sized."""
     rule = context.policy.rules.get(context.for_rule or candidate.rule)
     written = (*context.policy.eviction.limits, *context.single_limits, *(rule.limits if rule else ()))
-    return not all(one.max for one in written) and not all(one.max for one, _ in limits_for(candidate, context))
+    return not all(limit.max for limit in written) and not all(limit.max for limit, _ in limits_for(candidate, context))
 
 
 def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionContext) -> Refusal:

@@ -32,18 +32,20 @@ def _lost_of_nodes(had: Constraints, has: Constraints) -> Iterator[str]:
         for key, value in had.node_selector:
             if not _ensures(choice, [Requirement(key, Operator.IN, (value,))]):
                 yield f"nodeSelector {key}={value}"
-        allowed = (_ensures(choice, one.expressions + one.fields) for one in _possible(had.node_terms or ()))
+        allowed = (_ensures(choice, term.expressions + term.fields) for term in _possible(had.node_terms or ()))
         if had.node_terms is not None and not any(allowed):
             yield "required node affinity"
 
 
 def _possible(terms: Sequence[NodeSelectorTerm]) -> Sequence[NodeSelectorTerm]:
     """Leave out the empty terms, which match no node."""
-    return [one for one in terms if one.expressions or one.fields]
+    return [term for term in terms if term.expressions or term.fields]
 
 
 def _ensures(given: Sequence[Requirement], wanted: Sequence[Requirement]) -> bool:
-    return all(any(one.key == other.key and _implies(one, other) for one in given) for other in wanted)
+    return all(
+        any(requirement.key == other.key and _implies(requirement, other) for requirement in given) for other in wanted
+    )
 
 
 def _implies(given: Requirement, wanted: Requirement) -> bool:
@@ -67,15 +69,18 @@ def _lost_of_pods(had: Constraints, has: Constraints, own_keys: Container[str]) 
         ("anti-affinity", had.anti_affinity, has.anti_affinity),
     ):
         kept = [*map(essence, after)]
-        yield from (f"required pod {name} by {one.topology_key}" for one in before if essence(one) not in kept)
+        yield from (f"required pod {name} by {term.topology_key}" for term in before if essence(term) not in kept)
     for spread in had.spread:
-        alike = (one for one in has.spread if counted(one) == counted(spread))
-        if not any(one.max_skew <= spread.max_skew and one.min_domains >= spread.min_domains for one in alike):
+        alike = (constraint for constraint in has.spread if counted(constraint) == counted(spread))
+        if not any(
+            constraint.max_skew <= spread.max_skew and constraint.min_domains >= spread.min_domains
+            for constraint in alike
+        ):
             yield f"topology spread by {spread.topology_key}"
 
 
 def _selection(selector: LabelSelector | None, ignored: Container[str]) -> _Selection:
     if selector is None:
         return None
-    kept = (one for one in selector.requirements if one.key not in ignored)
-    return frozenset((one.key, one.operator, frozenset(one.values)) for one in kept)
+    kept = (requirement for requirement in selector.requirements if requirement.key not in ignored)
+    return frozenset((requirement.key, requirement.operator, frozenset(requirement.values)) for requirement in kept)

@@ -88,11 +88,11 @@ def open_surges(candidate: Candidate, context: EvictionContext) -> Sequence[Evic
     workload = context.workload(candidate)
     if workload is None or workload.strategy is None or not traits_of(workload.ref).native:
         return ()
-    found = [one for one in context.view.workload_records(workload.ref) if one.surging]
-    for one in found:
-        if one.surge is None or one.rule != candidate.rule or one.surge.phase is SurgePhase.GIVING_BACK:
+    found = [record for record in context.view.workload_records(workload.ref) if record.surging]
+    for record in found:
+        if record.surge is None or record.rule != candidate.rule or record.surge.phase is SurgePhase.GIVING_BACK:
             return ()
-        if one.surge.generation != workload.strategy.generation:
+        if record.surge.generation != workload.strategy.generation:
             return ()
     return found
 
@@ -103,14 +103,16 @@ def may_join(candidate: Candidate, context: EvictionContext, flying: Sequence[Ev
     strategy = _rolling_update(candidate, context)
     if workload is None or strategy is None:
         return False
-    chosen = [one.candidate for one in context.chosen.of_workload(workload.ref) if not context.is_recorded(one)]
-    moves = [*((one.rule, one.surging) for one in flying), *((one.rule, one.surge) for one in chosen)]
-    if any(one != (candidate.rule, candidate.surge) for one in moves):
+    chosen = [
+        victim.candidate for victim in context.chosen.of_workload(workload.ref) if not context.is_recorded(victim)
+    ]
+    moves = [*((record.rule, record.surging) for record in flying), *((move.rule, move.surge) for move in chosen)]
+    if any(move != (candidate.rule, candidate.surge) for move in moves):
         return False
     if candidate.surge:
         return len(moves) < most_at_once(candidate, context)
     # As in a rollout, a pod that is unavailable for any other reason counts too.
     since = context.now - max(context.policy.eviction.ready_for, strategy.min_ready_seconds)
-    staying = context.view.ready_in(workload.ref) - context.chosen.uids - {one.pod_uid for one in flying}
+    staying = context.view.ready_in(workload.ref) - context.chosen.uids - {record.pod_uid for record in flying}
     available = sum((context.cluster.pods[uid].ready_since or 0.0) <= since for uid in staying)
     return (workload.wanted or 0) - available < most_at_once(candidate, context)

@@ -479,7 +479,7 @@ def longest_grace(context: EvictionContext) -> tuple[str, float]:
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
     grace = candidate.pod.grace_seconds
-    (setting, most) = longest_grace(context)
+    setting, most = longest_grace(context)
     if grace <= most or moves_as_job(candidate.pod, context):
         return None
     message = (

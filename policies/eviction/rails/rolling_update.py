@@ -54,8 +54,8 @@ def _signs_in_volumes(pod: Pod, context: EvictionContext) -> Iterator[str]:
         elif SAFE_VOLUMES in pod.annotations and not volume.memory:  # those in memory are mostly injected
             yield f"its list of volumes that may be lost leaves out {volume.name}"
     yield from (f"it uses PVC {name}" for name in pod.claims)
-    yield from (f"it has the disk {one.volume}" for one in pod.disks)
-    inline = sorted({*pod.local_storage} - {one.name for one in pod.node_volumes})
+    yield from (f"it has the disk {disk.volume}" for disk in pod.disks)
+    inline = sorted({*pod.local_storage} - {volume.name for volume in pod.node_volumes})
     yield from (f"it can write to the volume {name}" for name in (*pod.writable_shares, *inline))
 
 
@@ -83,7 +83,7 @@ def _signs_from_owner(pod: Pod, workload: Workload) -> Iterator[str]:
         yield "it has the strategy Recreate"
     elif workload.strategy.max_surge < 1:
         yield "it has maxSurge 0"
-    if any(one.get(SURGE, "true") != "true" for one in (pod.annotations, workload.annotations)):
+    if any(annotations.get(SURGE, "true") != "true" for annotations in (pod.annotations, workload.annotations)):
         yield f"its annotation {SURGE} forbids a second copy"
 
 

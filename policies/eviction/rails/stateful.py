@@ -36,7 +36,7 @@ def why_store_runs_alone(pod: Pod, workload: Workload) -> str | None:
     if (
         not pod.data_store
         or not is_single(workload)
-        or any(opts_in(one, pod, workload) for one in (SURGE, MOVE_FOR_LOAD))
+        or any(opts_in(annotation, pod, workload) for annotation in (SURGE, MOVE_FOR_LOAD))
     ):
         return None
     return f'the only replica of {workload.ref} runs {pod.data_store}, and is not annotated {SURGE}: "true"'

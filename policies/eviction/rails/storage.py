@@ -53,14 +53,14 @@ def kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, li
     unreleased = [*unreleased_volumes(pod, kind, context)]
     if unreleased and is_stateless(pod, context.workload(candidate), context):
         return {}
-    paths = {one.name: [*filter(None, discarded.unmatched(one, owner_kind=kind))] for one in unreleased}
-    released = {one.name for one in pod.node_volumes} - paths.keys()
+    paths = {volume.name: [*filter(None, discarded.unmatched(volume, owner_kind=kind))] for volume in unreleased}
+    released = {volume.name for volume in pod.node_volumes} - paths.keys()
     return {name: [] for name in pod.local_storage if name not in released} | paths
 
 
 def _sign_and_override(kept: Mapping[str, list[str]], candidate: Candidate, context: EvictionContext) -> str:
     sign = find_sign(candidate.pod, context.workload(candidate), context)
-    if sign is None or kept.keys() - {one.name for one in candidate.pod.node_volumes}:
+    if sign is None or kept.keys() - {volume.name for volume in candidate.pod.node_volumes}:
         return ""
     names = ",".join((*volume_names(candidate.pod.annotations.get(SAFE_VOLUMES, "")), *kept))
     return f'; sign of state: {sign}; if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
@@ -69,7 +69,7 @@ def _sign_and_override(kept: Mapping[str, list[str]], candidate: Candidate, cont
 def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:
     """List volumes with their mount paths. If all are emptyDirs, also mention `eviction.discardEmptyDirs`."""
     text = ", ".join(f"{name} at {' and '.join(paths)}" if paths else name for name, paths in kept.items())
-    empty_dirs = {one.name for one in pod.node_volumes if not one.host_path}
+    empty_dirs = {volume.name for volume in pod.node_volumes if not volume.host_path}
     return f"{text} (emptyDir, not covered by eviction.discardEmptyDirs)" if empty_dirs.issuperset(kept) else text
 
 
@@ -97,7 +97,9 @@ def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | No
         return None
     if not eviction.evict_pods_with_claims:
         return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(pod.claims)}")
-    for name in pod.claims if eviction.protected_storage_classes else ():
+    if not eviction.protected_storage_classes:
+        return None
+    for name in pod.claims:
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")  # `node-bound-volume` refuses an unknown one
         if claim is not None and claim.storage_class in eviction.protected_storage_classes:
             return Refusal(CLAIMS, f"PVC {name} has the class {claim.storage_class} (eviction.protectedStorageClasses)")
@@ -156,7 +158,7 @@ def _why_node_bound(key: str, context: EvictionContext) -> str | None:
 
 def _reaches_one_node(volume: Volume, context: EvictionContext) -> bool:
     terms = volume.node_terms
-    if terms is None or any(_is_wide(one.key) for term in terms for one in term.expressions):
+    if terms is None or any(_is_wide(expression.key) for term in terms for expression in term.expressions):
         return False
     nodes = context.cluster.nodes.values()
     return sum(any(term.matches(node.labels, node.name) for term in terms) for node in nodes) <= 1
@@ -196,7 +198,7 @@ def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
         names = ", ".join(pod.devices) or "extended resources"
         return f"has device claims, and device availability is not tracked: {names} (plan.alsoFor lacks `devices`)"
     untried = pod.node is None and pod.unschedulable_since is None  # kube-scheduler waits for the claims
-    if counted and untried and not all(one.claim for one in pod.device_claims):
+    if counted and untried and not all(device.claim for device in pod.device_claims):
         return "its ResourceClaim has not been created; a ResourceQuota may be used up"
     why = pod.device_problem or "no ResourceSlices and ResourceClaims were read"
     return None if counted else f"its DRA devices cannot be counted: {why}"

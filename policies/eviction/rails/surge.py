@@ -76,4 +76,5 @@ def runs_alone(pod: Pod, workload: Workload, cluster: Cluster) -> bool:
 def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
     """Name the first controller that would adopt a detached pod, and then delete a pod as surplus."""
     detached = detached_labels(pod)
-    return next((f"{name} would adopt the pod" for name, one in selectors.items() if one.matches(detached)), None)
+    adopters = (name for name, selector in selectors.items() if selector.matches(detached))
+    return next((f"{name} would adopt the pod" for name in adopters), None)

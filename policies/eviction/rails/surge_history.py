@@ -106,7 +106,7 @@ def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[Evict
             yield from failures
     if (record := _last_growth(workload, view)) is not None:
         yield record
-    losses = [one for one, _ in _losses(workload.ref, view)]
+    losses = [record for record, _ in _losses(workload.ref, view)]
     if losses and any(_may_lose(pod, losses[0], view) for pod in view.pods_in(workload.ref)):
         yield from losses
 
@@ -115,8 +115,10 @@ def _losses(ref: WorkloadRef | None, view: ClusterIndex) -> Sequence[tuple[Evict
     """Return the surges that lost a constraint since one last succeeded, newest first."""
     if not (records := view.workload_records(ref)):
         return ()
-    since = takewhile(lambda one: one.surge is None or one.surge.phase is not SurgePhase.DONE, reversed(records))
-    found = [(one, one.surge) for one in since if one.surge and one.surge.cause is Cause.LOST_CONSTRAINT]
+    since = takewhile(
+        lambda record: record.surge is None or record.surge.phase is not SurgePhase.DONE, reversed(records)
+    )
+    found = [(record, record.surge) for record in since if record.surge and record.surge.cause is Cause.LOST_CONSTRAINT]
     return found[: len(_LOSS_WAITS)]
 
 
@@ -147,10 +149,10 @@ def _never_ready(
     records = view.workload_records(workload.ref)
     if not any(map(counts, records)):
         return ()
-    since = takewhile(lambda one: one.surge is None or one.verification.ready_at is None, reversed(records))
+    since = takewhile(lambda record: record.surge is None or record.verification.ready_at is None, reversed(records))
     owners = {pod.owner.name for pod in view.pods_in(workload.ref) if pod.owner}
     found = filter(counts, since)
-    return [one for one in found if one.controller and one.controller.name in owners][: len(_STANDBY_WAITS)]
+    return [record for record in found if record.controller and record.controller.name in owners][: len(_STANDBY_WAITS)]
 
 
 def _last_growth(workload: Workload, view: ClusterIndex) -> EvictionRecord | None:

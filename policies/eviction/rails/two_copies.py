@@ -154,7 +154,9 @@ def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSel
     """Return the PDBs' selectors that name a label which detaching changes, by namespace."""
     found: dict[str, dict[str, LabelSelector]] = {}
     for pdb in view.cluster.pdbs:
-        if pdb.selector is not None and any(one.key in {*HASH_LABELS, *MARKS} for one in pdb.selector.requirements):
+        if pdb.selector is not None and any(
+            requirement.key in {*HASH_LABELS, *MARKS} for requirement in pdb.selector.requirements
+        ):
             found.setdefault(pdb.namespace, {})[f"PDB {pdb}"] = pdb.selector
     return found
 
@@ -183,8 +185,8 @@ def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
 
 def is_only_busy_with(wave: Sequence[EvictionRecord], workload: Workload, view: ClusterIndex) -> bool:
     """Return whether these open surges explain all of a workload's detached and unavailable pods."""
-    own = {one.pod_uid for one in wave}
-    began = min(one.surge.started_at for one in wave if one.surge)
+    own = {record.pod_uid for record in wave}
+    began = min(record.surge.started_at for record in wave if record.surge)
     others = (pod for pod in view.pods_in(workload.ref) if not pod.terminating and pod.uid not in own)
     if any(pod.detached or (not pod.ready and pod.created_at < began - CLOCKS_APART) for pod in others):
         return False

@@ -55,7 +55,7 @@ def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | N
 def _cause(ref: WorkloadRef | None, context: EvictionContext) -> str:
     if ref is None or ref.kind in cluster.BUILT_IN:
         return ""
-    if all(one.kind != ref.kind for one in context.policy.eviction.scalable_owners):
+    if all(owner.kind != ref.kind for owner in context.policy.eviction.scalable_owners):
         return ": eviction.scalableOwners does not list its kind"
     cause = context.cluster.unreadable.get(ref.kind + cluster.SCALE)
     return ": its scale subresource was not read" if cause is None else f"; first failure for this kind: {cause}"
@@ -134,7 +134,7 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         context
     ):  # its outright evictions wait until its surges have succeeded
         ready = context.view.ready_in(context.ref(candidate))
-        left += sum(one.candidate.surge and one.candidate.pod.uid in ready for one in context.victims)
+        left += sum(victim.candidate.surge and victim.candidate.pod.uid in ready for victim in context.victims)
     if left >= floor or candidate.surge or moves_as_job(candidate.pod, context):
         return None
     ref = context.ref(candidate)
@@ -201,7 +201,7 @@ def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 def _leaves_pod_selector(pod: Pod, template: PodTemplate, context: EvictionContext) -> bool:
     selector = context.policy.scope.pod_selector.compiled()
-    keys = {one.key for one in selector.requirements} & pod.labels.keys()
+    keys = {requirement.key for requirement in selector.requirements} & pod.labels.keys()
     added = keys - template.labels.keys()
     siblings = context.view.pods_in(context.cluster.workload_of.get(pod.uid)) if added else ()
     admitted = {key: pod.labels[key] for key in added if all(key in sibling.labels for sibling in siblings)}

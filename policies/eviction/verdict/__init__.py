@@ -9,6 +9,7 @@ Read `judging.py` first. docs/design/verdict.md gives the reasons.
 * `nodes.py` says which nodes it must keep off.
 * `slo_limits.py` says whether it would make a service miss its objective.
 * `destinations.py` finds the nodes where it fits and gains, and the best of them.
+* `moved_in_vain.py` drops the destinations that an earlier move has tried without success.
 
 A new check of destinations is a member of `Nodes` in `intents.py`, and a row in `nodes.py`. It applies to every move
 whose intent does not name it.

@@ -1,4 +1,13 @@
-"""Why a pod moves: the table of what differs between kinds of move on purpose, and each rule's own gain."""
+"""Why a pod moves, and what that changes in the verdict on its move.
+
+All moves pass through the same code, but they differ on purpose in two ways:
+
+* An `Intent` belongs to a kind of move, and says mainly which nodes it may use. For example, a repair may go to a node
+  without metrics if no other is left, but a move for load may not. The table of all intents is in this file.
+* A `ForecastGain` comes from the rule that proposed the move, and says on which nodes the move would help.
+
+The functions at the end ask a move's gain whether it is still needed, and whether its replacement will land safely.
+"""
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
@@ -28,40 +37,39 @@ class Nodes(Flag):
     """The kinds of node that a move keeps off, unless its intent says otherwise. `nodes.py` finds them."""
 
     NONE = 0
-    LEFT_OUT = auto()
-    UNMEASURED = auto()
-    YOUNG = auto()
-    CLOSED = auto()
-    TROUBLED = auto()
-    SICK = auto()
-    UNSIZED = auto()
-    EMPTY = auto()
-    CONGESTED = auto()
-    CAUSING_REPAIRS = auto()
-    STEERED = auto()
-    LEFT_LATELY = auto()
-    KEPT_ROOM = auto()
-    RELIEVED = auto()
-    OTHER_PLATFORM = auto()
-    FAILED_THERE = auto()
-    SUSPECT = auto()
-    SLOW_FOR_A_SERVICE = auto()
+    LEFT_OUT = auto()  # unusable, or not in the policy's scope
+    UNMEASURED = auto()  # lacks the score of some resource
+    YOUNG = auto()  # has been Ready for less than `minPodAge`
+    CLOSED = auto()  # is being emptied by consolidation
+    TROUBLED = auto()  # has a sustained overload, or has not yet recovered from one
+    SICK = auto()  # has a node condition for which a rule evicts pods
+    UNSIZED = auto()  # is about to receive a pod whose load is unknown
+    EMPTY = auto()  # is left empty, so that the autoscaler can remove it
+    CONGESTED = auto()  # has less headroom than `buoyancy.filterBelow`
+    CAUSING_REPAIRS = auto()  # the pod would break a constraint there, and another rule would then move pods
+    STEERED = auto()  # the workload is steered away from it after a recent eviction
+    LEFT_LATELY = auto()  # the pod was moved off it within the hour
+    KEPT_ROOM = auto()  # its free room is kept for larger pods
+    RELIEVED = auto()  # lately lost a pod for lack of memory
+    OTHER_PLATFORM = auto()  # has an architecture or operating system that the pod's image may not support
+    FAILED_THERE = auto()  # an earlier replacement of the pod did not start on it
+    SUSPECT = auto()  # is suspected of slowing services
+    SLOW_FOR_A_SERVICE = auto()  # a single service is slow on it, although it is not busy
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Intent:
-    """How the verdict treats one kind of move.
+    """How the verdict treats one kind of move."""
 
-    Such a move may use the nodes that it `ignores`, and those of `last_resort` if no other is left.
-    """
-
+    # The kinds of node that the move may use like any other.
     ignores: Nodes = Nodes.NONE
+    # The kinds of node that it may use only if no other is left.
     last_resort: Nodes = Nodes.NONE
     # Whether the source must be measured too, and the busier of the two nodes must end up less loaded.
     for_load: bool = False
-    # Whether it is for a service, whose cure counts in place of the busier node's load.
+    # Whether it is to help a service meet its objective. The busier node then need not end up less loaded.
     cures: bool = False
-    # Whether it may take a node over what a service tolerates, if no other is left.
+    # Whether it may load a node with more than a service there tolerates, if no other node is left.
     may_slow_services: bool = False
     # Whether it waits while no node at all is measured, although the policy has signals.
     needs_signals: bool = False
@@ -78,14 +86,19 @@ class Intent:
 # A single slow service proves nothing against its node. So only an optional move keeps off that node altogether.
 _USUAL_LAST_RESORTS: Final = Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
 
-# Single moves. Repairs and optional moves have a stricter test of their own than CAUSING_REPAIRS.
+# --- Single moves ---
+
+# Relieves an overloaded node.
 LOAD: Final = Intent(
     for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS | Nodes.FAILED_THERE
 )
+# Relieves a node that is running out of memory. The alternative is an OOM kill, so more nodes will do.
 MEMORY: Final = replace(
     LOAD, may_slow_services=True, last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED | Nodes.SUSPECT
 )
+# Helps a service that misses its objective.
 _CURE: Final = replace(LOAD, cures=True)
+# Fixes a broken constraint. Repairs and optional moves ignore CAUSING_REPAIRS, as their own test is stricter.
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
@@ -96,29 +109,41 @@ REPAIR: Final = Intent(
     | Nodes.FAILED_THERE
     | Nodes.SUSPECT,
 )
+# Replaces a pod that is stuck. Which node it gets matters little, so none is reserved.
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
+# Improves the balance or a soft constraint. It can wait, so it has no last resort.
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
+# The two pods of a swap: one leaves the overloaded node, and its partner goes there in exchange.
 SWAP_LEAVER: Final = replace(LOAD, last_resort=_USUAL_LAST_RESORTS)
 SWAP_PARTNER: Final = replace(SWAP_LEAVER, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
 _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
 
-# Steps of plans. A plan overrides steering, and its end state is checked as a whole.
+# --- Steps of plans ---
+
+# A plan overrides steering, and its end state is checked as a whole. So its steps skip these checks of single moves.
 _PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS
+# Places a pending pod. It runs nowhere yet, so almost any node is better than none.
 PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
     last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.RELIEVED | Nodes.FAILED_THERE | Nodes.SUSPECT,
 )
-# The node may be congested until the plan's moves have taken load off it.
+# Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
 PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
+# Moves a running pod out of a pending pod's way.
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
+# Moves a pod in order to free the room that `plan.keepRoom` asks for.
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM, last_resort=Nodes.SLOW_FOR_A_SERVICE)
-# Its problem sets kept room aside.
+# Packs pods on fewer nodes. The solver's input already sets the kept room aside, so it is not checked again.
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY, last_resort=Nodes.SLOW_FOR_A_SERVICE)
-EMPTY_NODE: Final = replace(CONSOLIDATE, needs_signals=True)  # the steps; the search also answers without signals
+# The search for a consolidation also answers without signals, but its steps wait for them.
+EMPTY_NODE: Final = replace(CONSOLIDATE, needs_signals=True)
+# The steps of a swap that runs as a plan: away from the overloaded node, and to it.
 SWAP_AWAY: Final = Intent(
     needs_signals=True, ignores=_PLANNED | Nodes.EMPTY | Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
 )
-SWAP: Final = Intent(ignores=SWAP_AWAY.ignores | SWAP_PARTNER.ignores)  # the step to the overloaded node
+SWAP: Final = Intent(ignores=SWAP_AWAY.ignores | SWAP_PARTNER.ignores)
+
+# --- Drains ---
 
 # The pod leaves either way, and kube-scheduler alone chooses the node.
 DRAIN: Final = Intent(
@@ -144,41 +169,45 @@ def intent_for(rule: str, action: Action, policy: Policy) -> Intent:
 
 
 def intent_of(candidate: Candidate, policy: Policy) -> Intent:
-    """Return the intent of a single move. Its gain tells whether it is for load, also for a rule of another program."""
+    """Return the intent of a single move."""
     if isinstance(candidate.gain, OverloadGain) and candidate.gain.counts_cures:
         return _CURE
     intent = intent_for(candidate.rule, candidate.action, policy)
     for_load = candidate.gain is None or isinstance(candidate.gain, OverloadGain)
-    return intent if intent.for_load is for_load else LOAD if for_load else REPAIR
+    if intent.for_load is for_load:
+        return intent
+    # The rule's name and the move's gain disagree. This happens if another program brings a rule that the policy does
+    # not know, so the gain decides.
+    return LOAD if for_load else REPAIR
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ForecastGain:
-    """Says how much a move to each node would gain, and whether the move is still needed.
+    """A rule's view of a move: how much it would gain on each node, and whether it is still needed.
 
-    `by_node` is given the mask of the nodes that can take the replacement, and returns a number for each row of
-    `forecast.occupancy.rows`. Nodes with a number above 0 are destinations, the highest first. `otherwise` is the
-    reason reported for the other nodes. By default, every node that can take the replacement is a destination.
-    `rejects` rules out more nodes, each with its own reason.
-
-    `is_needed` returns False if the moves already chosen or in flight solve the problem. `check_landing` may refuse a
-    move, with or without a destination, because of the other nodes that kube-scheduler could choose. `advise`
-    returns what to add to the message if there is no destination.
-
-    `check_timing` may refuse a move because of the moves already chosen, which saves the search for a destination.
-    `order` sorts a proposal's candidates, given the verdict on each. `explain` adds the deciding numbers to a victim.
+    By default the move is always needed, and every node that can take the replacement is a destination.
     """
 
+    # The reason that is reported for the nodes without a gain.
     otherwise: str = "no better"
+    # Is given the mask of the nodes that can take the replacement, and returns a number for each row of
+    # `forecast.occupancy.rows`. Nodes with a number above 0 are destinations, the highest first.
     by_node: Callable[[Candidate, ClusterForecast, Mask], Floats | Mask] = lambda _candidate, _forecast, fits: fits
+    # Rules out more nodes, each group with its own reason.
     rejects: Callable[[Candidate, ClusterForecast], Iterable[RejectedNodes]] = lambda _candidate, _forecast: ()
+    # Returns False if the moves that are already chosen or in flight solve the problem.
     is_needed: Callable[[Candidate, ClusterForecast], bool] = lambda _candidate, _forecast: True
+    # May refuse a move because of the moves already chosen, which saves the search for a destination.
     check_timing: Callable[[Candidate, ClusterForecast], Refusal | None] = lambda _candidate, _forecast: None
+    # May refuse a move, with or without a destination, because of the other nodes that kube-scheduler could choose.
     check_landing: Callable[[Victim, ClusterForecast], Refusal | None] = lambda _victim, _forecast: None
+    # Returns what to add to the refusal if there is no destination.
     advise: Callable[[Candidate, ClusterForecast], str] = lambda _candidate, _forecast: ""
+    # Sorts a proposal's candidates. Its last argument gives the verdict on a candidate.
     order: Callable[
         [Sequence[Candidate], ClusterForecast, Callable[[Candidate], Victim | Refusal]], Sequence[Candidate]
     ] = lambda candidates, _forecast, _judge: candidates
+    # Adds the deciding numbers to a victim.
     explain: Callable[[Victim, ClusterForecast], Victim] = lambda victim, _forecast: victim
 
 
@@ -186,15 +215,16 @@ _ANY_NODE: Final = ForecastGain()
 
 
 def gain_of(candidate: Candidate) -> ForecastGain:
-    """Return a candidate's gain in the one form that the verdict asks, whichever form its rule has given."""
+    """Return a candidate's gain as a `ForecastGain`, whichever of the three forms its rule has used."""
     match candidate.gain:
         case ForecastGain() as gain:
             return gain
         case PlacementGain(otherwise, holds):
-            return ForecastGain(
-                otherwise=otherwise,
-                by_node=lambda one, forecast, _: forecast.occupancy.rows.where(lambda node: holds(one.pod, node)),
-            )
+
+            def where_it_holds(moving: Candidate, forecast: ClusterForecast, _fits: Mask) -> Mask:
+                return forecast.occupancy.rows.where(lambda node: holds(moving.pod, node))
+
+            return ForecastGain(otherwise=otherwise, by_node=where_it_holds)
         case OverloadGain() as gain:
             return ForecastGain(
                 otherwise=gain.otherwise,
@@ -224,15 +254,17 @@ def _check_without_steering(victim: Victim, forecast: ClusterForecast) -> Refusa
     if not is_for_webhook(candidate, forecast.context):
         return None
     why = "the move was chosen without steering" if candidate.unsteered else why_move_would_miss(victim, forecast)
-    node = why and node_at_risk(candidate, forecast)
+    if not why:
+        return None
+    node = node_at_risk(candidate, forecast)
     return Refusal(UNSAFE_LANDING, f"the replacement could overload {node}: {why}") if node else None
 
 
 def is_for_webhook(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether a move needs the webhook, or would be steered by it anyway."""
-    return context.policy.steers_by_webhook and (
-        candidate.needs_extender or (candidate.action is Action.MOVE and context.is_reserved(candidate.pod))
-    )
+    if not context.policy.steers_by_webhook:
+        return False
+    return candidate.needs_extender or (candidate.action is Action.MOVE and context.is_reserved(candidate.pod))
 
 
 def check_steering(victim: Victim, forecast: ClusterForecast) -> Refusal | None:

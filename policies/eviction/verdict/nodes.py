@@ -37,7 +37,9 @@ def closed_nodes(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Iterato
 def why_closed(pod: Pod, node: str, intent: Intent, forecast: ClusterForecast) -> str | None:
     """Return why the node that a plan has chosen for a pod is closed to it, or None."""
     row = forecast.occupancy.rows.row.get(node)
-    for closed in closed_nodes(pod, intent, forecast) if row is not None else ():
+    if row is None:
+        return None
+    for closed in closed_nodes(pod, intent, forecast):
         if closed.rows[row]:
             left_out = forecast.context.view.left_out.get(node)
             why = f"left out ({left_out})" if left_out else f"ruled out: {closed.reason}"
@@ -105,9 +107,9 @@ def _congested(forecast: ClusterForecast) -> RejectedNodes:
 
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:
     context = forecast.context
-    for one in context.view.records.after(context.now - _STILL_GROWING_FOR, among=may_count):
-        if context.policy.urgency_of(one.rule) is Urgency.MEMORY and context.counts(one):
-            yield one.node
+    for record in context.view.records.after(context.now - _STILL_GROWING_FOR, among=may_count):
+        if context.policy.urgency_of(record.rule) is Urgency.MEMORY and context.counts(record):
+            yield record.node
 
 
 def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
@@ -134,14 +136,18 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
     if context.view.origin_of(pod.uid) is None:
         return
     earlier = moves_that_led_to(Candidate(pod=pod, node=pod.node or "", rule="", reason=""), context)
-    left = [one.node for one in earlier if one.action is Action.MOVE and one.at + NO_RETURN_FOR > context.now]
+    left = [
+        record.node for record in earlier if record.action is Action.MOVE and record.at + NO_RETURN_FOR > context.now
+    ]
     yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
 
 
 def nodes_of_other_platforms(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Yield the nodes of an architecture or operating system that a pod's image may not be built for."""
     view = occupancy.view
-    for key, known in known_platforms(pod, view).items() if view.has_mixed_platforms else ():
+    if not view.has_mixed_platforms:
+        return
+    for key, known in known_platforms(pod, view).items():
         yield view.memo((_without_value, key, known), partial(_without_value, key, known, occupancy))
 
 

@@ -26,7 +26,9 @@ def other_platforms(names: Iterable[str], nodes: Mapping[str, Node], *, checked:
     similar = [node for name in checked if (node := nodes.get(name or ""))]
     known = {key: values for key in PLATFORM_LABELS if (values := _values(key, similar))}
     found = filter(None, map(nodes.get, names if known else ()))
-    return [one.name for one in found if any(key in one.labels and one.labels[key] not in known[key] for key in known)]
+    return [
+        node.name for node in found if any(key in node.labels and node.labels[key] not in known[key] for key in known)
+    ]
 
 
 def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
@@ -35,9 +37,12 @@ def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
     names = list[str | None]()
     if owner is not None and (ref := cluster.workload_of.get(pod.uid)) is not None:
         # Another revision may have another image.
-        names += (one.node for one in view.pods_in(ref) if one.owner == owner and _runs_well(one, cluster.now))
-        moved = (one for one in view.workload_records(ref) if one.controller and one.controller.name == owner.name)
-        names += (one.node for one in moved if one.surge and not one.was_unready and not one.is_restart)
+        names += (
+            sibling.node for sibling in view.pods_in(ref) if sibling.owner == owner and _runs_well(sibling, cluster.now)
+        )
+        records = view.workload_records(ref)
+        moved = (record for record in records if record.controller and record.controller.name == owner.name)
+        names += (record.node for record in moved if record.surge and not record.was_unready and not record.is_restart)
     nodes = [cluster.nodes[name] for name in {*names} if name and name in cluster.nodes]
     return {key: _values(key, nodes) for key in PLATFORM_LABELS}
 
@@ -53,6 +58,7 @@ def _values(key: str, nodes: Iterable[Node]) -> frozenset[str]:
 def _named(key: str, constraints: Constraints) -> Iterator[str]:
     preferred = (term for _, term in constraints.preferences.nodes) if constraints.preferences else ()
     listed = (pair for term in (*(constraints.node_terms or ()), *preferred) for pair in term.listed())
-    tolerated = ((one.key, one.value) for one in constraints.tolerations)  # GKE taints its Arm nodes with the label
+    # GKE taints its Arm nodes with the label, so a toleration also shows that the pod can run there.
+    tolerated = ((toleration.key, toleration.value) for toleration in constraints.tolerations)
     pairs = (*constraints.node_selector, *listed, *tolerated)
     return (value for name, value in pairs if name.removeprefix("beta.") == key and value)

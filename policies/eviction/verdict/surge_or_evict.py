@@ -105,8 +105,9 @@ def release_for_plan(
 ) -> Victim | Refusal:
     """Return whether the rails let a plan move a pod. The victim surges only if it may not be evicted outright."""
 
-    def check(one: Candidate) -> Victim | Refusal:
-        return first_plan_refusal(one, context, resting=resting or {}) or Victim(candidate=one, destination=None)
+    def check(candidate: Candidate) -> Victim | Refusal:
+        refusal = first_plan_refusal(candidate, context, resting=resting or {})
+        return refusal or Victim(candidate=candidate, destination=None)
 
     return surge_or_evict(candidate, context, check, surge_first=False, asking=asking)
 
@@ -130,8 +131,10 @@ def find_protections(
 def _protection(
     rail: Rail, refusal: Refusal, candidate: Candidate, context: EvictionContext, *, surge_first: bool
 ) -> Protection:
-    def check(one: Candidate) -> Victim | Refusal:
-        return (rail.check(one, context) or Victim(candidate=one, destination=None)) if one.surge else refusal
+    def check(candidate: Candidate) -> Victim | Refusal:
+        if not candidate.surge:
+            return refusal
+        return rail.check(candidate, context) or Victim(candidate=candidate, destination=None)
 
     answer = surge_or_evict(candidate, context, check, surge_first=surge_first)
     if isinstance(answer, Victim):

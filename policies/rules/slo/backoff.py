@@ -10,7 +10,7 @@ from policies.buoyancy.slo_latency_curve import log_ratio
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import IN_FLIGHT
 from policies.eviction.rails.limits import LIMITS
-from policies.eviction.verdict.destinations import MOVED_IN_VAIN
+from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.scope import service_of
 from policies.values.evictions import Candidate, EvictionRecord, Refusal
 from policies.values.formatting import format_count, format_duration
@@ -35,15 +35,21 @@ def service_keys(workload: str) -> dict[str, float]:
 def check_attempts(candidate: Candidate, context: EvictionContext, *, is_trial: bool) -> Refusal | None:
     """Refuse a move for a service because of the earlier ones. In a trial, no replica shows that it can be well."""
     (key,) = candidate.for_services
-    namespace = [one for one in _moves(context).get(key.partition(".")[0], ()) if one.pod_uid != candidate.pod.uid]
-    own = [one for one in namespace if key in one.for_services]
+    namespace = [
+        record for record in _moves(context).get(key.partition(".")[0], ()) if record.pod_uid != candidate.pod.uid
+    ]
+    own = [record for record in namespace if key in record.for_services]
     unmeasured: list[Candidate | EvictionRecord] = [
-        *(one for one in own if "slack" not in one.verification.after and context.now - one.at < _MEASURED_WITHIN),
-        *(one.candidate for one in context.victims if key in one.candidate.for_services),
+        *(
+            record
+            for record in own
+            if "slack" not in record.verification.after and context.now - record.at < _MEASURED_WITHIN
+        ),
+        *(victim.candidate for victim in context.victims if key in victim.candidate.for_services),
     ]
     if any(is_trial or candidate.is_trial or move.node == candidate.node for move in unmeasured):
         return Refusal(IN_FLIGHT, "waiting to see whether the last move for this service has helped")
-    neighbours = sum(one.node == candidate.node and bool(one.sufferers) for one in namespace)
+    neighbours = sum(record.node == candidate.node and bool(record.sufferers) for record in namespace)
     if candidate.sufferers and neighbours >= MOST_NEIGHBOURS:
         return Refusal(
             LIMITS, f"{neighbours} neighbours have left {candidate.node} for that namespace's services within a day"
@@ -82,18 +88,18 @@ def _has_helped(trial: EvictionRecord, candidate: Candidate) -> bool:
 
 def _was_refilled(move: EvictionRecord, candidate: Candidate) -> bool:
     """Return whether new load has taken most of what a neighbour freed, so that its move proves nothing."""
-    then, now = (one.node_scores.get(CPU, math.nan) - (one.pressure or 0.0) for one in (move, candidate))
+    then, now = (subject.node_scores.get(CPU, math.nan) - (subject.pressure or 0.0) for subject in (move, candidate))
     freed = move.pod_scores.get(CPU, 0.0)
     return bool(move.sufferers) and move.node == candidate.node and freed > 2 * MARGIN and now > then - freed / 2
 
 
 def _check_escape(candidate: Candidate, moves: Sequence[EvictionRecord]) -> Refusal | None:
     """Stop blaming nodes for a miss that keeps coming back. After a leak or a hot key, each move looks like a cure."""
-    escapes = [one for one in moves if one.tolerated_use is None]
-    if first := next((one for one in escapes if one.verification.replacement_uid == candidate.pod.uid), None):
+    escapes = [move for move in moves if move.tolerated_use is None]
+    if first := next((move for move in escapes if move.verification.replacement_uid == candidate.pod.uid), None):
         return Refusal(MOVED_IN_VAIN, f"its predecessor missed on {first.node} too, so the node may not be the cause")
     # Replicas that shared a node leave it for the same reason.
-    others = sum(one.node != candidate.node or one.at < candidate.pod.created_at for one in escapes)
+    others = sum(move.node != candidate.node or move.at < candidate.pod.created_at for move in escapes)
     if others >= _MOST_ESCAPES:
         return Refusal(
             MOVED_IN_VAIN, f"{others} replicas have moved within a day for a miss that load does not explain"
@@ -134,12 +140,12 @@ def _is_for_services(record: EvictionRecord) -> bool:
 
 def _check_in_vain(moves: Sequence[EvictionRecord], *, now: float) -> Refusal | None:
     """Refuse after moves that should have cured the service, and did not even make it faster."""
-    measured = (one for one in moves if "slack" in one.verification.after)
+    measured = (move for move in moves if "slack" in move.verification.after)
     failed = [
-        one
-        for one in takewhile(lambda one: one.verification.after["slack"] < 0, measured)
-        if one.outstanding is None
-        if log_ratio(one.verification.after["slack"]) > log_ratio(one.slack or 0.0) - _FASTER
+        record
+        for record in takewhile(lambda record: record.verification.after["slack"] < 0, measured)
+        if record.outstanding is None
+        if log_ratio(record.verification.after["slack"]) > log_ratio(record.slack or 0.0) - _FASTER
     ]
     if not failed or (left := failed[0].at + _FIRST_WAIT * 2 ** (len(failed) - 1) - now) <= 0:
         return None

@@ -5,9 +5,10 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.verdict.destinations import Destination, promising_destinations, search_destinations
+from policies.eviction.verdict.destinations import Destination, search_destinations
 from policies.eviction.verdict.intents import ForecastGain, is_for_webhook
 from policies.eviction.verdict.judging import judge
+from policies.eviction.verdict.moved_in_vain import promising_destinations
 from policies.model.eviction import Steering
 from policies.scope import ENROLL
 from policies.values.cluster import WorkloadRef

@@ -6,8 +6,9 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.verdict.destinations import Destination, promising_destinations
+from policies.eviction.verdict.destinations import Destination
 from policies.eviction.verdict.intents import Intent, Nodes
+from policies.eviction.verdict.moved_in_vain import promising_destinations
 from policies.eviction.verdict.nodes import allowed_nodes, closed_nodes
 from policies.values.evictions import Landing
 from policies.values.pods import Constraints, PodTerm
