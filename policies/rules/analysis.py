@@ -175,7 +175,7 @@ def without_departed_load(
     resource becomes unknown on every node.
     """
     policy = seen.policy
-    left = [one for name, found in traces.items() if found is not None for one in _departed_loads(seen, name, found)]
+    left = [load for name, found in traces.items() if found is not None for load in _departed_loads(seen, name, found)]
     lost = np.array([name in traces and traces[name] is None for name in seen.saturation.resources], dtype=np.bool_)
     if not left and not lost.any():
         return seen
@@ -183,7 +183,7 @@ def without_departed_load(
         seen.saturation, seen.evictions.departures, arithmetic=arithmetic(policy.signals), gone=left
     )
     corrected = replace(saturation, whole=saturation.whole & ~lost[:, None, None])
-    changed = _last_notable_departure((one for one in left if not one.evicted), seen.saturation)
+    changed = _last_notable_departure((load for load in left if not load.evicted), seen.saturation)
     last = {node: max(at, changed.get(node, at)) for node, at in {**changed, **seen.evictions.last_by_node}.items()}
     bound_pods = seen.bound_pods
     recently = trim_history(history, span=policy.history_span)
@@ -201,22 +201,22 @@ def _departed_loads(seen: SignalAnalysis, resource: str, traces: Traces) -> Iter
     signals = seen.policy.signals
     signal = signals.resources[resource]
     since = float(traces.times.min(initial=math.inf)) - signal.rate_window - signals.stale_after
-    for name, one in departed_loads(traces, seen.cluster, resource=resource, signal=signal):
-        left_at = seen.evictions.left_at.get((name, one.node), -math.inf)
+    for name, load in departed_loads(traces, seen.cluster, resource=resource, signal=signal):
+        left_at = seen.evictions.left_at.get((name, load.node), -math.inf)
         # A series that has not begun to fall a whole window after the eviction has outlived its pod.
         overdue = since <= left_at < seen.cluster.now - signal.rate_window - signals.step
-        if not overdue or not one.scores[-1] > _FALLEN_TO * np.nanmax(one.scores, initial=0.0):
-            yield replace(one, evicted=left_at >= since)
+        if not overdue or not load.scores[-1] > _FALLEN_TO * np.nanmax(load.scores, initial=0.0):
+            yield replace(load, evicted=left_at >= since)
 
 
 def _last_notable_departure(left: Iterable[DepartedLoad], saturation: Saturation) -> Mapping[str, float]:
     """Return, for each node, the last time a departed pod used a significant share of its capacity."""
     found: dict[str, float] = {}
-    for one in left:
-        times = saturation.times[-len(one.scores) :]
-        notable = times[one.scores[-len(times) :] >= NOTABLE_SHARE]
+    for load in left:
+        times = saturation.times[-len(load.scores) :]
+        notable = times[load.scores[-len(times) :] >= NOTABLE_SHARE]
         if len(notable):
-            found[one.node] = max(float(notable[-1]), found.get(one.node, -math.inf))
+            found[load.node] = max(float(notable[-1]), found.get(load.node, -math.inf))
     return found
 
 
@@ -466,7 +466,7 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     saturation = contention.saturation
     if not rules:
         return {}
-    needed = evaluations_over(min(one.after for one in rules.values()) if after is None else after, saturation.step)
+    needed = evaluations_over(min(rule.after for rule in rules.values()) if after is None else after, saturation.step)
     layer = saturation.resources.index(MEMORY)
     signal = policy.signals.resources[MEMORY]
     if len(saturation.times) < needed or not saturation.verified[layer]:

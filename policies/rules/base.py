@@ -125,13 +125,15 @@ class Rule:
     def _marked(self, given: RuleInput) -> Iterator[Proposal]:
         for proposal in self.propose(given):
             candidates = tuple(
-                _with_attempt(self.mark(one), given) for one in proposal.candidates if given.covers(one.pod)
+                _with_attempt(self.mark(candidate), given)
+                for candidate in proposal.candidates
+                if given.covers(candidate.pod)
             )
             if (
                 given.policy.eviction.descheduler_annotations.no_eviction_policy == "Preferred"
                 and proposal.overload is None
             ):
-                candidates = tuple(sorted(candidates, key=lambda one: asks_to_go_last(one.pod)))
+                candidates = tuple(sorted(candidates, key=lambda candidate: asks_to_go_last(candidate.pod)))
             if candidates or not proposal.candidates:
                 yield replace(proposal, rule=self.name, candidates=candidates)
 

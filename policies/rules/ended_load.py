@@ -31,9 +31,9 @@ _FEWEST_SWINGS: Final = 2  # one earlier dip is no pattern
 def nodes_to_confirm(candidates: Iterable[Candidate], analysis: SignalAnalysis) -> dict[str, set[str]]:
     """Return, by resource, the nodes whose load is the reason for moving these pods."""
     found: dict[str, set[str]] = {}
-    for one in candidates:
-        if _limit(one, analysis.policy) is not None and (resource := _resource(one, analysis)):
-            found.setdefault(resource, set()).add(one.node)
+    for candidate in candidates:
+        if _limit(candidate, analysis.policy) is not None and (resource := _resource(candidate, analysis)):
+            found.setdefault(resource, set()).add(candidate.node)
     return found
 
 
@@ -46,7 +46,7 @@ def check_load_lasts(
     limit = _limit(candidate, analysis.policy)
     if limit is None or node not in newest or (resource := _resource(candidate, analysis)) is None:
         return None
-    leaving = (one for one in analysis.evictions.departures if one.at == math.inf)
+    leaving = (departure for departure in analysis.evictions.departures if departure.at == math.inf)
     measured = compute_saturation(newest[node], signals, nodes=[node])
     seen = without_departed(measured, leaving, arithmetic=arithmetic(signals))
     layer = measured.resources.index(resource)
@@ -67,11 +67,13 @@ def without_ended_load(
 ) -> Iterator[Proposal]:
     """Yield the proposals, with a refusal in place of the candidates whose node's load has ended."""
     for proposal in proposals:
-        by_node = {one.node: one for one in proposal.candidates if one.node in newest}
-        ended = {node: why for node, one in by_node.items() if (why := check_load_lasts(one, analysis, newest))}
+        by_node = {candidate.node: candidate for candidate in proposal.candidates if candidate.node in newest}
+        ended = {
+            node: why for node, candidate in by_node.items() if (why := check_load_lasts(candidate, analysis, newest))
+        }
         if not ended:
             yield proposal
-        elif kept := tuple(one for one in proposal.candidates if one.node not in ended):
+        elif kept := tuple(candidate for candidate in proposal.candidates if candidate.node not in ended):
             yield replace(proposal, candidates=kept)
         yield from (replace(proposal, candidates=(), overload=None, refusal=why) for why in ended.values())
 

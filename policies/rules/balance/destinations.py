@@ -48,7 +48,8 @@ def may_propose(pod: Pod, given: RuleInput) -> bool:
     policy = given.policy
     scheduler = next_scheduler(pod, given.cluster)
     known = scheduler in (DEFAULT_SCHEDULER, SECOND_SCHEDULER, *policy.scope.scheduler_names)
-    return (known or any(one.scheduler_name == scheduler for one in policy.scheduler.profiles)) and given.covers(pod)
+    has_profile = any(profile.scheduler_name == scheduler for profile in policy.scheduler.profiles)
+    return (known or has_profile) and given.covers(pod)
 
 
 def optional_candidate(pod: Pod, reason: str, given: RuleInput, *, gain: Gain | None = None) -> Candidate:
@@ -75,7 +76,7 @@ def gain_in_evenness(useless: NodeTest, is_needed: Callable[[Candidate, ClusterF
     def useless_or_worse(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
         yield from useless(candidate, forecast)
         rules = forecast.context.policy.rules.values()
-        counts_duplicates = any(isinstance(one, DuplicatesRule) and one.enabled for one in rules)
+        counts_duplicates = any(isinstance(rule, DuplicatesRule) and rule.enabled for rule in rules)
         for aim in (*DECLARED_AIMS, DUPLICATES) if counts_duplicates else DECLARED_AIMS:
             yield _worse_for(aim, candidate, forecast)
         yield from _harmful(candidate, forecast)
@@ -119,7 +120,7 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
         return check_steering(victim, forecast)
     if (refusal := _check_timing(candidate, forecast)) is not None:
         return refusal
-    useful = rows.named(one.node for one in search_destinations(candidate, forecast).ranked)
+    useful = rows.named(destination.node for destination in search_destinations(candidate, forecast).ranked)
     scores = predict_scores(candidate, forecast)
     others = np.where(useful, -1, scores)
     winners = useful & (scores > others.max())
@@ -136,8 +137,8 @@ def _check_timing(candidate: Candidate, forecast: ClusterForecast) -> Refusal | 
     """Refuse an eviction that is not steered, if the cycle's other evictions make its node unpredictable."""
     if candidate.surge or forecast.context.is_reserved(candidate.pod):
         return None
-    others = (one for one in forecast.context.victims if one.candidate.action is not Action.CLEAN_UP)
-    if not any(_is_placed_late(candidate) or _may_land_anywhere(one) for one in others):
+    others = (victim for victim in forecast.context.victims if victim.candidate.action is not Action.CLEAN_UP)
+    if not any(_is_placed_late(candidate) or _may_land_anywhere(victim) for victim in others):
         return None
     return _unsteered("kube-scheduler's choice depends on this cycle's other evictions")
 
@@ -156,6 +157,8 @@ def _may_land_anywhere(victim: Victim) -> bool:
 
 def _is_placed_late(candidate: Candidate) -> bool:
     """Return whether a replacement may have to wait for the old pod's end. By then, other victims may have gone too."""
+    # `predict_scheduling` in eviction/landing.py asks a similar question of the forecast, node by node. This test must
+    # hold wherever the cycle's other victims land, so it looks only at the pod, and at no node.
     pod = candidate.pod
     repelled = any(term.topology_key != HOSTNAME for term in pod.constraints.anti_affinity)
     return bool(pod.grace_seconds) and not candidate.surge and (repelled or not traits_of(pod.owner).replaces_at_once)

@@ -71,7 +71,7 @@ def _propose(given: RuleInput) -> Iterator[Proposal]:
 def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
     """Yield the workloads to look at, each with a pod: first those that are being evened out."""
     context = given.context
-    begun = dict.fromkeys(one.workload for one in recent_evenings(context) if given.serves(one.namespace))
+    begun = dict.fromkeys(record.workload for record in recent_evenings(context) if given.serves(record.namespace))
     for ref in begun:
         if ref and ref in context.cluster.workloads and (pods := context.view.pods_in(ref)):
             yield context.cluster.workloads[ref], pods[0]
@@ -104,7 +104,7 @@ def _proposal_for(skew: ReplicaSkew, given: RuleInput) -> Proposal | None:
     refusal = _check_calm(skew, given.context) if ranked else next(iter(refusals), None)
     if refusal is not None:
         return replace(proposal, refusal=replace(refusal, scope=Scope.WORKLOAD))
-    candidates = tuple(one for _, one in sorted(ranked, key=lambda pair: pair[0])[:_MOST_CANDIDATES])
+    candidates = tuple(candidate for _, candidate in sorted(ranked, key=lambda pair: pair[0])[:_MOST_CANDIDATES])
     return replace(proposal, candidates=candidates, max_victims=len(candidates)) if candidates else None
 
 
@@ -124,7 +124,7 @@ def _surplus_on(node: str, skew: ReplicaSkew, given: RuleInput) -> list[Candidat
     if not (left := _without(takers, _ruled_out(candidates[0], skew, given))).open.any():
         whys = ", ".join(f"{nodes} {why}" for why, nodes in left.reasons.items())
         return Refusal(NO_USEFUL_MOVE, f"{reason}, but the emptier nodes are left alone: {whys}")
-    movable = (one for one in candidates if _find_protection(one, context) is None)
+    movable = (candidate for candidate in candidates if _find_protection(candidate, context) is None)
     surplus = [*islice(movable, min(skew.surplus_on(node), _MOST_CANDIDATES))]
     return surplus or _find_protection(candidates[0], context) or []
 
@@ -203,7 +203,7 @@ def _check_start(candidate: Candidate, forecast: ClusterForecast) -> Refusal | N
 
 
 def _has_open_wave(candidate: Candidate, context: EvictionContext) -> bool:
-    return any(one.surging for one in context.view.workload_records(candidate.workload))
+    return any(record.surging for record in context.view.workload_records(candidate.workload))
 
 
 def _pile_of(candidate: Candidate, forecast: ClusterForecast) -> ReplicaSkew | None:
@@ -280,6 +280,6 @@ def _on_trial(forecast: ClusterForecast) -> set[str]:
     """Return the nodes that await their first pod. One that has come back broken must not fail a whole wave."""
     context = forecast.context
     records = recent_evenings(context)
-    awaited = {one.destination or "" for one in records if one.surging}
-    awaited |= {one.destination or "" for one in context.victims if one.candidate.evens_out}
-    return awaited - {one.verification.node or one.destination or "" for one in records if not one.surging}
+    awaited = {record.destination or "" for record in records if record.surging}
+    awaited |= {victim.destination or "" for victim in context.victims if victim.candidate.evens_out}
+    return awaited - {record.verification.node or record.destination or "" for record in records if not record.surging}

@@ -35,10 +35,10 @@ def nodes_kept_empty(pod: Pod, context: EvictionContext, occupancy: Occupancy) -
     accelerated = rows.memo(count_accelerators, lambda: rows.where(count_accelerators))
     if not accelerated[occupancy.row_of(pod)]:
         yield RejectedNodes("whose accelerators the pod does not need", accelerated)
-    own = [one for one in view.workload_records(context.cluster.workload_of.get(pod.uid)) if one.evens_out]
-    left = (one.node for one in own if one.counts and context.now < one.at + _REST)
+    own = [record for record in view.workload_records(context.cluster.workload_of.get(pod.uid)) if record.evens_out]
+    left = (record.node for record in own if record.counts and context.now < record.at + _REST)
     yield RejectedNodes("that the workload was evened off within the hour", rows.named(left))
-    lost = (one.verification.node or "" for one in own if _was_lost(one, pod, context))
+    lost = (record.verification.node or "" for record in own if _was_lost(record, pod, context))
     yield RejectedNodes("that lost the pods of an earlier evening", rows.named(lost))
 
 
@@ -64,13 +64,15 @@ def _for_all(context: EvictionContext) -> Mapping[str, frozenset[str]]:
     by_rule = context.view.records_by_rule
     planned = (record for rule in by_rule if rule not in rules for record in by_rule[rule] if record.counts)
     lately = context.view.records.after(context.now - _REST, among=may_count)
-    failed = (one for one in lately if one.evens_out and one.surge and one.surge.cause is Cause.NOT_READY)
+    failed = (
+        record for record in lately if record.evens_out and record.surge and record.surge.cause is Cause.NOT_READY
+    )
     return {
         "that consolidation packs": packed_nodes(context),
         "that an autoscaler may want to remove": derive(nodes, _removable),
         "of node groups that have just grown": grouped if context.now < grown_at + _AFTER_SCALE_UP else frozenset(),
-        "that an earlier move made room on": frozenset(one.node for one in planned),
-        "where a replacement did not start": frozenset(one.verification.node or "" for one in failed),
+        "that an earlier move made room on": frozenset(record.node for record in planned),
+        "where a replacement did not start": frozenset(record.verification.node or "" for record in failed),
     }
 
 

@@ -89,7 +89,7 @@ class _Levels:
         staying = [*filter(forecast.stays, occupancy.on(candidate.node))]
         row = occupancy.row_of(pod)
         return any(
-            pod.requests[name] and sum(one.requests[name] for one in staying) > self.target[at, row]
+            pod.requests[name] and sum(neighbour.requests[name] for neighbour in staying) > self.target[at, row]
             for at, name in enumerate(self.resources)
         )
 

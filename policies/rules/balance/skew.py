@@ -36,7 +36,7 @@ _TURN: Final = 600.0  # seconds
 def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
     """Return the moves of the evenings that are still going on."""
     recent = context.view.records.after(context.now - _GOES_ON_FOR, among=may_count)
-    return [one for one in recent if one.evens_out and context.counts(one)]
+    return [record for record in recent if record.evens_out and context.counts(record)]
 
 
 def maybe_piled(
@@ -133,7 +133,7 @@ def _in_service_since(occupancy: Occupancy) -> Floats:
 
 
 def _targets(records: Sequence[EvictionRecord]) -> set[str]:
-    return {one.verification.node or one.destination or "" for one in records}
+    return {record.verification.node or record.destination or "" for record in records}
 
 
 class ReplicaSkew:
@@ -151,9 +151,10 @@ class ReplicaSkew:
         leaving = self._leaving()
         self.staying: dict[str, list[Pod]] = {}
         self.counts = np.zeros(len(rows), np.int64)
-        for one in context.view.pods_in(workload.ref):
-            if one.node and one.node in rows and not (one.terminating or one.detached or one.uid in leaving):
-                self.staying.setdefault(one.node, []).append(one)
+        for sibling in context.view.pods_in(workload.ref):
+            stays = not (sibling.terminating or sibling.detached or sibling.uid in leaving)
+            if stays and sibling.node and sibling.node in rows:
+                self.staying.setdefault(sibling.node, []).append(sibling)
         self.counts[[rows[node] for node in self.staying]] = [*map(len, self.staying.values())]
         # A replacement may be bound before its record says so, and must not count twice.
         missing = max(0, (workload.wanted or 0) - int(self.counts.sum()))
@@ -168,10 +169,10 @@ class ReplicaSkew:
         """Return the destination of each moving pod by its UID, with those that have surely arrived first."""
         context = self._context
         ref = self.workload.ref
-        records = (one for one in context.view.workload_records(ref) if one.pod_uid in context.cluster.pods)
-        counted = sorted(filter(context.counts, records), key=lambda one: one.verification.node is None)
-        chosen = {one.candidate.pod.uid: one.destination or "" for one in context.chosen.of_workload(ref)}
-        return {one.pod_uid: one.destination or "" for one in counted} | chosen
+        records = (record for record in context.view.workload_records(ref) if record.pod_uid in context.cluster.pods)
+        counted = sorted(filter(context.counts, records), key=lambda record: record.verification.node is None)
+        chosen = {victim.candidate.pod.uid: victim.destination or "" for victim in context.chosen.of_workload(ref)}
+        return {record.pod_uid: record.destination or "" for record in counted} | chosen
 
     @cached_property
     def _sizes(self) -> Floats:
@@ -239,8 +240,8 @@ class ReplicaSkew:
 
     @cached_property
     def _begun(self) -> Mask:
-        own = [one for one in recent_evenings(self._context) if one.workload == self.workload.ref]
-        return self.allowed & self._occupancy.rows.named(_targets(own).union(*(one.alternatives for one in own)))
+        own = [record for record in recent_evenings(self._context) if record.workload == self.workload.ref]
+        return self.allowed & self._occupancy.rows.named(_targets(own).union(*(record.alternatives for record in own)))
 
     @cached_property
     def _shares(self) -> tuple[Floats, Floats]:

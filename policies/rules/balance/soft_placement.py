@@ -47,7 +47,7 @@ def _propose(aim: Aim, find: _Finder, given: RuleInput) -> Iterator[Proposal]:
         return -badness, move_cost(pod, given.policy), pod.priority, -pod.created_at, pod.name
 
     found: dict[object, dict[str, _Finding]] = {}
-    for finding in sorted((one for one in find(given) if may_propose(one[0], given)), key=order):
+    for finding in sorted((finding for finding in find(given) if may_propose(finding[0], given)), key=order):
         pod = finding[0]
         found.setdefault(given.cluster.workload_of.get(pod.uid, pod.owner), {}).setdefault(pod.uid, finding)
     for findings in found.values():

@@ -67,14 +67,18 @@ def overloading_surges(
     """
     since = _sampled_since(seen)
     pods = seen.cluster.pods
-    giving = {one.node for one in records if one.counts and one.left_by > since}  # their samples overstate
+    giving = {record.node for record in records if record.counts and record.left_by > since}  # their samples overstate
     open_surges = as_records(records).where(is_surging)
     surges = (record for record in open_surges if not record.is_swap and record.verification.node not in giving)
-    pairs = ((one, pods.get(one.verification.replacement_uid or "")) for one in surges)
-    doubtful = [(one, new) for one, new in pairs if new and _why_worse(one, new, {}, seen)]
+    pairs = ((record, pods.get(record.verification.replacement_uid or "")) for record in surges)
+    doubtful = [(record, new) for record, new in pairs if new and _why_worse(record, new, {}, seen)]
     measured = measure([new for _, new in doubtful])
-    found = ((one, _why_worse(one, new, own, seen)) for one, new in doubtful if (own := measured[new.uid].pod_scores))
-    return {one.pod_uid: why for one, why in found if why}
+    found = (
+        (record, _why_worse(record, new, own, seen))
+        for record, new in doubtful
+        if (own := measured[new.uid].pod_scores)
+    )
+    return {record.pod_uid: why for record, why in found if why}
 
 
 def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen: SignalAnalysis) -> str | None:
@@ -105,4 +109,5 @@ def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen:
 def _sampled_since(seen: SignalAnalysis) -> float:
     """Return the earliest time that the newest values still reflect."""
     signals = seen.policy.signals
-    return seen.cluster.now - max((one.rate_window for one in signals.resources.values()), default=0.0) - signals.step
+    longest_window = max((signal.rate_window for signal in signals.resources.values()), default=0.0)
+    return seen.cluster.now - longest_window - signals.step

@@ -35,7 +35,7 @@ def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Pro
     model = replace(risk_model(given.policy.buoyancy), price=settings.price)
     proposals = overloaded_nodes.propose_for(analysis, lambda resource: resource.additive, cheapest_first=False)
     by_resource: dict[str, OverloadGain | Refusal] = {}
-    for proposal in sorted(proposals, key=lambda one: contention.headroom_of(one.node or "") or 0.0):
+    for proposal in sorted(proposals, key=lambda proposal: contention.headroom_of(proposal.node or "") or 0.0):
         if proposal.refusal is not None:
             yield proposal
             continue
@@ -45,7 +45,8 @@ def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Pro
         if isinstance(gain := by_resource[resource], Refusal):
             yield replace(proposal, candidates=(), overload=None, refusal=gain)
         else:
-            yield replace(proposal, candidates=tuple(replace(one, gain=gain) for one in proposal.candidates))
+            candidates = tuple(replace(candidate, gain=gain) for candidate in proposal.candidates)
+            yield replace(proposal, candidates=candidates)
 
 
 def _gain(analysis: SignalAnalysis, resource: str, model: RiskModel) -> OverloadGain:

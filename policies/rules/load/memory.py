@@ -81,7 +81,9 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
     proposal = overloaded_nodes.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in (*leaking, *caching)}
-    candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
+    candidates = (
+        replace(candidate, memory_lasts=lasts) for candidate in proposal.candidates if candidate.pod.uid not in uids
+    )
     yield from overloaded_nodes.without_slow_followers(
         analysis, replace(proposal, candidates=tuple(candidates)), MEMORY
     )
@@ -121,8 +123,8 @@ def _refilled(analysis: SignalAnalysis, node: str) -> Refusal | None:
     """Refuse if a node's own pods have brought it back to where it was before its last move, as page cache would."""
     since = analysis.cluster.now - _REFILLS_WITHIN
     rules = memory_rules(analysis.policy)
-    moves = (one for one in analysis.evictions.origins.values() if one.node == node and one.rule in rules)
-    last = max(moves, key=lambda one: one.at, default=None)
+    moves = (record for record in analysis.evictions.origins.values() if record.node == node and record.rule in rules)
+    last = max(moves, key=lambda record: record.at, default=None)
     if last is None or last.at <= since or not has_left(last, analysis.cluster):
         return None
     arrived = sum(memory.size for pod, memory in _measured(analysis, node) if (pod.bound_at or 0.0) > last.at)

@@ -1,8 +1,16 @@
 """The buoyancy rule: on an oversubscribed node, evict the largest consumer of the most contended resource.
 
+1. Find the nodes that have been short of headroom for `buoyancy.descheduleAfter`.
+2. Refuse them all if there is too little history, or if too few of the cluster's nodes are measured.
+3. Refuse a node if an eviction might not help it, for example because its last eviction is not yet measured.
+4. Rank the node's pods by their use of the resource, and work out how much load must leave.
+5. Among the pods that would relieve the node on their own, prefer those that leave soon and are cheap to move.
+
+The result is a proposal for each node: a list of pods in the order in which to try them. `eviction/choosing.py` takes
+the first that passes the safety checks (the rails), so this rule may list protected pods too.
+
 The rule looks only at headroom. It never evicts a pod because another pod on the node breaches an SLO, as the breach
-may come from a bad release or a slow backend. It proposes protected pods too, and leaves it to the rails to refuse
-them.
+may come from a bad release or a slow backend.
 """
 
 import math
@@ -37,18 +45,19 @@ NAME: Final = BUOYANCY
 NO_CANDIDATE: Final = "no-candidate"
 NO_HISTORY: Final = "no-history"
 THIN_COVERAGE: Final = "coverage"
-# Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
+# The most pressure that we expect to vanish with each unit of use. High pressure on a node that is barely busy comes
+# from CPU limits or bursts, and a small eviction would not end it. The number is arbitrary.
 _STEEPEST_PRESSURE: Final = 1.5
 _IDLE_SCORE: Final = 0.005
 
 
 class _Trouble(NamedTuple):
-    """A resource of a node. `since` ends the sentence about its score, and `rise` is added to that score."""
+    """A resource that a node is short of."""
 
     node: str
     resource: str
-    since: str
-    rise: float = 0.0
+    since: str  # ends the sentence about the node's score, such as "for 5m"
+    rise: float = 0.0  # how much the score is expected to grow before a move takes effect
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -56,39 +65,36 @@ def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
 
     Additive resources are left to the rule `expectedOverload` if the policy enables it.
     """
-    replaced = any(isinstance(one, ExpectedOverloadRule) and one.enabled for one in analysis.policy.rules.values())
-    return propose_for(analysis, lambda resource: not (replaced and resource.additive), cheapest_first=True)
+    rules = analysis.policy.rules.values()
+    other_rule_enabled = any(isinstance(rule, ExpectedOverloadRule) and rule.enabled for rule in rules)
+    return propose_for(analysis, lambda resource: not (other_rule_enabled and resource.additive), cheapest_first=True)
 
 
 def propose_for(
     analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool], *, cheapest_first: bool
 ) -> tuple[Proposal, ...]:
     """Return the proposals for the nodes whose most contended resource is `wanted`, with the largest pods first."""
-    contention = analysis.contention
-    resources = analysis.policy.signals.resources
-    hot = contention.oversubscribed if contention.remembers else contention.hot
-    left_out = MEMORY if memory_rules(analysis.policy) else None  # it has a rule of its own
-    contested = {node: contention.contested_on(node) or "" for node in hot if node not in analysis.passed_over}
-    nodes = sorted(node for node, name in contested.items() if name != left_out and wanted(resources[name]))
-    if not contention.remembers:
-        return tuple(_refused(analysis, node, _no_history(analysis)) for node in nodes)
-    thin = _thin_coverage(analysis) if nodes else None
-    if thin is not None:
-        return tuple(_refused(analysis, node, thin) for node in nodes)
-    slack = slack_by_pod(analysis.objectives) if nodes else {}
+    overloaded = _overloaded_nodes(analysis, wanted)
+    if not analysis.contention.remembers:
+        return tuple(_refused(analysis, node, _no_history(analysis)) for node in overloaded)
+    if not overloaded:
+        return ()
+    if (refusal := _check_coverage(analysis)) is not None:
+        return tuple(_refused(analysis, node, refusal) for node in overloaded)
+    slack = slack_by_pod(analysis.objectives)
     since = f"for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
     proposals: list[Proposal] = []
-    for node in nodes:
-        proposal = _proposal(analysis, _Trouble(node, contested[node], since), slack, cheapest_first=cheapest_first)
-        proposals.extend(without_slow_followers(analysis, proposal, contested[node]))
+    for node, resource in overloaded.items():
+        proposal = _propose_for_node(analysis, _Trouble(node, resource, since), slack, cheapest_first=cheapest_first)
+        proposals.extend(without_slow_followers(analysis, proposal, resource))
     return tuple(proposals)
 
 
 def relieve(analysis: SignalAnalysis, node: str, resource: str, *, since: str, rise: float) -> Proposal:
     """Return the proposal for one resource of a node, whose score is expected to `rise` before a move takes effect."""
-    if (thin := _thin_coverage(analysis)) is not None:
-        return _refused(analysis, node, thin, resource)
-    return _proposal(analysis, _Trouble(node, resource, since, rise), {}, cheapest_first=True)
+    if (refusal := _check_coverage(analysis)) is not None:
+        return _refused(analysis, node, refusal, resource)
+    return _propose_for_node(analysis, _Trouble(node, resource, since, rise), {}, cheapest_first=True)
 
 
 def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Refusal | None:
@@ -98,75 +104,118 @@ def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Re
     """
     if not analysis.policy.signals.resources:
         return None
-    return _thin_coverage(analysis, ignoring) if analysis.contention.remembers else _no_history(analysis)
+    return _check_coverage(analysis, ignoring) if analysis.contention.remembers else _no_history(analysis)
 
 
-def _thin_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> Refusal | None:
+def _overloaded_nodes(analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool]) -> dict[str, str]:
+    """Return the most contended resource of each overloaded node, sorted by node name."""
+    contention = analysis.contention
+    signals = analysis.policy.signals.resources
+    # With too little history, no overload is known to have lasted. We then take the nodes that are overloaded right
+    # now, so that each of them gets a refusal that says why nothing happens.
+    nodes = contention.oversubscribed if contention.remembers else contention.hot
+    has_own_rule = MEMORY if memory_rules(analysis.policy) else None
+    contested = {node: contention.contested_on(node) or "" for node in nodes if node not in analysis.passed_over}
+    return {
+        node: resource
+        for node, resource in sorted(contested.items())
+        if resource != has_own_rule and wanted(signals[resource])
+    }
+
+
+def _check_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
     nodes = analysis.cluster.nodes
     signals = analysis.policy.signals
-    judged = analysis.saturation.row
+    measurable = analysis.saturation.row
     excluded = excluded_nodes(nodes, analysis.policy)
-    counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else judged
-    names = [name for name in counted if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
-    share = coverage(analysis.saturation, among=names)
-    wanted = signals.min_coverage
-    if not below(share, wanted):
+    counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else measurable
+    ready = [name for name in counted if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
+    share = coverage(analysis.saturation, among=ready)
+    if not below(share, signals.min_coverage):
         return None
     message = (
-        f"only {format_share(share)} of {len(names)} Ready nodes have fresh signals, "
-        f"but signals.minCoverage is {format_share(wanted)}"
+        f"only {format_share(share)} of {len(ready)} Ready nodes have fresh signals, "
+        f"but signals.minCoverage is {format_share(signals.min_coverage)}"
     )
-    if kinds := sorted({kind for name in names if name not in judged and (kind := unmeasurable_kind(nodes[name]))}):
+    unmeasurable = (nodes[name] for name in ready if name not in measurable)
+    if kinds := sorted({kind for node in unmeasurable if (kind := unmeasurable_kind(node))}):
         message += f"; to leave out {' and '.join(kinds)} nodes, set signals.countUnmeasurableNodes: false"
     return Refusal(THIN_COVERAGE, message, Scope.CLUSTER)
 
 
-def _proposal(
+def _propose_for_node(
     analysis: SignalAnalysis, trouble: _Trouble, slack: Mapping[str, float], *, cheapest_first: bool
 ) -> Proposal:
-    node = trouble.node
-    resource = trouble.resource
-    scores = analysis.pod_scores.get(resource, {})
-    measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
-    refusal = (
-        _too_early(analysis, node, resource)
-        or check_memory_known(analysis, [node])
-        or _no_candidate(node, resource, measured)
-    )
-    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None)
-    if refusal is not None:
-        return _refused(analysis, node, refusal, resource)
-    measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
-    since = f"{_trouble(analysis, node, resource)} {trouble.since}"
-    ranked = {
-        pod.uid: build_candidate(
-            analysis,
-            pod,
-            rule=NAME,
-            reason=f"{since}; {pod} uses {format_share(scores[str(pod)])}",
-            slack=slack.get(pod.uid),
-        )
-        for pod in measured
-    }
-    working = [pod for pod in measured if not _holds_room(pod, score=scores[str(pod)])]
+    """Return one node's pods in the order in which to try them, or why none of them should go."""
+    scores = analysis.pod_scores.get(trouble.resource, {})
+    measured = [pod for pod in analysis.bound_pods.on(trouble.node) if str(pod) in scores]
+    if (refusal := _check_node(analysis, trouble, measured)) is not None:
+        return _refused(analysis, trouble.node, refusal, trouble.resource)
+    ranked = _largest_first(analysis, trouble, measured, slack)
     eviction = analysis.policy.eviction
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
-    # Without a minimum, a cheap pod goes first only if it closes the whole gap.
-    overload = _overload(analysis, trouble, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
-    ordered = _note_backups([ranked[pod.uid] for pod in working], overload)
-    if cheapest_first:
-        ordered = _cheapest_first(ordered, overload, analysis.policy)
-    tried = apply_fall_back([one.pod for one in ordered], fall_back=eviction.fall_back)
-    by_uid = {one.pod.uid: one for one in ordered}
-    candidates = _soonest_first(analysis, trouble, [by_uid[pod.uid] for pod in tried], overload=overload)
+    # A policy may ask for no minimum of relief. A cheap pod then goes first only if it removes the whole excess, or
+    # else the cheapest pod would always go, however small it is.
+    overload = _overload(analysis, trouble, ranked, share=eviction.min_relief if has_minimum else 1)
+    candidates = _order_to_try(analysis, trouble, overload, cheapest_first=cheapest_first)
     return Proposal(
         rule=NAME,
-        trouble=_trouble(analysis, node, resource),
-        node=node,
+        trouble=_describe_load(analysis, trouble.node, trouble.resource),
+        node=trouble.node,
         candidates=candidates,
         overload=overload if has_minimum else None,
     )
+
+
+def _check_node(analysis: SignalAnalysis, trouble: _Trouble, measured: Sequence[Pod]) -> Refusal | None:
+    """Return the first reason to evict nothing from an overloaded node."""
+    node = trouble.node
+    resource = trouble.resource
+    return (
+        _check_fresh_sample(analysis, node, resource)
+        or check_memory_known(analysis, [node])
+        or _check_pods_measured(node, resource, measured)
+        or (_check_throttling(analysis, node) if resource == CPU else None)
+    )
+
+
+def _largest_first(
+    analysis: SignalAnalysis, trouble: _Trouble, pods: Sequence[Pod], slack: Mapping[str, float]
+) -> tuple[Candidate, ...]:
+    """Return a candidate for each pod, sorted by its use of the contended resource."""
+    scores = analysis.pod_scores[trouble.resource]
+    ranked = sorted(pods, key=lambda pod: _sort_key(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
+    load = f"{_describe_load(analysis, trouble.node, trouble.resource)} {trouble.since}"
+    return tuple(
+        build_candidate(
+            analysis,
+            pod,
+            rule=NAME,
+            reason=f"{load}; {pod} uses {format_share(scores[str(pod)])}",
+            slack=slack.get(pod.uid),
+        )
+        for pod in ranked
+    )
+
+
+def _order_to_try(
+    analysis: SignalAnalysis, trouble: _Trouble, overload: Overload, *, cheapest_first: bool
+) -> tuple[Candidate, ...]:
+    """Reorder the node's pods, which arrive largest first. A later sort outweighs an earlier one."""
+    candidates = _without_placeholders(overload.pods, analysis.pod_scores[trouble.resource])
+    candidates = _note_backups(candidates, overload)
+    if cheapest_first:
+        candidates = _cheapest_first(candidates, overload, analysis.policy)
+    candidates = _allowed_by_fall_back(candidates, analysis.policy)
+    return _soonest_first(analysis, trouble, candidates, overload=overload)
+
+
+def _allowed_by_fall_back(candidates: Sequence[Candidate], policy: Policy) -> list[Candidate]:
+    """Keep only one candidate if `eviction.fallBack` forbids trying the next pod after a refusal."""
+    allowed = apply_fall_back([candidate.pod for candidate in candidates], fall_back=policy.eviction.fall_back)
+    by_uid = {candidate.pod.uid: candidate for candidate in candidates}
+    return [by_uid[pod.uid] for pod in allowed]
 
 
 def _soonest_first(
@@ -179,35 +228,42 @@ def _soonest_first(
 
 
 def without_slow_followers(analysis: SignalAnalysis, proposal: Proposal, resource: str) -> Iterator[Proposal]:
-    """Refuse pods with a long grace period while an evicted one runs on, or they would all go without any relief."""
+    """Hold back the pods with a long grace period while a pod that was evicted from the node is still running.
+
+    That pod keeps the node overloaded until it ends. Every cycle would otherwise evict one more slow pod, and none of
+    these evictions would bring relief any sooner.
+    """
     record = analysis.evictions.terminating.get(proposal.node or "")
     patience = patience_for(resource)
-    soon = tuple(one for one in proposal.candidates if one.pod.grace_seconds <= patience)
-    if (
-        record is None
-        or (left := record.gone_by - analysis.cluster.now) <= patience
-        or len(soon) == len(proposal.candidates)
-    ):
+    soon = tuple(candidate for candidate in proposal.candidates if candidate.pod.grace_seconds <= patience)
+    if record is None or len(soon) == len(proposal.candidates):
+        yield proposal
+        return
+    seconds_left = record.gone_by - analysis.cluster.now
+    if seconds_left <= patience:
         yield proposal
         return
     if soon:
         yield replace(proposal, candidates=soon)
     message = (
-        f"{record.namespace}/{record.pod} was evicted but may run for another {format_duration(left)}; "
+        f"{record.namespace}/{record.pod} was evicted but may run for another {format_duration(seconds_left)}; "
         f"until it has gone, no pod with a grace period above {format_duration(patience)} follows it"
     )
     yield replace(proposal, candidates=(), overload=None, refusal=Refusal("still-terminating", message, Scope.NODE))
 
 
 def _note_backups(candidates: list[Candidate], overload: Overload) -> list[Candidate]:
-    """Mark the moves that must not hold up the node's open surges, because those would relieve it too."""
-    leaving = [one for one in overload.pods if one.pod.detached is not None]
-    if not leaving:
+    """Mark the moves that are only a backup, because a surge that is under way would relieve the node too.
+
+    In a surge, the old pod runs until its replacement is Ready. A backup must not hold up that surge.
+    """
+    surging = [candidate for candidate in overload.pods if candidate.pod.detached is not None]
+    if not surging:
         return candidates
-    least = min(leaving, key=overload.share)
+    smallest = min(surging, key=overload.share)
     return [
-        one.noting(is_backup=overload.suffices(least) or overload.share(least) >= overload.share(one))
-        for one in candidates
+        candidate.noting(is_backup=overload.suffices(smallest) or overload.share(smallest) >= overload.share(candidate))
+        for candidate in candidates
     ]
 
 
@@ -218,20 +274,27 @@ def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy:
     their own are not sorted, and stay at the end.
     """
     enough = [*takewhile(overload.suffices, candidates)]
-    costs = {one.pod.uid: move_cost(one.pod, policy) for one in enough}
-    noted = [
-        replace(one, reason=f"{one.reason}, and costs less to move than {enough[0].pod}")
-        if costs[one.pod.uid] < costs[enough[0].pod.uid]
-        else one
-        for one in enough
-    ]
-    return [*sorted(noted, key=lambda one: costs[one.pod.uid]), *candidates[len(enough) :]]
+    too_small = candidates[len(enough) :]
+    costs = {candidate.pod.uid: move_cost(candidate.pod, policy) for candidate in enough}
+
+    def with_reason(candidate: Candidate) -> Candidate:
+        largest = enough[0].pod
+        if costs[candidate.pod.uid] < costs[largest.uid]:
+            return replace(candidate, reason=f"{candidate.reason}, and costs less to move than {largest}")
+        return candidate
+
+    by_cost = sorted(map(with_reason, enough), key=lambda candidate: costs[candidate.pod.uid])
+    return [*by_cost, *too_small]
 
 
-def _holds_room(pod: Pod, *, score: float) -> bool:
-    """Return whether a pod is a placeholder, whose eviction would relieve nothing."""
-    idle = pod.pauses or score < _IDLE_SCORE
-    return idle and looks_like_placeholder(pod)
+def _without_placeholders(candidates: Sequence[Candidate], scores: Mapping[str, float]) -> list[Candidate]:
+    """Leave out the idle pods that only hold room for others, since their eviction would relieve nothing."""
+
+    def only_holds_room(pod: Pod) -> bool:
+        idle = pod.pauses or scores[str(pod)] < _IDLE_SCORE
+        return idle and looks_like_placeholder(pod)
+
+    return [candidate for candidate in candidates if not only_holds_room(candidate.pod)]
 
 
 def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candidate, ...], *, share: float) -> Overload:
@@ -247,18 +310,20 @@ def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candida
     policy = analysis.policy
     scores = analysis.pod_scores[resource]
     additive = policy.signals.resources[resource].additive
-    score = analysis.contention.scores_on(node)[resource]
-    score += trouble.rise
+    score = analysis.contention.scores_on(node)[resource] + trouble.rise
     over_limit = score - (1.0 - policy.buoyancy.deschedule_below)
-    gap = max(over_limit, score - 1.0)  # a limit above 100% must not let smaller pods qualify
+    # A policy may put the limit above 100%. The excess is then counted from 100%, or else a pod would seem to be enough
+    # although the node stays full without it.
+    gap = max(over_limit, score - 1.0)
     pressure, over_gate = analysis.contention.pressure_on(node, resource)
     slope = min(_STEEPEST_PRESSURE, pressure / over_gate) if additive and over_gate > 0 else 0.0
+    needed = min(over_limit, share * gap) if additive else share * max(over_limit, scores[str(ranked[0].pod)])
     return Overload(
         resource=resource,
         additive=additive,
         score=score,
         gap=gap,
-        needed=min(over_limit, share * gap) if additive else share * max(over_limit, scores[str(ranked[0].pod)]),
+        needed=needed,
         pressure=pressure,
         leverage=1.0 + slope,
         pods=ranked,
@@ -266,16 +331,18 @@ def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candida
     )
 
 
-def _order(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float, int, str]:
+def _sort_key(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float, int, str]:
     """Sort by pod score, largest first; then by average slack, lowest first and unknown last; then by priority."""
     return -round_to_tolerance(score), math.inf if slack is None else slack, pod.priority, str(pod)
 
 
-def _trouble(analysis: SignalAnalysis, node: str, resource: str) -> str:
+def _describe_load(analysis: SignalAnalysis, node: str, resource: str) -> str:
+    """Return a phrase such as "node-1 is at 95% of cpu (limit 90%)"."""
     score = analysis.contention.scores_on(node)[resource]
     threshold = analysis.policy.buoyancy.deschedule_below
     signal = analysis.policy.signals.resources[resource]
-    if signal.node_per == "allocatable" and not signal.zero:  # the share that `kubectl top` shows, not the score
+    if signal.node_per == "allocatable" and not signal.zero:
+        # Users compare this message with `kubectl top`, so it gives the share that they see there instead of the score.
         used = format_share(score * signal.full)
         limit = format_share((1 - threshold) * signal.full)
         return f"{node} is at {used} of its allocatable {resource} (limit {limit})"
@@ -287,10 +354,10 @@ def _trouble(analysis: SignalAnalysis, node: str, resource: str) -> str:
 
 def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal, resource: str | None = None) -> Proposal:
     resource = resource or analysis.contention.contested_on(node) or ""
-    return Proposal(rule=NAME, trouble=_trouble(analysis, node, resource), node=node, refusal=refusal)
+    return Proposal(rule=NAME, trouble=_describe_load(analysis, node, resource), node=node, refusal=refusal)
 
 
-def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:
+def _check_fresh_sample(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:
     """Refuse until the node has a sample newer than its last eviction, so that the effect is measured first."""
     evicted = analysis.evictions.last_by_node.get(node)
     sampled = analysis.contention.sampled_at(node, resource)
@@ -301,14 +368,19 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
     return Refusal("fresh-samples", message, Scope.NODE)
 
 
-def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
-    """Refuse if throttled time, which the kernel counts as pressure, may be all that overloads a node."""
-    if (use := use_without_pressure(analysis, node)) is None or (cause := explain_pressure(analysis, node)) is None:
+def _check_throttling(analysis: SignalAnalysis, node: str) -> Refusal | None:
+    """Refuse if the node may only look overloaded because its pods run into their own CPU limits.
+
+    The kernel counts throttled time as pressure, but such a pod would be throttled on any other node too.
+    """
+    if (use := use_without_pressure(analysis, node)) is None:
+        return None
+    if (cause := explain_pressure(analysis, node)) is None:
         return None
     return Refusal(OWN_LIMIT, f"{node} uses only {format_share(use)} of its CPU, and {cause}", Scope.NODE)
 
 
-def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal | None:
+def _check_pods_measured(node: str, resource: str, measured: Sequence[Pod]) -> Refusal | None:
     if measured:
         return None
     message = f"no pod on {node} has a fresh, verified measurement of {resource}"

@@ -36,7 +36,7 @@ def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
         return []
     nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
     residents = (analysis.bound_pods.on(node) for node in nodes if node not in analysis.passed_over)
-    return [pod for pods in residents if any(_why_suspect(analysis, one) for one in pods) for pod in pods]
+    return [pod for pods in residents if any(_why_suspect(analysis, resident) for resident in pods) for pod in pods]
 
 
 def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
@@ -126,7 +126,8 @@ def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
         found.append(f"{_describe_use(pod, cores, cores)}, as it would be on any node; raise the limit")
     elif cores is not None and _reaches(pod, cores, NEAR_LIMIT):
         found.append(_describe_use(pod, cores, cores))
-    if pod.limits[MEMORY] and pod.health is not None and any(one.out_of_memory for one in pod.health.containers):
+    containers = () if pod.health is None else pod.health.containers
+    if pod.limits[MEMORY] and any(container.out_of_memory for container in containers):
         limit = format_quantity(MEMORY, pod.limits[MEMORY])
         found.append(f"it was killed for lack of memory, and would have its own memory limit of {limit} on any node")
     return found

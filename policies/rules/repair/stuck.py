@@ -87,7 +87,10 @@ def _often_restarted(least: int, pods: Mapping[str, Pod]) -> Iterable[Pod]:
 
 
 def _has_many_restarts(pod: Pod) -> bool:
-    return pod.health is not None and sum(one.restarts for one in pod.health.of(_roles(init=True))) >= _MANY_RESTARTS
+    if pod.health is None:
+        return False
+    restarts = sum(container.restarts for container in pod.health.of(_roles(init=True)))
+    return restarts >= _MANY_RESTARTS
 
 
 def _has_failed(pod: Pod) -> bool:
@@ -172,8 +175,8 @@ def _lifetime_matches(settings: PodLifetime, pod: Pod, now: float) -> Iterator[s
         states = _states(pod, _roles(init=init, ephemeral=settings.include_ephemeral_containers))
         yield " and ".join(state for state in settings.states if state in states)
     if settings.conditions:
-        conditions = (one for one in _conditions(pod) if _matches_any(one, settings.conditions, now))
-        yield next((f"condition {one.type} is {one.status}" for one in conditions), "")
+        conditions = (condition for condition in _conditions(pod) if _matches_any(condition, settings.conditions, now))
+        yield next((f"condition {condition.type} is {condition.status}" for condition in conditions), "")
     if settings.exit_codes:
         codes = _exit_codes(pod, _roles(init=init))
         yield next((f"exit code {code}" for code in settings.exit_codes if code in codes), "")
@@ -203,9 +206,9 @@ def _conditions(pod: Pod) -> Iterable[PodCondition]:
 def _matches_any(condition: PodCondition, wanted: Iterable[PodConditionMatch], now: float) -> bool:
     lasted = 0.0 if condition.since is None else max(0.0, now - condition.since)
     return any(
-        one.type in {"", condition.type}
-        and one.status in {"", condition.status}
-        and one.reason in {"", condition.cause}
-        and lasted >= one.lasting
-        for one in wanted
+        match.type in {"", condition.type}
+        and match.status in {"", condition.status}
+        and match.reason in {"", condition.cause}
+        and lasted >= match.lasting
+        for match in wanted
     )

@@ -111,7 +111,9 @@ def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") ->
     confined = candidate.surge and bool(replacement.constraints.spread)
     if steered and candidate.preempts_up_to is None and (confined or context.policy.steering.reserve_destination):
         return None
-    harmful = [one for one in harmful_nodes(candidate.pod, replacement, occupancy, check) if one.rows.any()]
+    harmful = [
+        rejected for rejected in harmful_nodes(candidate.pod, replacement, occupancy, check) if rejected.rows.any()
+    ]
     if sick := sick_nodes(context.cluster.nodes, context.policy):
         harmful.append(RejectedNodes("node condition", occupancy.rows.named(sick)))
     if not harmful:

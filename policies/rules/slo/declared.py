@@ -24,29 +24,29 @@ class DeclaredObjective:
 
 def declared_objectives(seen: SignalAnalysis, known: Tolerances = NO_TOLERANCES) -> dict[str, DeclaredObjective]:
     """Return the objectives of each workload (`namespace/name`) that has any. Those `known` outlast their series."""
-    each = {
+    by_workload = {
         name: [
             DeclaredObjective(
-                str(one.goal or "invalid"),
-                one.problem
+                str(annotated.goal or "invalid"),
+                annotated.problem
                 or seen.partly_measured.get(name)
-                or seen.unmeasured.get(name, "" if one.pods else "it has no pod"),
-                ignored=bool(one.problem),
+                or seen.unmeasured.get(name, "" if annotated.pods else "it has no pod"),
+                ignored=bool(annotated.problem),
             )
         ]
-        for name, one in seen.goals.items()
+        for name, annotated in seen.goals.items()
     }
     for objective in seen.objectives:
         if objective.goal is None:
             for name, declared in _declared_by_slo(objective, seen, known):
-                each.setdefault(name, []).append(declared)
+                by_workload.setdefault(name, []).append(declared)
     return {
         name: DeclaredObjective(
-            ", ".join(one.text for one in some),
-            min((one.problem for one in some), key=bool),
-            ignored=all(one.ignored for one in some),
+            ", ".join(objective.text for objective in objectives),
+            min((objective.problem for objective in objectives), key=bool),
+            ignored=all(objective.ignored for objective in objectives),
         )
-        for name, some in each.items()
+        for name, objectives in by_workload.items()
     }
 
 
@@ -64,8 +64,8 @@ def _declared_by_slo(
     yield from ((name, declared) for name in measured)
     lost = {
         name
-        for name, one in known.services.items()
-        if name not in measured and one.curve and text in one.objective.split(", ")
+        for name, service in known.services.items()
+        if name not in measured and service.curve and text in service.objective.split(", ")
     }
     if (selects := slo.selector.compiled().requirements) or lost:
         reached = slo_matcher(slo, seen.policy)

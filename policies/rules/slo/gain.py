@@ -62,7 +62,10 @@ class CureGain(OverloadGain):
         """Give a neighbour that is too small its share of the cure."""
         alone = super()._relief(candidates, uses, forecast)
         costs = self._miss_costs(forecast)
-        counts = np.ceil([(one.excess_use / one.scores[CPU]) if one.excess_use else 1.0 for one in candidates])
+        pods_needed = [
+            candidate.excess_use / candidate.scores[CPU] if candidate.excess_use else 1.0 for candidate in candidates
+        ]
+        counts = np.ceil(pods_needed)
         if costs is None or counts.max() == 1:
             return alone
         return np.maximum(alone, costs.relief(candidates, counts[:, None] * uses) / counts)

@@ -95,7 +95,9 @@ def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
     use = cpu_use(seen.saturation)
     worst: dict[str, Replica] = {}
     for objective in seen.objectives:
-        for replica in _replicas(seen, objective, use) if objective.verified else ():
+        if not objective.verified:
+            continue
+        for replica in _replicas(seen, objective, use):
             other = worst.get(replica.pod.uid)
             if other is None or (replica.lasting, replica.latency) > (other.lasting, other.latency):
                 worst[replica.pod.uid] = replica
@@ -160,31 +162,33 @@ def _shows_end_of_warm_up(sibling: Replica, replica: Replica) -> bool:
 
 def unexplained_misses(replicas: Sequence[Replica], curve: Sequence[CurvePoint]) -> dict[str, str]:
     """Return, by UID, why a replica's miss is not due to its node's CPU use."""
-    missing = [one for one in replicas if one.misses]
-    well = [one for one in replicas if not one.misses]
+    missing = [replica for replica in replicas if replica.misses]
+    well = [replica for replica in replicas if not replica.misses]
     if not missing:
         return {}
     best = _fastest_by_use(well)
     sound = {*map(_release, well)}
     found = {
-        one.pod.uid: why for one in missing if (why := _why_not_load(one, best, curve, is_sound=_release(one) in sound))
+        replica.pod.uid: why
+        for replica in missing
+        if (why := _why_not_load(replica, best, curve, is_sound=_release(replica) in sound))
     }
     if found and not well and len(missing) > 1:
         why = f"all {len(missing)} measured replicas miss, by more than their nodes' load explains"
-        return {one.pod.uid: why for one in missing}
+        return {replica.pod.uid: why for replica in missing}
     return found
 
 
 def odd_node(replicas: Sequence[Replica], service: Service) -> str | None:
     """Return the only node on which a service keeps missing for another reason than load, if it is fast elsewhere."""
-    if not (lasting := [one for one in replicas if one.lasting]):
+    if not (lasting := [replica for replica in replicas if replica.lasting]):
         return None
     unexplained = unexplained_misses(replicas, service.curve)
-    well = [one for one in replicas if not one.misses]
-    nodes = {one.node for one in replicas if one.pod.uid in unexplained}
-    if len(nodes) != 1 or not well or any(one.node in nodes for one in well):
+    well = [replica for replica in replicas if not replica.misses]
+    nodes = {replica.node for replica in replicas if replica.pod.uid in unexplained}
+    if len(nodes) != 1 or not well or any(replica.node in nodes for replica in well):
         return None
-    slow = min(one.latency for one in well) + _CLEARLY_SLOWER
+    slow = min(replica.latency for replica in well) + _CLEARLY_SLOWER
     sound = {*map(_release, well)}
     for replica in lasting:
         stands_out = replica.pod.uid in unexplained and replica.latency > slow and _release(replica) in sound
@@ -201,9 +205,9 @@ def _release(replica: Replica) -> Hashable:
 def _fastest_by_use(replicas: Sequence[Replica]) -> list[Replica]:
     """Return those that are faster than all on busier nodes. Comparing every pair would be slow for a DaemonSet."""
     found: list[Replica] = []
-    for one in sorted(replicas, key=lambda one: -one.use):
-        if not found or one.latency < found[-1].latency:
-            found.append(one)
+    for replica in sorted(replicas, key=lambda replica: -replica.use):
+        if not found or replica.latency < found[-1].latency:
+            found.append(replica)
     return found
 
 

@@ -1,13 +1,27 @@
 """The soft SLO rule: move a pod that keeps breaching its SLO, if its node could be the cause.
 
-The node must be short of headroom, and the pod's sibling replicas must be healthy. Anything else is refused as "not a
-placement problem", because a bad release breaches the SLO on every node.
+For each SLO and each workload that breaches it:
+
+1. Keep the pods whose breach has lasted.
+2. Refuse the workload if too many of its replicas breach at once. A bad release breaches the SLO on every node.
+3. Refuse the pods that are still warming up, or that run into their own CPU limit.
+4. Propose the pods whose node is short of headroom, the worst breach first, and refuse the others.
+
+The rule `objectives` in `missed_objectives.py` also acts on a missed objective. The two differ like this:
+
+* This rule goes by fixed thresholds in the policy, such as `evictBelow` and `eviction.onlyIfNodeBelow`. That rule
+  learns how much CPU use on a node each service tolerates.
+* This rule moves only the pod that breaches. That rule may move a busy neighbour instead.
+* This rule acts on a shortage of any resource. That rule deals with CPU load, and with nodes that are slow although
+  they are not busy.
+
+If both are in effect, this rule keeps only the pods whose node lacks something else, such as disk bandwidth.
 """
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Final
+from typing import Final, NamedTuple
 
 from policies.buoyancy.saturation import above, below, round_to_tolerance
 from policies.model.rules.load import SOFT_SLO
@@ -26,6 +40,7 @@ from policies.rules.slo.replicas import lacks_another_resource
 from policies.slo.evaluation import Objective, SloReading
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_headroom, format_share, format_slack
+from policies.values.pods import Pod
 
 NAME: Final = SOFT_SLO
 NOT_PLACEMENT: Final = "not-a-placement-problem"
@@ -33,10 +48,18 @@ MOST_NAMED: Final = 3
 FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is already half
 
 
+class _ByHeadroom(NamedTuple):
+    """Candidates, grouped by how their node's headroom compares with `eviction.onlyIfNodeBelow`."""
+
+    contended: list[Candidate]
+    roomy: list[Candidate]
+    unknown: list[Candidate]
+
+
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
     """Return the proposals for all SLOs, in the order in which the policy lists the SLOs and then by workload."""
     verified = (objective for objective in examined_objectives(analysis) if objective.verified)
-    return tuple(proposal for objective in verified for proposal in _of_objective(analysis, objective))
+    return tuple(proposal for objective in verified for proposal in _propose_for_objective(analysis, objective))
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
@@ -45,41 +68,62 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
     return next((_no_history(analysis, slo) for slo in short), None)
 
 
-def _of_objective(analysis: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
+def _propose_for_objective(analysis: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
+    """Yield the proposals for each workload that breaches one SLO.
+
+    A refusal is a proposal of its own without candidates, so that its pods cannot be chosen by mistake.
+    """
+    slo = objective.slo
     warming_up = pods_getting_faster(analysis, objective)
     for owner, readings in objective.breached().items():
-        if not examines_misses_in(analysis, readings[0].pods[0].namespace):
+        first_pod = readings[0].pods[0]
+        if not examines_misses_in(analysis, first_pod.namespace):
             continue
-        workload = analysis.bound_pods.workload(readings[0].pods[0])
-        empty = Proposal(rule=NAME, trouble=f"{objective.slo.name} of {owner}", workload=workload)
-        if not objective.remembers:
-            yield replace(empty, refusal=_no_history(analysis, objective.slo))
-            continue
-        lasting = [reading for reading in readings if reading.breaching and reading.trouble]
-        if analysis.policy.protects_services:  # the rule `objectives` has the others
-            lasting = [
-                one for one in lasting if any(lacks_another_resource(analysis, pod.node or "") for pod in one.pods)
-            ]
-        if not lasting:
-            continue
-        refusal = _whole_workload(analysis, objective.slo, readings)
-        if refusal is not None:
-            yield replace(empty, refusal=refusal)
-            continue
-        candidates = [candidate for reading in lasting for candidate in _candidates(analysis, objective.slo, reading)]
-        if cold := [str(candidate.pod) for candidate in candidates if candidate.pod.uid in warming_up]:
-            message = f"not a placement problem: a new pod is still warming up, which affects {_listed(cold)}"
-            yield replace(empty, refusal=Refusal(NOT_PLACEMENT, message, Scope.POD))
-        if warm := [candidate for candidate in candidates if candidate.pod.uid not in warming_up]:
-            yield from _guarded(analysis, empty, warm)
+        empty = Proposal(rule=NAME, trouble=f"{slo.name} of {owner}", workload=analysis.bound_pods.workload(first_pod))
+        if objective.remembers:
+            yield from _propose_for_workload(analysis, slo, readings, empty=empty, warming_up=warming_up)
+        else:
+            yield replace(empty, refusal=_no_history(analysis, slo))
 
 
-def _whole_workload(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloReading]) -> Refusal | None:
+def _propose_for_workload(
+    analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloReading], *, empty: Proposal, warming_up: Container[str]
+) -> Iterator[Proposal]:
+    """Yield copies of the `empty` proposal, each with either candidates or a refusal. `warming_up` holds pods' UIDs."""
+    lasting = _lasting_breaches(analysis, readings)
+    if not lasting:
+        return
+    if (refusal := _check_breached_share(analysis, slo, readings)) is not None:
+        yield replace(empty, refusal=refusal)
+        return
+    candidates = [candidate for reading in lasting for candidate in _candidates(analysis, slo, reading)]
+    # A new pod is often slow until its caches are filled. Its replacement would have to start all over again.
+    if cold := [str(candidate.pod) for candidate in candidates if candidate.pod.uid in warming_up]:
+        message = f"not a placement problem: a new pod is still warming up, which affects {_listed(cold)}"
+        yield replace(empty, refusal=Refusal(NOT_PLACEMENT, message, Scope.POD))
+    if warm := [candidate for candidate in candidates if candidate.pod.uid not in warming_up]:
+        yield from _propose_if_node_is_cause(analysis, empty, warm)
+
+
+def _lasting_breaches(analysis: SignalAnalysis, readings: Sequence[SloReading]) -> list[SloReading]:
+    """Return the breaches that have lasted, without those that are left to the rule `objectives`."""
+    lasting = [reading for reading in readings if reading.breaching and reading.trouble]
+    if not analysis.policy.protects_services:
+        return lasting
+    return [
+        reading for reading in lasting if any(lacks_another_resource(analysis, pod.node or "") for pod in reading.pods)
+    ]
+
+
+def _check_breached_share(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloReading]) -> Refusal | None:
     """Refuse if too many replicas breach at once, which points to a cause other than their nodes."""
     measured = [reading.average for reading in readings if reading.average is not None]
     breaching = sum(below(average, slo.evict_below) for average in measured)
     allowed = analysis.policy.eviction.max_breached_share
-    if slo.per == "workload" or len(measured) < FEWEST_REPLICAS or not above(breaching / len(measured), allowed):
+    # An SLO of the whole workload has one value for all replicas, so it cannot tell how many of them are affected.
+    if slo.per == "workload" or len(measured) < FEWEST_REPLICAS:
+        return None
+    if not above(breaching / len(measured), allowed):
         return None
     message = (
         f"not a placement problem: {breaching} of {len(measured)} measured replicas breach {slo.name} at once "
@@ -99,32 +143,56 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iter
         yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
 
 
-def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Iterator[Proposal]:
-    """Propose the pods that run on contended nodes, and refuse the other pods.
-
-    Each refusal is yielded as a proposal without candidates, so that its pods cannot be chosen by mistake.
-    """
+def _propose_if_node_is_cause(
+    analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]
+) -> Iterator[Proposal]:
+    """Propose the pods that run on contended nodes, and refuse the other pods."""
     limit = analysis.policy.eviction.only_if_node_below
     if limit == "off":
         yield _proposal(analysis, empty, candidates)
         return
-    if throttled := {one.pod.uid: words for one in candidates if (words := describe_throttling(analysis, one.pod))}:
-        message = f"{_listed(throttled.values())}, as it would be on any node"
-        yield replace(empty, refusal=Refusal(OWN_LIMIT, message, Scope.POD))
-        candidates = [one for one in candidates if one.pod.uid not in throttled]
-    rooms = {candidate.node: analysis.contention.headroom_of(candidate.node) for candidate in candidates}
-    contended = [one for one in candidates if (room := rooms[one.node]) is not None and below(room, limit)]
-    roomy = [one for one in candidates if (room := rooms[one.node]) is not None and not below(room, limit)]
-    unknown = [one for one in candidates if rooms[one.node] is None]
-    if unmeasured := {one.pod.uid: words for one in contended if (words := describe_unknown_use(analysis, one.pod))}:
-        yield replace(empty, refusal=Refusal(OWN_LIMIT, next(iter(unmeasured.values())), Scope.POD))
-        contended = [one for one in contended if one.pod.uid not in unmeasured]
+
+    # A pod that runs into its own CPU limit takes that limit along, so a move would not make it faster.
+    throttled, candidates = _set_aside(analysis, candidates, describe_throttling)
+    if throttled:
+        yield replace(empty, refusal=Refusal(OWN_LIMIT, f"{_listed(throttled)}, as it would be on any node", Scope.POD))
+
+    headroom = {candidate.node: analysis.contention.headroom_of(candidate.node) for candidate in candidates}
+    groups = _group_by_headroom(candidates, headroom, limit=limit)
+    # If a pod's own use is unknown, it may be throttled too. Eviction fails closed, so the pod stays.
+    unmeasured, contended = _set_aside(analysis, groups.contended, describe_unknown_use)
+    if unmeasured:
+        yield replace(empty, refusal=Refusal(OWN_LIMIT, unmeasured[0], Scope.POD))
     if contended:
         yield _proposal(analysis, empty, contended)
-    if roomy:
-        yield replace(empty, refusal=_not_placement(roomy, rooms, limit=limit))
-    if unknown:
-        yield replace(empty, refusal=_unknown_headroom(unknown))
+    if groups.roomy:
+        yield replace(empty, refusal=_not_placement(groups.roomy, headroom, limit=limit))
+    if groups.unknown:
+        yield replace(empty, refusal=_unknown_headroom(groups.unknown))
+
+
+def _set_aside(
+    analysis: SignalAnalysis, candidates: Sequence[Candidate], objection: Callable[[SignalAnalysis, Pod], str | None]
+) -> tuple[list[str], list[Candidate]]:
+    """Return the text of each objection to a pod's move, and the candidates to which there is none."""
+    texts = {candidate.pod.uid: text for candidate in candidates if (text := objection(analysis, candidate.pod))}
+    remaining = [candidate for candidate in candidates if candidate.pod.uid not in texts]
+    return [*texts.values()], remaining
+
+
+def _group_by_headroom(
+    candidates: Sequence[Candidate], headroom: Mapping[str, float | None], *, limit: float
+) -> _ByHeadroom:
+    groups = _ByHeadroom(contended=[], roomy=[], unknown=[])
+    for candidate in candidates:
+        room = headroom[candidate.node]
+        if room is None:
+            groups.unknown.append(candidate)
+        elif below(room, limit):
+            groups.contended.append(candidate)
+        else:
+            groups.roomy.append(candidate)
+    return groups
 
 
 def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Candidate]) -> Proposal:
@@ -135,24 +203,27 @@ def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Ca
     by_pod = {candidate.pod.uid: candidate for candidate in candidates}
     if (refusal := check_memory_known(analysis, (candidate.node for candidate in by_pod.values()))) is not None:
         return replace(empty, refusal=refusal)
-    pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_order)]
+    pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_sort_key)]
     chosen = apply_fall_back(pods, fall_back=analysis.policy.eviction.fall_back)
     return replace(empty, candidates=tuple(by_pod[pod.uid] for pod in chosen))
 
 
-def _order(candidate: Candidate) -> tuple[float, float, str]:
+def _sort_key(candidate: Candidate) -> tuple[float, float, str]:
     headroom = math.inf if candidate.headroom is None else candidate.headroom
     return round_to_tolerance(candidate.slack or 0.0), headroom, str(candidate.pod)
 
 
-def _not_placement(roomy: Sequence[Candidate], rooms: Mapping[str, float | None], *, limit: float) -> Refusal:
-    where = _listed(f"{one.pod} on {one.node} with {format_headroom(rooms[one.node] or 0.0)}" for one in roomy)
+def _not_placement(roomy: Sequence[Candidate], headroom: Mapping[str, float | None], *, limit: float) -> Refusal:
+    where = _listed(
+        f"{candidate.pod} on {candidate.node} with {format_headroom(headroom[candidate.node] or 0.0)}"
+        for candidate in roomy
+    )
     message = f"not a placement problem: {where}; eviction.onlyIfNodeBelow is {format_share(limit)}"
     return Refusal(NOT_PLACEMENT, message, Scope.POD)
 
 
 def _unknown_headroom(unknown: Sequence[Candidate]) -> Refusal:
-    where = _listed(f"{one.pod} on {one.node}" for one in unknown)
+    where = _listed(f"{candidate.pod} on {candidate.node}" for candidate in unknown)
     message = f"unknown headroom: {where}; cannot tell whether a move would help"
     return Refusal("unknown-headroom", message, Scope.POD)
 

@@ -36,7 +36,9 @@ def _present_kinds(seen: SignalAnalysis) -> dict[str, str]:
 def _kinds_in_slos(seen: SignalAnalysis) -> dict[str, str]:
     measured: defaultdict[str, set[str]] = defaultdict(set)
     for objective in seen.objectives:
-        for subject in objective.subjects if objective.goal is None else ():
+        if objective.goal is not None:
+            continue
+        for subject in objective.subjects:
             pod = subject.pods[0]
             measured[workload_of(pod)].add(kind_of(pod))
     return {name: first_in_line(kinds) for name, kinds in measured.items()}
