@@ -116,14 +116,15 @@ class EvictionVerdict:
     @property
     def obstacles(self) -> frozenset[str]:
         """The names of all known obstacles to evicting the pod."""
-        return frozenset([one.rail for one in self.refusals] + ([NOT_PROPOSED] if self.proposed is False else []))
+        rails = frozenset(refusal.rail for refusal in self.refusals)
+        return rails | {NOT_PROPOSED} if self.proposed is False else rails
 
 
 def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
-    ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
+    ranked = [(candidate, rank) for proposal in case.proposals for rank, candidate in enumerate(proposal.candidates, 1)]
     heating = case.context.heating if case.analysis is None else case.analysis.contention.heating
-    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked), heating=heating)
+    context = replace(case.context, proposed=frozenset(candidate.pod.uid for candidate, _ in ranked), heating=heating)
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
     candidate = unproposed_candidate(case, uid)
     if wanted:  # a rule that reads no signals gives no scores
@@ -131,7 +132,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     ref = context.ref(candidate)
     destination = None
     refusals = tuple(_refusals(case, context, candidate))
-    overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
+    overload = next((proposal.overload for proposal in case.proposals if candidate in proposal.candidates), None)
     if not refusals and case.standings is not None:
         alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
         troubled = context.troubled if case.analysis is None else case.analysis.contention.troubled
@@ -144,13 +145,17 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
             Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
         )
         refusals = (answer,) if isinstance(answer, Refusal) else ()
-    near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
+    near = (
+        proposal
+        for proposal in case.proposals
+        if proposal.node == candidate.node or (ref is not None and proposal.workload == ref)
+    )
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
     no_surge = why_no_surge(candidate, context) or ask_for_obstacle(candidate, context)
     return EvictionVerdict(
         proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
         wanted=wanted,
-        declined=() if wanted else tuple(one for one in near if one.refusal is not None),
+        declined=() if wanted else tuple(proposal for proposal in near if proposal.refusal is not None),
         refusals=refusals,
         destination=destination,
         no_surge=no_surge,
@@ -164,7 +169,8 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
     moot = None if candidate.pod.uid in context.proposed else JUST_MISPLACED  # no rule finds it misplaced
     rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
-    return (one.refusal for one in find_protections(candidate, context, rails, surge_first=True) if one.hold)
+    protections = find_protections(candidate, context, rails, surge_first=True)
+    return (protection.refusal for protection in protections if protection.hold)
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
@@ -196,9 +202,13 @@ def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     candidate = typical_candidate(pod, context)
     # Whether a limit only sets the pace is quicker to tell than whether it is used up.
     asked = (
-        one
-        for one in rails
-        if one.duration is not RefusalDuration.PACE or one.duration_for(candidate, context) is RefusalDuration.LASTING
+        rail
+        for rail in rails
+        if rail.duration is not RefusalDuration.PACE or rail.duration_for(candidate, context) is RefusalDuration.LASTING
     )
     found = find_protections(candidate, context, asked, surge_first=True)
-    return (one.refusal for one in found if one.hold is not None and one.hold >= RefusalDuration.OPEN_ENDED)
+    return (
+        protection.refusal
+        for protection in found
+        if protection.hold is not None and protection.hold >= RefusalDuration.OPEN_ENDED
+    )

@@ -64,7 +64,7 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
     for variation in _variations(case, uid):
         for text, _, after in _nearest(case, uid, variation, before):
             found.append(_change((text,), before, after))
-    found.sort(key=lambda one: len(one.leaves))
+    found.sort(key=lambda change: len(change.leaves))
     if before and found and found[0].leaves:
         texts = list[str]()
         left = before
@@ -79,8 +79,10 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
 def _with_settled_proposals(case: EvictionCase, uid: str) -> EvictionCase:
     """Fix the proposals of the rules without signals, which would otherwise scan the cluster for each change tried."""
     names = [rule.name for rule in rules_for(case.context.policy) if not rule.needs_signals]
-    own = [one for one in case.proposals if any(each.pod.uid == uid for each in one.candidates)]
-    return replace(case, settled={name: tuple(one for one in own if one.rule == name) for name in names})
+    own = [
+        proposal for proposal in case.proposals if any(candidate.pod.uid == uid for candidate in proposal.candidates)
+    ]
+    return replace(case, settled={name: tuple(proposal for proposal in own if proposal.rule == name) for name in names})
 
 
 def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str]) -> EvictionChange:
@@ -179,11 +181,12 @@ def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
     def without(case: EvictionCase, annotations: Sequence[tuple[str, str, str, object]]) -> EvictionCase:
         for name, _, store, key in annotations:
             had = getattr(case.context.cluster, store)[key].annotations
-            case = _edit(case, store, key, annotations={one: had[one] for one in had if one != name})
+            kept = {annotation: had[annotation] for annotation in had if annotation != name}
+            case = _edit(case, store, key, annotations=kept)
         return case
 
-    alone = ((one, without(case, [other for other in present if other != one])) for one in present)
-    vetoes = [one for one, left in alone if check_vetoes(unproposed_candidate(left, pod.uid), left.context)]
+    alone = ((veto, without(case, [other for other in present if other != veto])) for veto in present)
+    vetoes = [veto for veto, left in alone if check_vetoes(unproposed_candidate(left, pod.uid), left.context)]
     return _Variation(" and ".join(f"{name} is removed from {where}" for name, where, *_ in vetoes), without, (vetoes,))
 
 
@@ -203,7 +206,7 @@ def _start_new_pod(pod: Pod, case: EvictionCase, _value: None) -> EvictionCase:
 
 
 def _allow(name: str, case: EvictionCase, count: int) -> EvictionCase:
-    pdbs = (replace(one, disruptions_allowed=count) if str(one) == name else one for one in case.context.cluster.pdbs)
+    pdbs = (replace(pdb, disruptions_allowed=count) if str(pdb) == name else pdb for pdb in case.context.cluster.pdbs)
     return _in_cluster(case, pdbs=tuple(pdbs))
 
 
@@ -262,7 +265,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield _setting("eviction.maxFailedWorkloads", range(eviction.max_failed_workloads, _MOST))
     yield _setting("eviction.maxBreachedShare", shares, "{:.0%}".format)
     yield _setting(
-        "eviction.minRelief", [one for one in reversed(shares) if one < eviction.min_relief], "{:.0%}".format
+        "eviction.minRelief", [share for share in reversed(shares) if share < eviction.min_relief], "{:.0%}".format
     )
     if eviction.only_if_node_below != "off":
         yield _setting("eviction.onlyIfNodeBelow", shares)
@@ -288,7 +291,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
 def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
     discarded = case.context.policy.eviction.discard_empty_dirs
     ref = case.context.cluster.workload_of.get(pod.uid)
-    unmatched = (discarded.unmatched(one, owner_kind=ref.kind if ref else "") for one in pod.node_volumes)
+    unmatched = (discarded.unmatched(volume, owner_kind=ref.kind if ref else "") for volume in pod.node_volumes)
     paths = tuple(sorted({path for some in unmatched for path in some if path}))
     values = ((*discarded.matching, MountMatch.model_construct(paths=paths)),) if paths else ()
     setting = "eviction.discardEmptyDirs.matching"
@@ -299,7 +302,9 @@ def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
     context = case.context
     limits = case.context.policy.eviction.limits
-    proposed = (one for proposal in case.proposals for one in proposal.candidates if one.pod.uid == pod.uid)
+    proposed = (
+        candidate for proposal in case.proposals for candidate in proposal.candidates if candidate.pod.uid == pod.uid
+    )
     candidate = next(proposed, None) or unproposed_candidate(case, pod.uid)
 
     def raise_limit(limit: Limit) -> Limit:
@@ -309,7 +314,9 @@ def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
         return limit if enough == now else _updated(limit, "max", enough)
 
     raised = tuple(map(raise_limit, limits))
-    texts = (f"{one.max} per {one.scope} in {duration_text(one.window)}" for one in raised if one not in limits)
+    texts = (
+        f"{limit.max} per {limit.scope} in {duration_text(limit.window)}" for limit in raised if limit not in limits
+    )
     return _Variation(f"eviction.limits allows {' and '.join(texts)}", partial(_set, "eviction.limits"), (raised,))
 
 
