@@ -165,7 +165,7 @@ class Cycle:
         observed, noted = self._observe_unlisted(choice, state, loaded, at=began)
         written = [attempt.record for attempt in attempts + noted if attempt.record is not None]
         if self._stuck is not None:
-            self._stuck.note(choice.outcomes + observed, state, swapping=(one.leaving.node for one in choice.swaps))
+            self._stuck.note(choice.outcomes + observed, state, swapping=(swap.leaving.node for swap in choice.swaps))
         if surge_wait:
             self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
         ended = self.moves.take_ended()
@@ -233,7 +233,7 @@ class Cycle:
         if self._stuck is None or state.analysis is None:
             return state
         repeated = [*self._stuck.repeated(state.analysis, context)]
-        return replace(state.passing_over(repeated), repeated=frozenset(one.proposal.node for one in repeated))
+        return replace(state.passing_over(repeated), repeated=frozenset(outcome.proposal.node for outcome in repeated))
 
     def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, _Choice]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
@@ -254,7 +254,7 @@ class Cycle:
             outcomes, swaps = self._choose(listed_proposals(proposals, state.policy), state, context, loaded)
             names = [rule.name for rule in rules]
             left = (*unlisted_proposals(proposals, outcomes, state.policy), *apart)
-            return state, _Choice(outcomes, swaps, sorted(left, key=lambda one: names.index(one.rule)), context)
+            return state, _Choice(outcomes, swaps, sorted(left, key=lambda proposal: names.index(proposal.rule)), context)
 
     def _observe_unlisted(
         self, real: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float
@@ -262,7 +262,7 @@ class Cycle:
         """Record what would move outside `enforce`. It comes after the real moves, and gets what they leave."""
         if real.context is None:
             return (), ()
-        stuck = () if real.swaps else tuple(one for one in real.outcomes if one.victim is None)
+        stuck = () if real.swaps else tuple(outcome for outcome in real.outcomes if outcome.victim is None)
         if not (real.left or stuck_proposals(stuck, state.policy, now=state.cluster.now)):
             return (), ()
         state = replace(state, for_unlisted=True)
@@ -289,7 +289,7 @@ class Cycle:
         `stuck` has the outcomes of listed pods, which might find a partner for a swap outside the list.
         """
         urgency = state.policy.urgency_of
-        proposals = self._signals.with_own_use(sorted(proposals, key=lambda one: urgency(one.rule)), state, loaded)
+        proposals = self._signals.with_own_use(sorted(proposals, key=lambda proposal: urgency(proposal.rule)), state, loaded)
         claims = self._plan_claims(context) if proposals else None
         context = context if claims is None else replace(context, beside_plan=claims.usable)
         newest = self._signals.newest(state, loaded, at=state.cluster.now) if proposals else None
@@ -307,11 +307,11 @@ class Cycle:
             return outcomes, ()
         if self._deps.gate.plan and (claims is None or claims.purpose.expires):
             return outcomes, ()  # a swap cannot end this plan, and would be outdated after it
-        urgent = tuple(one for one in outcomes if not urgency(one.proposal.rule).can_wait)
+        urgent = tuple(outcome for outcome in outcomes if not urgency(outcome.proposal.rule).can_wait)
         swaps = swapping.search(urgent + stuck, state, context, open_reader=partial(self._deps.signals, loaded))
         if swaps and newest and (lasting := newest.call_off(proposals, urgent, swaps)):
             return self._choose(lasting, state, context, loaded)
-        if swaps and (others := [one for one in proposals if urgency(one.rule).can_wait]):
+        if swaps and (others := [proposal for proposal in proposals if urgency(proposal.rule).can_wait]):
             # A pod that arrived on one of its nodes would outdate the swap.
             taken = state.troubled | {*swaps[0].targets.values()}
             outcomes = urgent + choosing.choose(
@@ -340,7 +340,7 @@ class Cycle:
     ) -> tuple[EvictionAttempt, ...]:
         deps = self._deps
         with self._signals.turn():
-            victims = self._signals.measure_victims([one.victim for one in outcomes if one.victim], state, loaded)
+            victims = self._signals.measure_victims([outcome.victim for outcome in outcomes if outcome.victim], state, loaded)
 
         def outdated() -> bool:
             return deps.policy().hash != loaded.hash
@@ -409,7 +409,7 @@ class Cycle:
             seen = state.analysis if state.policy.consolidates and state.policy.learns_tolerances else None
             self._deps.tell_misses(find_misses(seen.cluster, seen.tolerances, cpu_use(seen.saturation)) if seen else ())
         if self._deps.tell_handover is not None:
-            urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
+            urgent = {outcome.proposal.rule for outcome in outcomes if not state.policy.urgency_of(outcome.proposal.rule).can_wait}
             self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
 
     def _serve_plans(self, choice: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
@@ -441,8 +441,8 @@ class Cycle:
         deps = self._deps
         self._decision_log.log(result)
         # Refusals of pods that are only repeated have been told.
-        told = {(each.pod.uid, each.rule) for one in state.passed_over for each, _ in one.refused}
-        new = tuple(one for one in result.decisions if one.pod is None or (one.pod.uid, one.rule) not in told)
+        told = {(candidate.pod.uid, candidate.rule) for outcome in state.passed_over for candidate, _ in outcome.refused}
+        new = tuple(decision for decision in result.decisions if decision.pod is None or (decision.pod.uid, decision.rule) not in told)
         deps.events.tell(
             [
                 *decisions.notices(replace(result, decisions=new), state.cluster),

@@ -31,10 +31,10 @@ def add_gains(account: Account, state: CycleState, ledger: Iterable[EvictionReco
         return account
     records = recent_moves(ledger, state.policy, now=now)
     every = _OFTEN if records else _SELDOM
-    has_news = state.replacements or any(one.name not in followed.moves for one in records)
+    has_news = state.replacements or any(record.name not in followed.moves for record in records)
     if not has_news and (not followed.moves or now // every == followed.at // every):
         return account
-    additive = (name for name, one in state.policy.signals.resources.items() if one.additive)
+    additive = (name for name, signal in state.policy.signals.resources.items() if signal.additive)
     readings = Readings(
         cluster=state.cluster,
         policy=state.policy,

@@ -84,9 +84,9 @@ def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnread
 
 def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:
     at = state.cluster.now
-    additive = {name: one for name, one in state.policy.signals.resources.items() if one.additive}
-    workloads = {name: reader.workloads(name, at) for name, one in additive.items() if one.workload is not None}
-    pods = {name: reader.pods(name, at) for name, one in additive.items() if one.pod is not None}
+    additive = {name: signal for name, signal in state.policy.signals.resources.items() if signal.additive}
+    workloads = {name: reader.workloads(name, at) for name, signal in additive.items() if signal.workload is not None}
+    pods = {name: reader.pods(name, at) for name, signal in additive.items() if signal.pod is not None}
     past = {name: reader.use_history(name, at) for name in state.policy.signals.with_history}
     state = state.with_use_history(past).with_standings(workloads)
     return collect_measurements(state, pods=pods, workloads=workloads), dict(state.standings)
@@ -97,6 +97,6 @@ def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:
 
     Usage is keyed by pod UID, so that a saved snapshot can be read without knowing the workloads' names.
     """
-    additive = [name for name, one in policy.signals.resources.items() if one.additive]
+    additive = [name for name, signal in policy.signals.resources.items() if signal.additive]
     live = [pod for pod in cluster.pods.values() if not pod.ended]
     return {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}

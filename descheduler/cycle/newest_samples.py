@@ -38,16 +38,16 @@ class NewestSamples:
         self._by_node.update(dict.fromkeys(nodes, self.reader.newest(resource, self.at, nodes=nodes, span=span)))
 
     def _check(self, candidates: Sequence[Candidate]) -> Refusal | None:
-        return next(filter(None, (check_load_lasts(one, self.analysis, self._by_node) for one in candidates)), None)
+        return next(filter(None, (check_load_lasts(candidate, self.analysis, self._by_node) for candidate in candidates)), None)
 
     def call_off(
         self, proposals: Iterable[Proposal], outcomes: Sequence[Outcome], swaps: Sequence[Swap] = ()
     ) -> list[Proposal]:
         """Return the proposals to choose from again if a move, swap or relief plan is called off; otherwise none."""
-        moving = [one.victim.candidate for one in outcomes if one.victim is not None]
+        moving = [outcome.victim.candidate for outcome in outcomes if outcome.victim is not None]
         swapped = {swap.leaving.pod.uid for swap in swaps}
         plan = self.analysis.policy.plan
         for outcome in outcomes:
             planned = swapped.union(without_destination(outcome) if plan.relief else ())
-            moving += [one for one, _ in outcome.refused if one.pod.uid in planned]
+            moving += [candidate for candidate, _ in outcome.refused if candidate.pod.uid in planned]
         return [*without_ended_load(proposals, self.analysis, self._by_node)] if self.first_refusal(moving) else []

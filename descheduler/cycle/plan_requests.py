@@ -26,7 +26,7 @@ class PlanRequester:
         self._deps = deps
         self._signals = signals
         self._shared = shared
-        self._violations = {one: ViolationRequests(partial(self._ask, observed=one)) for one in (False, True)}
+        self._violations = {observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)}
 
     def serve(
         self,
@@ -96,10 +96,10 @@ def _stuck_pods(
     """Return the candidates for relief plans, by the rule whose own limits apply, if it has any."""
     swapped = {swap.leaving.node for swap in swaps}
     stuck: dict[str, list[tuple[str, ...]]] = {}
-    for one in outcomes:
-        rule = one.proposal.rule
-        settings = policy.rules.get(one.proposal.rule)
+    for outcome in outcomes:
+        rule = outcome.proposal.rule
+        settings = policy.rules.get(outcome.proposal.rule)
         for_load = not policy.serves_every_scheduler(rule)
-        if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
+        if for_load and outcome.proposal.node not in swapped and (uids := without_destination(outcome)):
             stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
     return stuck

@@ -96,7 +96,7 @@ class _OutageTracker:
         measured = state.measured_resources
         takes_over = now - self._noted_at > signals.stale_after
         self._noted_at = now
-        lacking = [name for name, one in signals.resources.items() if one.additive and name not in measured]
+        lacking = [name for name, signal in signals.resources.items() if signal.additive and name not in measured]
         has_failed = any(step.startswith("signal") for step in state.troubles)  # else the series may never have existed
         if takes_over and lacking and has_failed and (last := self._read_last()):
             self._measured_at |= dict.fromkeys(lacking, last)
@@ -255,20 +255,20 @@ class CycleSignals:
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
         """Add their measured use to the first candidates of the rules that read no signals themselves."""
-        measured = self._own_use((one for proposal in proposals for one in proposal.candidates), state, loaded)
+        measured = self._own_use((candidate for proposal in proposals for candidate in proposal.candidates), state, loaded)
         with_use = partial(_with_use, measured=measured)
-        return [replace(one, candidates=tuple(map(with_use, one.candidates))) if measured else one for one in proposals]
+        return [replace(proposal, candidates=tuple(map(with_use, proposal.candidates))) if measured else proposal for proposal in proposals]
 
     def measure_victims(self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy) -> list[Victim]:
         """Add their measured use to the victims that were chosen by an estimate, for their last check."""
-        measured = self._own_use((one.candidate for one in victims if not one.candidate.scores), state, loaded)
-        return [replace(one, candidate=_with_use(one.candidate, measured=measured)) for one in victims]
+        measured = self._own_use((victim.candidate for victim in victims if not victim.candidate.scores), state, loaded)
+        return [replace(victim, candidate=_with_use(victim.candidate, measured=measured)) for victim in victims]
 
     def _own_use(
         self, candidates: Iterable[Candidate], state: CycleState, loaded: LoadedPolicy
     ) -> Mapping[str, Candidate]:
-        moving = (one for one in candidates if one.action is Action.MOVE and not intent_of(one, state.policy).for_load)
-        pods = [one.pod for one in islice(moving, _MOST_MEASURED)]
+        moving = (candidate for candidate in candidates if candidate.action is Action.MOVE and not intent_of(candidate, state.policy).for_load)
+        pods = [candidate.pod for candidate in islice(moving, _MOST_MEASURED)]
         return measure_pods(pods, state=state, open_reader=partial(self._open_reader, loaded))
 
     def newest(self, state: CycleState, loaded: LoadedPolicy, *, at: float) -> NewestSamples | None:
@@ -292,7 +292,7 @@ class CycleSignals:
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
         """Read each workload's usage of the additive resources, whose load moves with a pod."""
         resources = state.policy.signals.resources
-        wanted = [name for name, one in resources.items() if one.additive and one.workload is not None]
+        wanted = [name for name, signal in resources.items() if signal.additive and signal.workload is not None]
         reader = self._reader(state.cluster, loaded)
         with self._timed("signals"):
             return {name: reader.workloads(name, state.cluster.now) for name in wanted}
@@ -301,7 +301,7 @@ class CycleSignals:
         """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
         reader = self._reader(state.cluster, loaded)
         resources = state.policy.signals.resources
-        wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
+        wanted = [name for name, signal in resources.items() if signal.additive and signal.pod is not None]
         return {name: reader.pods(name, state.cluster.now) for name in wanted}
 
     def was_read(self, use: Mapping[str, Grid], state: CycleState, loaded: LoadedPolicy) -> bool:
@@ -355,7 +355,7 @@ class CycleSignals:
         reader = self._open_reader(loaded, few)
         names = {*state.wanted}
         if memory_rules(state.policy):  # `_with_memory` reads the memory; a move for it must fit the others too
-            additive = (name for name, one in state.policy.signals.resources.items() if one.additive and one.pod)
+            additive = (name for name, signal in state.policy.signals.resources.items() if signal.additive and signal.pod)
             names = names.union(additive) - {MEMORY}
         return {name: reader.pods(name, state.cluster.now) for name in sorted(names)}
 
@@ -423,9 +423,9 @@ class CycleSignals:
         now = state.cluster.now
         asked = {*hot}
         self._users = {
-            key: one
-            for key, one in self._users.items()
-            if key[0] in state.repeated or 0 <= now - one[0] <= policy.signals.stale_after
+            key: cached
+            for key, cached in self._users.items()
+            if key[0] in state.repeated or 0 <= now - cached[0] <= policy.signals.stale_after
         }
         if policy.signals.source == "kubelet":
             names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
@@ -436,10 +436,10 @@ class CycleSignals:
         for node, name in hot.items():
             if is_read := node in asked and name in use:
                 pods = seen.bound_pods.on(node)
-                used = {pod.uid: one for pod in pods if (one := use[name].newest(str(pod))) is not None}
+                used = {pod.uid: amount for pod in pods if (amount := use[name].newest(str(pod))) is not None}
                 self._users[node, name] = now, top_users(pods, used, name, shares=in_shares(policy, name))
             if is_read or node in seen.passed_over:
-                yield from ({"node": node} | one for one in self._users.get((node, name), (now, []))[1])
+                yield from ({"node": node} | user for user in self._users.get((node, name), (now, []))[1])
 
     def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Check whether the signals behind a possible eviction include series of other clusters."""
@@ -507,10 +507,10 @@ def judge(
     policy = state.policy
     moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
     # A pod can outlast its grace period.
-    moves = tuple(one for one in moves if one.verification.landing is not Landing.MOVED or has_left(one, cluster))
+    moves = tuple(move for move in moves if move.verification.landing is not Landing.MOVED or has_left(move, cluster))
     if not any(benefit.is_due(record, cluster.now) for record in moves):
         return ()
-    uids = (one.verification.replacement_uid for one in moves if one.verification.landing is Landing.MOVED)
+    uids = (move.verification.replacement_uid for move in moves if move.verification.landing is Landing.MOVED)
     pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
     reader = open_reader(_only(pods, state.cluster))
     use = {
@@ -521,7 +521,7 @@ def judge(
     share(use)
     slack = slack_after_moves(state)
     judged = benefit.judge_moves(
-        [benefit.with_newest_slack(one, slack) for one in moves], use, cluster=cluster, policy=policy
+        [benefit.with_newest_slack(move, slack) for move in moves], use, cluster=cluster, policy=policy
     )
     return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
 
@@ -559,5 +559,5 @@ def _traced(pods: Collection[Pod], state: CycleState) -> Inventory:
 
 def _additive_use(reader: SignalReader, state: CycleState) -> Mapping[str, Grid]:
     signals = state.policy.signals
-    additive = (name for name, one in signals.resources.items() if one.additive and signals.measure_pods(name))
+    additive = (name for name, signal in signals.resources.items() if signal.additive and signals.measure_pods(name))
     return {name: reader.pods(name, state.cluster.now) for name in additive}

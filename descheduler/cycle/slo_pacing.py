@@ -31,9 +31,9 @@ class SloSearchPace:
         seen = state.analysis
         if seen is not None and not (seen.examines_unlisted_misses if state.for_unlisted else seen.examines_misses):
             return outcomes + self._refused
-        rules = {soft_slo.NAME, *(name for name, one in state.policy.rules.items() if isinstance(one, ObjectivesRule))}
-        own = (one for one in outcomes if one.proposal.rule in rules)
-        self._refused = tuple(one for one in own if one.victim is None)
+        rules = {soft_slo.NAME, *(name for name, settings in state.policy.rules.items() if isinstance(settings, ObjectivesRule))}
+        own = (outcome for outcome in outcomes if outcome.proposal.rule in rules)
+        self._refused = tuple(outcome for outcome in own if outcome.victim is None)
         # In step with learning, or a new limit or suspect would wait up to a window for its examination.
         self._at = state.load.tolerances.at
         self._policy_hash = loaded.hash

@@ -192,8 +192,8 @@ class CycleState:
         if self.analysis is None or not (new := [*outcomes]):
             return self
         urgent = memory.running_out(self.analysis)
-        known = (*self.passed_over, *(one for one in new if one.proposal.node not in urgent))
-        nodes = frozenset(one.proposal.node or "" for one in known)
+        known = (*self.passed_over, *(outcome for outcome in new if outcome.proposal.node not in urgent))
+        nodes = frozenset(outcome.proposal.node or "" for outcome in known)
         return replace(self, passed_over=known, analysis=replace(self.analysis, passed_over=nodes))
 
     def only_for(self, node: str) -> "CycleState":
@@ -249,12 +249,12 @@ class CycleState:
 
     def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
         """Return the signals together with the present usage by workload of each resource."""
-        resources = {name: replace(one, workload=workloads.get(name)) for name, one in self.history.resources.items()}
+        resources = {name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()}
         return replace(self.history, resources=resources)
 
     def with_use_history(self, past: Mapping[str, UseHistory]) -> "CycleState":
         """Return the state with the workloads' past usage of each resource."""
-        resources = {name: replace(one, history=past.get(name)) for name, one in self.history.resources.items()}
+        resources = {name: replace(readings, history=past.get(name)) for name, readings in self.history.resources.items()}
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
@@ -380,7 +380,7 @@ def propose(
         return proposals
     could_not_check = cause_of(state.mixed) is RemarkCause.SIGNALS
     refusal = Refusal(UNKNOWN_LOAD if could_not_check else SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
-    return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
+    return tuple(replace(proposal, candidates=(), refusal=proposal.refusal or refusal) for proposal in proposals)
 
 
 def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: EvictionContext) -> tuple[Proposal, ...]:
@@ -394,7 +394,7 @@ def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: E
 def rules_for_nodes(policy: Policy) -> list[Rule]:
     """Return the rules that relieve overloaded nodes."""
     kinds = MemoryRule, ExpectedOverloadRule
-    return [one for one in rules_for(policy) if one.name == overloaded_nodes.NAME or isinstance(one.settings, kinds)]
+    return [rule for rule in rules_for(policy) if rule.name == overloaded_nodes.NAME or isinstance(rule.settings, kinds)]
 
 
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
@@ -419,7 +419,7 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
             outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, asked) or refusal)))
         else:
             others.add(proposal.node)
-    return [one for one in outcomes if one.proposal.node not in others]
+    return [outcome for outcome in outcomes if outcome.proposal.node not in others]
 
 
 def measure_landed(state: CycleState) -> Landed:
@@ -472,10 +472,10 @@ def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str], urgent:
     """Yield the UIDs of the pods that lack a destination, on overloaded nodes or proposed by the `urgent` rules."""
     for outcome in outcomes:
         if outcome.victim is None and (outcome.proposal.node in troubled or outcome.proposal.rule in urgent):
-            lacking = (each for each, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
             # A miss counts only within its namespace's allowance, which `MissTracker` keeps.
-            lacking = (each for each in lacking if not each.for_services)
-            yield from (each.pod.uid for each in lacking if each.action is Action.MOVE and not each.hypothetical)
+            lacking = (candidate for candidate in lacking if not candidate.for_services)
+            yield from (candidate.pod.uid for candidate in lacking if candidate.action is Action.MOVE and not candidate.hypothetical)
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
@@ -487,10 +487,10 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
     if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
         return ()
     overload = outcome.proposal.overload
-    lacking = (each for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical)
+    lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not candidate.hypothetical)
     # A plan's records name no service, so its moves would escape the price and the bounds on cures.
-    moves = (each for each in lacking if each.action is Action.MOVE and not each.for_services)
-    worthwhile = (each.pod.uid for each in moves if overload is None or overload.suffices(each))
+    moves = (candidate for candidate in lacking if candidate.action is Action.MOVE and not candidate.for_services)
+    worthwhile = (move.pod.uid for move in moves if overload is None or overload.suffices(move))
     return tuple(itertools.islice(worthwhile, _RELIEF_TRIES))
 
 

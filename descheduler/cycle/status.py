@@ -71,7 +71,7 @@ def status_of(
         causes[State.OBSERVING] = _describe_observing(state.policy) + remark
     elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)
-    kinds = {key: kind for key, one in causes.items() if (kind := _kind_of(one))}
+    kinds = {key: kind for key, cause in causes.items() if (kind := _kind_of(cause))}
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
     acting = _describe_acting(state.policy) + pace + _describe_borne_failures(state.history)
@@ -82,7 +82,7 @@ def status_of(
 def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, str]:
     lag = find_lagging_replica(context.policy, context.controls)
     states = texts.keys() & {State.ACTING, State.RESTING, State.STOPPED} if lag else ()
-    return texts | {one: f"{texts[one]}; {lag}, so moves there and all plans wait" for one in states}
+    return texts | {state: f"{texts[state]}; {lag}, so moves there and all plans wait" for state in states}
 
 
 def _describe_observing(policy: Policy) -> str:
@@ -265,7 +265,7 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.signal_state.clear()
     metrics.signal_age.clear()
     for name, grid in grids(cycle_state.history):
-        rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
+        rows = [row for node_name, row in grid.row.items() if node_name not in left_out] if left_out else slice(None)
         states = grid.states[rows, -1:]
         ages = grid.ages[rows, -1:]
         counted = {state: int(np.count_nonzero(states == state)) for state in Freshness}
@@ -335,7 +335,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     since = context.now - max((limit.window for limit in context.policy.eviction.limits), default=0.0)
     made = [*filter(context.uses_limits, context.view.records.after(since, among=may_count))]
     for limit in context.policy.eviction.limits:
-        counted = (one for one in made if context.policy.counts_against(one.rule, limit))
+        counted = (record for record in made if context.policy.counts_against(record.rule, limit))
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"
         pairs = [(len(usage.get(key, ())), sized_for_key(limit, key, context.view).max) for key in usage or (None,)]

@@ -58,7 +58,7 @@ class StuckNodes:
         contexts = _Contexts(context, observer, replace(observer, hypothetical=True))
         for node in sorted(overloaded_nodes(seen) & self._looks.keys()):
             if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen)):
-                outcomes = [_still_refused(one, contexts) for one in self._looks[node].outcomes]
+                outcomes = [_still_refused(outcome, contexts) for outcome in self._looks[node].outcomes]
                 yield from filter(None, outcomes) if all(outcomes) else ()
 
     def note(self, outcomes: Iterable[Outcome], state: CycleState, *, swapping: Iterable[str]) -> None:
@@ -72,12 +72,12 @@ class StuckNodes:
         by_node = dict[str, list[Outcome]]()
         giving = set[str]() if state.observing else {*swapping}
         observed = set[str]()
-        for one in outcomes:
-            if one.victim is not None:
-                chosen = one.victim.candidate
+        for outcome in outcomes:
+            if outcome.victim is not None:
+                chosen = outcome.victim.candidate
                 (observed if state.policy.only_observes(chosen.pod.namespace) else giving).add(chosen.node)
-            if one.proposal.rule in rules and one.proposal.node is not None and not _waits_for_samples(one):
-                by_node.setdefault(one.proposal.node, []).append(one)
+            if outcome.proposal.rule in rules and outcome.proposal.node is not None and not _waits_for_samples(outcome):
+                by_node.setdefault(outcome.proposal.node, []).append(outcome)
         stuck = seen.passed_over.union(by_node) - giving
         self._since = {node: self._since.get(node, now) for node in stuck}
         self._looks = {node: self._looks[node] for node in self._looks.keys() & seen.passed_over & stuck}
@@ -107,8 +107,8 @@ def _may_end_unseen(outcome: Outcome) -> bool:
     if (whole := outcome.proposal.refusal) is not None:
         return whole.rail not in {OWN_LIMIT, PAGE_CACHE}
     return any(
-        one.rail in NO_SUITABLE_NODE or (one.no_surge is not None and one.no_surge.kind is ObstacleKind.BUSY)
-        for _, one in outcome.refused
+        refusal.rail in NO_SUITABLE_NODE or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY)
+        for _, refusal in outcome.refused
     )
 
 

@@ -168,7 +168,7 @@ class CycleSurges:
 
     def _may_be_needless(self) -> bool:
         deps = self._deps
-        return any(may_become_needless(one, deps.policy().policy) for one in self._open.values()) and deps.leads()
+        return any(may_become_needless(record, deps.policy().policy) for record in self._open.values()) and deps.leads()
 
     def _look_again(self) -> None:
         try:

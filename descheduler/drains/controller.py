@@ -144,7 +144,7 @@ class DrainController:
             return
         now = self._deps.watch.server_time.now()
         why = "the descheduler is shutting down"
-        for hold in sorted(surging, key=lambda one: -one.started_at):  # a replacement before the pod that it replaces
+        for hold in sorted(surging, key=lambda hold: -hold.started_at):  # a replacement before the pod that it replaces
             step = holds.in_phase(hold, HoldPhase.PASSING, now, why, PassCause.HALTED)
             for act in (self._reattach, self._store.update):
                 try:
@@ -155,13 +155,13 @@ class DrainController:
     def _expects_successor(self) -> bool:
         query = named(listing.DEPLOYMENTS, listing.LEADER, self._namespace)
         listed = listing.list_kind(self._deps.api, query.kind, path=query.path, select={"fieldSelector": query.fields})
-        return any(one.workload.wanted and not one.terminating for one in listed.values.values())
+        return any(owner.workload.wanted and not owner.terminating for owner in listed.values.values())
 
     def _read_holds(self) -> dict[str, EvictionHold]:
         """Return the watched holds, with this process's own writes that the watch has yet to show."""
         known = self.reflector.values()
         written = self._written.items()
-        self._written = {uid: one for uid, one in written if uid in known and known[uid].resource_version in one[0]}
+        self._written = {uid: write for uid, write in written if uid in known and known[uid].resource_version in write[0]}
         return known | {uid: hold for uid, (_, hold) in self._written.items()}
 
     def _step_all(self, known: dict[str, EvictionHold]) -> None:
@@ -170,7 +170,7 @@ class DrainController:
         of_workload: defaultdict[WorkloadRef | None, list[str]] = defaultdict(list)
         for uid, hold in known.items():
             of_workload[hold.workload].append(uid)
-        opened = sorted((one for one in known.values() if not one.ended), key=self._turn_of)
+        opened = sorted((hold for hold in known.values() if not hold.ended), key=self._turn_of)
         surges = sum(map(self._surges, opened))
         controls = Controls()
         read_at = None

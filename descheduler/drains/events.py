@@ -54,7 +54,7 @@ class HoldEvents:
                 notices += [
                     about_workload(workload.ref, workload.uid, reason=reason, message=message, key=hold.pod_uid)
                 ]
-            self._queue += (replace(one, type="Warning") if reason == _GAP else one for one in notices)
+            self._queue += (replace(notice, type="Warning") if reason == _GAP else notice for notice in notices)
 
     def write_some(self) -> None:
         """Write the oldest Events. One that fails is not tried again."""

@@ -143,9 +143,9 @@ def deletable_records(
     times = LandingTimes.of(policy)
     horizon = cluster.now - retention(policy)
     old = [record for record in view.records.until(horizon) if record.at < horizon and record.counts]
-    failed = {one.workload: one.at for one in old if not can_judge(one, view) or has_failed(one, view, times)}
+    failed = {record.workload: record.at for record in old if not can_judge(record, view) or has_failed(record, view, times)}
     # Keep the workload's records up to then too: they show which new pods replaced other victims.
-    needed = (one.name for one in old if one.at <= failed.get(one.workload, -math.inf) + times.timeout)
+    needed = (record.name for record in old if record.at <= failed.get(record.workload, -math.inf) + times.timeout)
     return expired_records(records, policy, now=cluster.now, besides=(*needed, *_remembered(view)))
 
 
@@ -267,7 +267,7 @@ class LedgerArchive:
         """Return the archive without the period of one record, which has been changed or deleted."""
         if name not in self._by_name:
             return self
-        kept = {period: some for period, some in self.periods.items() if all(one.name != name for one in some)}
+        kept = {period: some for period, some in self.periods.items() if all(record.name != name for record in some)}
         return LedgerArchive(kept, self.listed_at)
 
     @property

@@ -26,7 +26,7 @@ def in_streaks(records: Sequence[EvictionRecord], policy: Policy, *, horizon: fl
     """
     plain = policy.eviction.cool_down
     planned = policy.plan.eviction.cool_down
-    depth = max(_depth(one.initial, one.factor, one.max) for one in (plain, planned))
+    depth = max(_depth(cool_down.initial, cool_down.factor, cool_down.max) for cool_down in (plain, planned))
     retries = _depth(FIRST_RETRY, 2, max(plain.max, planned.max))
     needed = kept | {*_chains(records, horizon, depth)}
     ends = list[EvictionRecord]()

@@ -155,11 +155,11 @@ def evict_victims(
         for victim in victims
     ]
     while waiting := [trial for trial in trials if trial.attempt is None]:
-        trial = min(waiting, key=lambda each: each.due)
+        trial = min(waiting, key=lambda eviction: eviction.due)
         pause = trial.due - deps.clock.monotonic()
         if pause > 0:
             deps.pause(pause)
-        done = tuple(each.attempt.victim for each in trials if each.attempt is not None and each.attempt.happened)
+        done = tuple(trial.attempt.victim for trial in trials if trial.attempt is not None and trial.attempt.happened)
         trial.run(done)
     return tuple(trial.attempt for trial in trials if trial.attempt is not None)
 

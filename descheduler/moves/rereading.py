@@ -221,12 +221,12 @@ class ListedClusters:
         if not self._is_large():
             return lists.cluster()
         stores: dict[str, Mapping[str, Any]] = {}
-        for kind, one in lists.listed.items():
+        for kind, decoded in lists.listed.items():
             known = self._stores.get(kind, {})
-            read = {key: one.values[key] for key in changed_keys(one.values, known)} if known else {}
-            gone = dict.fromkeys(filterfalse(one.values.__contains__, known))
-            stores[kind] = with_changes(known or one.values, {**gone, **read})
-        self._stores, skipped = stores, {kind: one.skipped for kind, one in lists.listed.items()}
+            read = {key: decoded.values[key] for key in changed_keys(decoded.values, known)} if known else {}
+            gone = dict.fromkeys(filterfalse(decoded.values.__contains__, known))
+            stores[kind] = with_changes(known or decoded.values, {**gone, **read})
+        self._stores, skipped = stores, {kind: decoded.skipped for kind, decoded in lists.listed.items()}
         return assemble_cluster(
             stores, now=lists.now, unreadable=lists.unreadable, skipped=skipped, resolver=self._resolver
         )

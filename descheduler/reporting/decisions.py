@@ -275,12 +275,12 @@ def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
     """Yield a warning for each workload whose objective in one line has no effect."""
     if seen is None:
         return
-    for name, one in seen.goals.items():
-        if one.pods and (problem := one.problem or seen.unmeasured.get(name)):
-            reason = "ObjectiveIgnored" if one.problem else "ObjectiveNotMeasured"
-            message = problem if one.goal is None else f"the objective '{one.goal}' has no effect: {problem}"
-            pod = next(iter(one.pods.values()))
-            key = f"{one.goal}/{one.problem}"
+    for name, goal in seen.goals.items():
+        if goal.pods and (problem := goal.problem or seen.unmeasured.get(name)):
+            reason = "ObjectiveIgnored" if goal.problem else "ObjectiveNotMeasured"
+            message = problem if goal.goal is None else f"the objective '{goal.goal}' has no effect: {problem}"
+            pod = next(iter(goal.pods.values()))
+            key = f"{goal.goal}/{goal.problem}"
             told = _to_workload(seen.bound_pods.workload(pod), seen.cluster.workloads, reason, message, key)
             yield replace(next(told, events.about_pod(pod, reason=reason, message=message, key=key)), type="Warning")
 

@@ -265,7 +265,7 @@ def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dic
     gap = at - (unix_seconds_or_none(before.get("updatedAt")) or at)
     period = max(_SHORTEST_PERIOD, min(gap, _LONGEST_PERIOD))
     since = {
-        (one.get("type"), one.get("status")): one.get("lastTransitionTime") for one in before.get("conditions") or ()
+        (condition.get("type"), condition.get("status")): condition.get("lastTransitionTime") for condition in before.get("conditions") or ()
     }
 
     def condition(state: State) -> dict[str, str]:
@@ -332,8 +332,8 @@ def last_run(result: CycleResult) -> dict[str, Any]:
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:
-    typed = (one.cause for one in (line.message, line.reason) if isinstance(one, Message))
-    causes = (one.value for one in typed if isinstance(one, PatchCause))
+    typed = (part.cause for part in (line.message, line.reason) if isinstance(part, Message))
+    causes = (cause.value for cause in typed if isinstance(cause, PatchCause))
     texts = line.texts() | {"patchCause": next(causes, None)}
     return {key: text[:_LONGEST_TEXT] for key, text in texts.items() if text}
 

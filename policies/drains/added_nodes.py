@@ -20,7 +20,7 @@ class AddedNodes:
         """The present nodes and all successors."""
         cluster = self._today.cluster
         nodes = {_successor_name(name): _successor(node) for name, node in cluster.nodes.items()}
-        drivers = {_successor_name(name): one for name, one in cluster.csi_nodes.items()}
+        drivers = {_successor_name(name): csi_node for name, csi_node in cluster.csi_nodes.items()}
         grown = replace(cluster, nodes={**cluster.nodes, **nodes}, csi_nodes={**cluster.csi_nodes, **drivers})
         return Occupancy(ClusterIndex(grown, ()), ignored=self._today.ignored)
 
@@ -38,5 +38,5 @@ def _successor(node: Node) -> Node:
     name = _successor_name(node.name)
     own = {node.name, node.labels.get("kubernetes.io/hostname")}
     labels = {key: name if value in own else value for key, value in node.labels.items()}
-    taints = tuple(one for one in node.taints if not (belongs_to_drain(one.key) or is_temporary(one.key)))
+    taints = tuple(taint for taint in node.taints if not (belongs_to_drain(taint.key) or is_temporary(taint.key)))
     return replace(node, name=name, labels=labels, taints=taints, cordoned=False, ready=True, terminating=False)

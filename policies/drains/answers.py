@@ -241,7 +241,7 @@ def _answer_retry(
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer("not-held", why)
     own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)
-    if context.now >= (by_notice := min(end_by_notice(one, pod, context) for one in (hold, own))):
+    if context.now >= (by_notice := min(end_by_notice(known_hold, pod, context) for known_hold in (hold, own))):
         return _NO_TIME
     left = min(deadline_of(own, context.policy.drains), by_notice) - context.now
     hidden = hidden_siblings(hold, pod, context)

@@ -61,11 +61,11 @@ def why_looping(hold: EvictionHold, pod: Pod, others: Iterable[EvictionHold], co
     """Return why one more surge may feed a loop, in which Karpenter consolidates the room it bought for the last."""
     if hold.drainer is not Drainer.KARPENTER or not is_evictable(pod, context):
         return None
-    drained = (one for one in others if one.drainer is Drainer.KARPENTER and one.phase is HoldPhase.DONE)
+    drained = (other for other in others if other.drainer is Drainer.KARPENTER and other.phase is HoldPhase.DONE)
     # creation times are whole seconds
     since = context.now - _LOOP_WITHIN
     until = (pod.created_at or 0.0) + 1
-    nodes = {one.node for one in drained if since <= one.requested_at < until and not one.observed}
+    nodes = {hold.node for hold in drained if since <= hold.requested_at < until and not hold.observed}
     if len(nodes) < _LOOP_ROUNDS:
         return None
     within = format_duration(_LOOP_WITHIN)

@@ -106,7 +106,7 @@ def _why_in_turns(new: EvictionHold, drainer: Drainer, surroundings: Surrounding
     """Describe a caller that asks for a pod only after a held one has left."""
     caller = new.caller
     now = new.requested_at
-    earlier = sorted(surroundings.holds_on(new.node), key=lambda one: one.requested_at)
+    earlier = sorted(surroundings.holds_on(new.node), key=lambda hold: hold.requested_at)
     if not earlier:
         return None
     first = earlier[0]
@@ -115,8 +115,8 @@ def _why_in_turns(new: EvictionHold, drainer: Drainer, surroundings: Surrounding
         failed = stopped and (first.pod_uid == new.pod_uid or surroundings.has_left(first, fresh=True))
         return f"{caller} stopped at the first refusal" if failed else None
     late = now >= _end_of_first_turn(earlier, drainer, surroundings, settings)
-    running = late and not all(one.is_silent(now) for one in earlier)
-    if running and any(surroundings.has_left(one, fresh=one is first) for one in reversed(earlier)):
+    running = late and not all(hold.is_silent(now) for hold in earlier)
+    if running and any(surroundings.has_left(hold, fresh=hold is first) for hold in reversed(earlier)):
         return f"{caller} evicts the node's pods in turns, so further holds would add up"
     return None
 
@@ -130,7 +130,7 @@ def _end_of_first_turn(
     if drainer is Drainer.PATIENT:
         return drain_began + settings.longest
     waited_until = max(began + _ROUND, earlier[0].last_request_at - _ROUND)
-    if not any(one.requested_at < waited_until for one in earlier[1:]):
+    if not any(hold.requested_at < waited_until for hold in earlier[1:]):
         return began + _ROUND
     # The caller goes on after a refusal. It may have asked for this pod too, of a replica that died before it wrote.
     return drain_began + _SECOND_ROUND_BY

@@ -90,7 +90,7 @@ def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
     ref = context.cluster.workload_of.get(pod.uid)
 
     def count_serving() -> int:
-        return sum(one.ready and not one.terminating for one in view.pods_in(ref))
+        return sum(pod.ready and not pod.terminating for pod in view.pods_in(ref))
 
     for pdb in view.pdbs_of(pod):
         # A workload that meets the budget alone leaves the others unprotected anyway.
@@ -102,10 +102,10 @@ def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
 def why_host_path_is_shared(pod: Pod, context: EvictionContext, *, closed: bool) -> str | None:
     """Name a single replica's hostPath if the replacement may start beside it. `closed`: a drainer has the node."""
     workload = context.workload(_candidate(pod))
-    volume = next((one.name for one in pod.node_volumes if one.host_path), None)
+    volume = next((node_volume.name for node_volume in pod.node_volumes if node_volume.host_path), None)
     if volume is None or workload is None or not is_single(workload) or opts_in(SURGE, pod, workload):
         return None
-    tolerant = any(one.key in {"", _CORDONED} for one in pod.constraints.tolerations)
+    tolerant = any(toleration.key in {"", _CORDONED} for toleration in pod.constraints.tolerations)
     if (closed or pod.node in context.view.unusable) and not tolerant:
         return None
     return f"the replacement may start on the same node, and share the hostPath {volume}"
@@ -144,8 +144,8 @@ def can_be_spared(pod: Pod, context: EvictionContext, *, leaving: Container[str]
     `leaving` has the UIDs of all pods whose eviction is asked for.
     """
     nodes = context.cluster.nodes
-    others = (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving)
-    served = any(keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in others)
+    others = (other for other in context.siblings(_candidate(pod)) if other.uid not in leaving)
+    served = any(keeps_serving(other, nodes.get(other.node or ""), ready_for=0.0, now=context.now) for other in others)
     return served and is_evictable(pod, context)
 
 
@@ -159,7 +159,7 @@ def why_not_needed(pod: Pod, context: EvictionContext, *, leaving: Container[str
 
 def why_in_the_way(pod: Pod) -> str | None:
     """Return how a detached pod would keep its replacement off nodes other than its own, or None."""
-    key = next((one for one in _exclusive_topologies(pod) if one != _HOSTNAME), None)
+    key = next((topology for topology in _exclusive_topologies(pod) if topology != _HOSTNAME), None)
     return None if key is None else f"the pod's anti-affinity keeps its replacement out of its {key}"
 
 

@@ -76,7 +76,7 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     if reason is None:
         return _while_held(hold, pod, state)
     # One of them keeps its replacement's head start.
-    makes_way = any(one.uid < pod.uid for one in hidden_siblings(hold, pod, context))
+    makes_way = any(sibling.uid < pod.uid for sibling in hidden_siblings(hold, pod, context))
     keeps_starting = reason[0] is PassCause.DEADLINE and _is_still_starting(hold, pod, context)
     undone = ours and (makes_way or (_is_undone(hold, reason[0], context.now) and not keeps_starting))
     phase = HoldPhase.GIVING_BACK if undone else HoldPhase.PASSING
@@ -108,8 +108,8 @@ def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> l
     one_by_one = any((pdb.disruptions_allowed or 0) <= 1 for pdb in context.view.pdbs_of(pod))
     if one_by_one or math.isfinite(end_by_notice(hold, pod, context)):
         return []
-    others = (one for one in context.view.pods_in(hold.workload) if one.uid != pod.uid and not one.terminating)
-    return [one for one in others if is_detached_for_drain(one, namespace)]
+    others = (sibling for sibling in context.view.pods_in(hold.workload) if sibling.uid != pod.uid and not sibling.terminating)
+    return [sibling for sibling in others if is_detached_for_drain(sibling, namespace)]
 
 
 def steady_after(hold: EvictionHold, workload: Workload, context: EvictionContext) -> float:
@@ -127,14 +127,14 @@ def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str |
         return None
     ready_for = steady_after(hold, workload, context)
 
-    def is_steady(one: Pod) -> bool:
-        return one.ready and not one.terminating and max(0.0, context.now - (one.ready_since or 0.0)) >= ready_for
+    def is_steady(sibling: Pod) -> bool:
+        return sibling.ready and not sibling.terminating and max(0.0, context.now - (sibling.ready_since or 0.0)) >= ready_for
 
     new = context.cluster.pods.get(hold.replacement_uid or "")
     if new is not None and is_steady(new):
         return None
     # A rollout or a scale-down can make the replacement needless, and no leader may have named it.
-    attached = (one for one in context.view.pods_in(hold.workload) if one.detached is None and one is not pod)
+    attached = (sibling for sibling in context.view.pods_in(hold.workload) if sibling.detached is None and sibling is not pod)
     if sum(map(is_steady, attached)) >= (workload.wanted or 0):
         return None
     if new is None or new.terminating:
@@ -173,8 +173,8 @@ def expired_holds(holds: Collection[EvictionHold], *, now: float) -> list[Evicti
     def kept_for(hold: EvictionHold) -> float:
         return _KEEP_ENDED if hold.phase is HoldPhase.DONE or hold.observed or remembers(hold) else _KEEP_CANCELLED
 
-    ended = sorted((one for one in holds if one.ended), key=lambda one: (not remembers(one), -one.changed_at))
-    return [one for rank, one in enumerate(ended) if rank >= _MOST_ENDED or now - one.changed_at >= kept_for(one)]
+    ended = sorted((hold for hold in holds if hold.ended), key=lambda hold: (not remembers(hold), -hold.changed_at))
+    return [hold for rank, hold in enumerate(ended) if rank >= _MOST_ENDED or now - hold.changed_at >= kept_for(hold)]
 
 
 def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
@@ -230,7 +230,7 @@ def _why_only_observed(hold: EvictionHold, context: EvictionContext) -> str:
 
 
 def _leaving(state: HoldState) -> set[str]:
-    return {one.pod_uid for one in state.others if not one.ended}
+    return {other.pod_uid for other in state.others if not other.ended}
 
 
 def _is_tried_again(hold: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
@@ -329,7 +329,7 @@ def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
     if ready:
         since = min(context.now, *(pod.ready_since or 0.0 for pod in ready))
         # Replicas that left together share one gap.
-        counted = any(one.gap and one.changed_at >= since for one in state.others)
+        counted = any(other.gap and other.changed_at >= since for other in state.others)
         hold = replace(hold, gap=0.0 if counted else round(max(0.0, since - hold.changed_at), 1))
     elif workload and workload.wanted and context.now - hold.changed_at < _longest_gap(hold, context):
         return hold
@@ -371,7 +371,7 @@ def _cause_of_going_early(hold: EvictionHold, context: EvictionContext) -> _Reas
     nodes = context.cluster.nodes
     pods = context.view.pods_in(hold.workload)
     serving = (
-        eligibility.keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in pods
+        eligibility.keeps_serving(pod, nodes.get(pod.node or ""), ready_for=0.0, now=context.now) for pod in pods
     )
     if not context.policy.drains.full_capacity and any(serving):
         return PassCause.NOT_NEEDED, "other replicas serve"

@@ -15,8 +15,8 @@ _JOINS_WITHIN: Final = 300.0  # seconds; arbitrary
 
 def may_grow(nodes: Iterable[Node], workloads: Iterable[Workload], *, now: float) -> bool:
     """Return whether a cluster shows a sign of an autoscaler, or has a node that is just joining."""
-    scaled = (name in one.ref.name for one in workloads if one.wanted for name in AUTOSCALERS)
-    return any(is_in_node_group(one) or _is_joining(one, now) for one in nodes) or any(scaled)
+    scaled = (name in workload.ref.name for workload in workloads if workload.wanted for name in AUTOSCALERS)
+    return any(is_in_node_group(node) or _is_joining(node, now) for node in nodes) or any(scaled)
 
 
 def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
@@ -45,7 +45,7 @@ def _why_size_is_fixed(drainer: Drainer, settings: Drains, *, is_growing: Callab
 
 
 def _is_joining(node: Node, now: float) -> bool:
-    starting = not node.ready or any(one.key.endswith(("not-ready", "uninitialized")) for one in node.taints)
+    starting = not node.ready or any(taint.key.endswith(("not-ready", "uninitialized")) for taint in node.taints)
     return starting and now - node.created_at < _JOINS_WITHIN
 
 
@@ -55,5 +55,5 @@ def _names_its_nodes(pod: Pod) -> bool:
 
     terms = pod.constraints.node_terms
     return has_name(pod.constraints.node_selector) or (
-        terms is not None and all(has_name(one.listed()) for one in terms)
+        terms is not None and all(has_name(term.listed()) for term in terms)
     )

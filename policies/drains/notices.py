@@ -55,7 +55,7 @@ def is_draining(node: Node) -> bool:
 
 def is_doomed(node: Node, caller: str = "") -> bool:
     """Return whether a node is being taken away, so that the end of its drain brings no room."""
-    marked = (one.key in REMOVAL_TAINTS or one.key in _NOTICE_TAINTS for one in node.taints)
+    marked = (taint.key in REMOVAL_TAINTS or taint.key in _NOTICE_TAINTS for taint in node.taints)
     return node.terminating or _is_handler(caller) or any(marked)
 
 
@@ -63,7 +63,7 @@ def notice_of(node: Node | None, drainer: Drainer, caller: str = "") -> float:
     """Return how many seconds after the start of its drain a node may be switched off, or infinity."""
     if node is None:
         return math.inf
-    notices = [_NOTICE_TAINTS[one.key] for one in node.taints if one.key in _NOTICE_TAINTS]
+    notices = [_NOTICE_TAINTS[taint.key] for taint in node.taints if taint.key in _NOTICE_TAINTS]
     spot = any(node.labels.get(key) == value for key, value in _SPOT_LABELS.items())
     if _is_handler(caller) or (spot and drainer is not Drainer.CLUSTER_AUTOSCALER):  # which answers no notice
         notices.append(_SHORT if any(cloud in key for key in node.labels for cloud in _SHORT_CLOUDS) else _LONG)
@@ -75,7 +75,7 @@ def spare_time(node: Node | None, drainer: Drainer, caller: str = "", *, shutdow
     notice = notice_of(node, drainer, caller)
     if node is None or math.isinf(notice):
         return math.inf
-    handled = _is_handler(caller) or any(one.key.startswith(_HANDLER_TAINTS) for one in node.taints)
+    handled = _is_handler(caller) or any(taint.key.startswith(_HANDLER_TAINTS) for taint in node.taints)
     if drainer is Drainer.UNKNOWN and not handled:
         return 0.0  # it may never ask again
     spare = notice - _HEARD_AFTER - shutdown - (_SLOW_RETRY if drainer is Drainer.PATIENT else _RETRY)
@@ -86,16 +86,16 @@ def shutdown_time(grace: float, neighbours: Iterable[Pod], node: Node, drainer: 
     """Return the seconds that a pod needs to stop, together with the pods that the drainer evicts only after it."""
     if drainer is Drainer.KUBECTL:
         return grace
-    running = [one for one in neighbours if not (one.terminating or one.ended or one.static)]
+    running = [neighbour for neighbour in neighbours if not (neighbour.terminating or neighbour.ended or neighbour.static)]
     if drainer is not Drainer.KARPENTER:
-        return max([grace, *(one.grace_seconds for one in running if not traits_of(one.owner).per_node)])
+        return max([grace, *(pod.grace_seconds for pod in running if not traits_of(pod.owner).per_node)])
     # Karpenter evicts daemons and critical pods in later turns, each once the last has ended.
     turns = {(False, False): grace}
-    removal = tuple(one for one in node.taints if one.key in REMOVAL_TAINTS)
-    for one in running:
-        turn = one.priority_class in SYSTEM_CRITICAL, traits_of(one.owner).per_node
-        if any(turn) and not tolerated(removal, one.constraints.tolerations):
-            turns[turn] = max(turns.get(turn, 0.0), one.grace_seconds)
+    removal = tuple(taint for taint in node.taints if taint.key in REMOVAL_TAINTS)
+    for pod in running:
+        turn = pod.priority_class in SYSTEM_CRITICAL, traits_of(pod.owner).per_node
+        if any(turn) and not tolerated(removal, pod.constraints.tolerations):
+            turns[turn] = max(turns.get(turn, 0.0), pod.grace_seconds)
     return sum(turns.values())
 
 

@@ -224,8 +224,8 @@ class DrainPreviewer:
             return None
         if node.name not in self._stranded:
             pods = context.view.pods_on.get(node.name, ())
-            blocked = any(stranded.blocks_drain(one, context) for one in pods)
-            down = (one for one in pods if self._would_be_stranded(one) and stranded.may_return(one, node))
+            blocked = any(stranded.blocks_drain(pod, context) for pod in pods)
+            down = (pod for pod in pods if self._would_be_stranded(pod) and stranded.may_return(pod, node))
             self._stranded[node.name] = None if blocked else next(down, None)
         found = self._stranded[node.name]
         return stranded.describe(str(context.cluster.workload_of.get(found.uid, found))) if found else None
@@ -235,7 +235,7 @@ class DrainPreviewer:
         replaced = stranded.is_replica(pod) and stranded.is_sure_to_be_replaced(pod, context)
         if not replaced or self._predict_plain(pod).outcome is not Outcome.GAP:
             return False
-        bound = (one.priority for one in context.cluster.pods.values() if one.node and not one.ended)
+        bound = (pod.priority for pod in context.cluster.pods.values() if pod.node and not pod.ended)
         lowest = context.view.memo(stranded.needs_free_room, lambda: min(bound))
         if not stranded.needs_free_room(pod, lowest_priority=lowest):
             return False
@@ -267,8 +267,8 @@ class DrainPreviewer:
             return Counter()
         if (found := self._serving.get(ref)) is None:
             pods = self._context.view.pods_of.get(ref, ())
-            serving = (one for one in pods if one.ready and not one.terminating and one.node not in self._down)
-            found = self._serving[ref] = Counter(one.node for one in serving)
+            serving = (pod for pod in pods if pod.ready and not pod.terminating and pod.node not in self._down)
+            found = self._serving[ref] = Counter(pod.node for pod in serving)
         return found
 
     def _estimate_start(self, pod: Pod) -> float:
@@ -281,7 +281,7 @@ class DrainPreviewer:
     def _fits_elsewhere(self, pod: Pod, *, surging: bool) -> bool:
         if pod.detached is not None:  # the scheduler has judged that replacement already
             siblings = self._context.view.pods_in(self._context.cluster.workload_of.get(pod.uid))
-            return not any(one.node is None and one.unschedulable_since for one in siblings)
+            return not any(sibling.node is None and sibling.unschedulable_since for sibling in siblings)
         if self._occupancy is None:
             return True
         new = self._context.replacements.of(pod)

@@ -17,8 +17,8 @@ def with_earlier_pods(hold: EvictionHold, context: EvictionContext) -> EvictionH
 def with_replacement(hold: EvictionHold, others: Sequence[EvictionHold], context: EvictionContext) -> EvictionHold:
     """Name a pod that is younger than a hold's detachment, and that none of the workload's other holds counts on."""
     pods = context.cluster.pods
-    claims = [one for one in others if _needs_replacement(one, context)]
-    taken = {one.replacement_uid for one in claims}
+    claims = [other for other in others if _needs_replacement(other, context)]
+    taken = {claim.replacement_uid for claim in claims}
     if hold.replacement_uid in taken:  # as after a write whose answer was lost
         hold = replace(hold, replacement=None, replacement_uid=None)
     if (known := pods.get(hold.replacement_uid or "")) is not None and not known.terminating:
@@ -28,12 +28,12 @@ def with_replacement(hold: EvictionHold, others: Sequence[EvictionHold], context
     if not free:
         return hold
     # Count from the youngest, as the patch may have been held up. Later holds and added replicas have theirs.
-    unnamed = (one for one in claims if one.phase is HoldPhase.SURGING and one.replacement_uid is None)
-    later = sum(one.started_at >= hold.started_at for one in unnamed)
+    unnamed = (claim for claim in claims if claim.phase is HoldPhase.SURGING and claim.replacement_uid is None)
+    later = sum(claim.started_at >= hold.started_at for claim in unnamed)
     workload = context.cluster.workloads.get(hold.workload) if hold.workload else None
     added = max(0, (workload.wanted or 0) - hold.replicas) if workload else 0
     # Names are random. Of one second's pods, those that more holds have noted as earlier came first.
-    noted = Counter(uid for one in claims for uid in one.earlier)
+    noted = Counter(uid for claim in claims for uid in claim.earlier)
     free.sort(key=lambda pod: (pod.created_at, -noted[pod.uid], pod.name))
     new = free[max(0, len(free) - 1 - later - added)]
     return replace(hold, replacement=new.name, replacement_uid=new.uid)

@@ -28,9 +28,9 @@ class OpenRoom:
     """What the open nodes have left. `used_on` returns the sum of `demand_of` over a node's pods."""
 
     def __init__(self, nodes: Iterable[Node], used_on: Callable[[str], tuple[int, ...]]) -> None:
-        self._nodes = [one for one in nodes if one.ready and not is_draining(one)]
-        self._names = np.array([one.name for one in self._nodes], dtype=str)
-        sizes = [[one.allocatable[kind] for kind in (CPU, MEMORY, "pods")] for one in self._nodes]
+        self._nodes = [node for node in nodes if node.ready and not is_draining(node)]
+        self._names = np.array([node.name for node in self._nodes], dtype=str)
+        sizes = [[node.allocatable[kind] for kind in (CPU, MEMORY, "pods")] for node in self._nodes]
         self._sizes = np.array(sizes, dtype=float)
         self._used_on = used_on
         self._masks: dict[object, Mask] = {}
@@ -38,7 +38,7 @@ class OpenRoom:
 
     def recount(self) -> None:
         """Ask anew what the nodes' pods use."""
-        used = np.array([self._used_on(one.name) for one in self._nodes], dtype=float)
+        used = np.array([self._used_on(node.name) for node in self._nodes], dtype=float)
         self._free = (self._sizes - used).reshape(-1, 3).T.copy()
 
     def find_rivals(self, pods: Iterable[Pod], *, may_go: Callable[[Pod], bool]) -> set[str]:
@@ -51,27 +51,27 @@ class OpenRoom:
         left = self._free.copy()
         fits = partial(self._fits, among=others)
         place = partial(self._place, room=left, among=others)
-        unplaced = [one for one in moving if not place(one)]
-        pushing = {one.uid for one in moving if unplaced and preempts_others(one) and not fits(one, left).any()}
-        if not any(fits(one, self._free).any() for one in unplaced):
+        unplaced = [pod for pod in moving if not place(pod)]
+        pushing = {pod.uid for pod in moving if unplaced and preempts_others(pod) and not fits(pod, left).any()}
+        if not any(fits(pod, self._free).any() for pod in unplaced):
             return pushing
-        takers = [one for one in moving if fits(one, self._free).any()]
-        if len({one.owner for one in takers}) == 1 or not any(map(may_go, takers)):
+        takers = [pod for pod in moving if fits(pod, self._free).any()]
+        if len({taker.owner for taker in takers}) == 1 or not any(map(may_go, takers)):
             return pushing
         # What fits twice also fits if it comes last.
-        return pushing | {one.uid for one in reversed(moving) if not place(one)}
+        return pushing | {pod.uid for pod in reversed(moving) if not place(pod)}
 
     def find_unplaced(self, pods: Iterable[Pod]) -> list[Pod]:
         """Pack pods likewise, and return those that are left over."""
         (moving, others) = self._line_up(pods)
         left = self._free.copy()
-        return [one for one in moving if not self._place(one, left, among=others)]
+        return [pod for pod in moving if not self._place(pod, left, among=others)]
 
     def _line_up(self, pods: Iterable[Pod]) -> tuple[list[Pod], Mask]:
         """Return pods in the order of packing, and the nodes that none of them leaves."""
         moving = sorted(pods, key=demand_of, reverse=True)
-        moving.sort(key=lambda one: np.count_nonzero(self._allowed_for(one)))  # those with the least choice first
-        return moving, ~np.isin(self._names, [*{one.node or "" for one in moving}])
+        moving.sort(key=lambda pod: np.count_nonzero(self._allowed_for(pod)))  # those with the least choice first
+        return moving, ~np.isin(self._names, [*{pod.node or "" for pod in moving}])
 
     def _fits(self, pod: Pod, room: NDArray[np.float64], *, among: Mask) -> Mask:
         cpu, memory, slots = demand_of(pod)
@@ -86,14 +86,14 @@ class OpenRoom:
 
     def _allowed_for(self, pod: Pod) -> Mask:
         wants = pod.constraints
-        chosen = self._mask((wants.node_selector, wants.node_terms), lambda one: matches_node_affinity(wants, one))
+        chosen = self._mask((wants.node_selector, wants.node_terms), lambda node: matches_node_affinity(wants, node))
         return chosen & self._mask(
-            wants.tolerations, lambda one: not one.taints or tolerated(one.taints, wants.tolerations)
+            wants.tolerations, lambda node: not node.taints or tolerated(node.taints, wants.tolerations)
         )
 
     def _mask(self, key: object, admits: Callable[[Node], bool]) -> Mask:
         if key not in self._masks:
-            self._masks[key] = np.array([admits(one) for one in self._nodes], dtype=bool)
+            self._masks[key] = np.array([admits(node) for node in self._nodes], dtype=bool)
         return self._masks[key]
 
 

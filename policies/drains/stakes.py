@@ -12,7 +12,7 @@ from policies.values.evictions import Candidate
 def stake_of(hold: EvictionHold, others: Iterable[EvictionHold], context: EvictionContext) -> Stake | None:
     """Return what `assess` predicts for a new hold's pod. Of replicas that leave together, only the first has it."""
     pod = context.cluster.pods.get(hold.pod_uid)
-    if pod is None or any(one.stake and not one.ended and one.node == hold.node for one in others):
+    if pod is None or any(other.stake and not other.ended and other.node == hold.node for other in others):
         return None
     found = DrainPreviewer(context).preview(pod)
     if hold.observed and found.held.outcome is not Outcome.SURGES:

@@ -41,11 +41,11 @@ def has_place(pod: Pod, now: float) -> bool:
 def is_stranded(replicas: Iterable[Pod], now: float) -> bool:
     """Return whether none of a workload's pods has a place, and the scheduler finds none."""
     refused = False
-    for one in replicas:
-        if has_place(one, now):
+    for replica in replicas:
+        if has_place(replica, now):
             return False
-        waits = not (one.node or one.gated or one.terminating)
-        refused |= waits and now - (one.unschedulable_since or now) >= FITS_NOWHERE_AFTER
+        waits = not (replica.node or replica.gated or replica.terminating)
+        refused |= waits and now - (replica.unschedulable_since or now) >= FITS_NOWHERE_AFTER
     return refused
 
 
@@ -67,7 +67,7 @@ def blocks_drain(pod: Pod, context: EvictionContext, replicas: Iterable[Pod] = (
     if not is_replica(pod) or not pod.ready or pod.terminating or eligibility.is_evictable(pod, context):
         return False
     workload = _workload_of(pod, context)
-    wanted = (workload.wanted or 0) if workload else sum(not one.ended for one in replicas)
+    wanted = (workload.wanted or 0) if workload else sum(not replica.ended for replica in replicas)
     return any(0 < pdb.healthy <= wanted <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
 
 

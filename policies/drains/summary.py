@@ -31,11 +31,11 @@ def describe_holds(
 
     `settings` is None if the policy is unknown. While `halted`, every eviction passes, whatever its hold still says.
     """
-    opened = sorted((one for one in holds if not one.ended), key=_worst_first)
-    ended = sorted((one for one in holds if one.ended), key=lambda one: -one.changed_at)
+    opened = sorted((hold for hold in holds if not hold.ended), key=_worst_first)
+    ended = sorted((hold for hold in holds if hold.ended), key=lambda hold: -hold.changed_at)
     return {
-        "open": [_describe(one) | _progress(one, settings, now=now, halted=halted) for one in opened],
-        "last": [_describe(one) | {"outcome": one.outcome, "gapSeconds": one.gap} for one in ended[:_MOST_ENDED]],
+        "open": [_describe(hold) | _progress(hold, settings, now=now, halted=halted) for hold in opened],
+        "last": [_describe(hold) | {"outcome": hold.outcome, "gapSeconds": hold.gap} for hold in ended[:_MOST_ENDED]],
         "ended": _sum_up(ended, settings or Drains(), now=now) if ended else None,
     }
 
@@ -74,15 +74,15 @@ def _progress(hold: EvictionHold, settings: Drains | None, *, now: float, halted
 
 
 def _sum_up(ended: Sequence[EvictionHold], settings: Drains, *, now: float) -> dict[str, Any]:
-    avoidable = [one.gap for one in ended if one.gap and was_avoidable(one, settings)]
-    others = [one.gap for one in ended if one.gap and not was_avoidable(one, settings)]
-    since = min(one.requested_at for one in ended)
+    avoidable = [hold.gap for hold in ended if hold.gap and was_avoidable(hold, settings)]
+    others = [hold.gap for hold in ended if hold.gap and not was_avoidable(hold, settings)]
+    since = min(hold.requested_at for hold in ended)
     totals = {
         "since": format_time(since),
-        "outcomes": dict(Counter(str(one.outcome) for one in ended).most_common()),
+        "outcomes": dict(Counter(str(hold.outcome) for hold in ended).most_common()),
         "gaps": {"count": len(others), "seconds": round(sum(others), 1)},
         "avoidableGaps": {"count": len(avoidable), "seconds": round(sum(avoidable), 1)},
-        "unmeasured": sum(one.phase is HoldPhase.DONE and one.gap is None for one in ended),
+        "unmeasured": sum(hold.phase is HoldPhase.DONE and hold.gap is None for hold in ended),
     }
     return totals | {"message": "; ".join(_in_words(totals, age=max(0, round(now - since))))}
 

@@ -54,15 +54,15 @@ class Surroundings:
 
     def neighbours(self) -> Iterable[Pod]:
         """Return the other pods of the node."""
-        return [one for one in self._context.view.pods_on.get(self._pod.node or "", ()) if one is not self._pod]
+        return [neighbour for neighbour in self._context.view.pods_on.get(self._pod.node or "", ()) if neighbour is not self._pod]
 
     def rely_on_sibling(self, *, ready_for: float) -> Pod | None:
         """Return a replica that keeps serving. If there is one, no other answer may count on the pod itself."""
         cluster = self._context.cluster
-        for one in self._context.view.pods_in(cluster.workload_of.get(self._pod.uid)):
-            node = cluster.nodes.get(one.node or "")
-            if one is not self._pod and keeps_serving(one, node, ready_for=ready_for, now=cluster.now):
-                return one
+        for sibling in self._context.view.pods_in(cluster.workload_of.get(self._pod.uid)):
+            node = cluster.nodes.get(sibling.node or "")
+            if sibling is not self._pod and keeps_serving(sibling, node, ready_for=ready_for, now=cluster.now):
+                return sibling
         return None
 
     def holds_on(self, _node: str, /) -> Sequence[EvictionHold]:

@@ -29,8 +29,8 @@ def may_become_needless(record: EvictionRecord, policy: Policy) -> bool:
 def needless_surges(context: EvictionContext) -> Iterator[EvictionRecord]:
     """Yield the records of the surges to undo. `context` must hold the whole cluster and ledger."""
     surges = () if context.cluster.unreadable else context.view.records.where(is_surging)
-    cheap = (one for one in surges if may_become_needless(one, context.policy) and _is_cheap_to_undo(one, context))
-    doubtful = [one for one in cheap if not _is_misplaced(one, context)]
+    cheap = (record for record in surges if may_become_needless(record, context.policy) and _is_cheap_to_undo(record, context))
+    doubtful = [record for record in cheap if not _is_misplaced(record, context)]
     if not doubtful:
         return
     # A surge mends its own violation, and may mend or cause another's. So the pod must be well placed either way.
@@ -51,7 +51,7 @@ def _is_cheap_to_undo(record: EvictionRecord, context: EvictionContext) -> bool:
         return False
     if record.node not in context.cluster.nodes or record.node in view.unusable or record.node in view.closed:
         return False
-    spared = any(one.surge and one.surge.cause is Cause.HALTED for one in view.pod_records(pod.uid))
+    spared = any(record.surge and record.surge.cause is Cause.HALTED for record in view.pod_records(pod.uid))
     return not spared and not any(new.ready for new in _newcomers(record, context))
 
 
@@ -65,7 +65,7 @@ def _newcomers(record: EvictionRecord, context: EvictionContext) -> list[Pod]:
 def _rewound(records: Sequence[EvictionRecord], context: EvictionContext) -> EvictionContext:
     """Return the context as it would be if these surges had not begun."""
     pods = dict(context.cluster.pods)
-    names = {one.name for one in records}
+    names = {record.name for record in records}
     for record in records:
         if record.pod_uid in pods:
             pods[record.pod_uid] = replace(pods[record.pod_uid], detached=None)
@@ -83,7 +83,7 @@ def _is_misplaced(record: EvictionRecord, context: EvictionContext) -> bool:
     if type(settings) in CHECKS:
         return CHECKS[type(settings)](settings).applies(pod, given.occupancy)
     rules = (rule for rule in rules_for(context.policy) if rule.name == record.rule)
-    found = (one for rule in rules for proposal in rule.proposals(given) for one in proposal.candidates)
+    found = (candidate for rule in rules for proposal in rule.proposals(given) for candidate in proposal.candidates)
     # The rules for soft placement propose only some of a large workload's pods, so a sibling on its node stands for it.
-    places = context.view.memo((_is_misplaced, record.rule), lambda: {(one.workload, one.node) for one in found})
+    places = context.view.memo((_is_misplaced, record.rule), lambda: {(candidate.workload, candidate.node) for candidate in found})
     return (record.workload, record.node) in places

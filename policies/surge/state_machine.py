@@ -352,22 +352,22 @@ def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext
     """Return the replacement that the ReplicaSet created for this move."""
     known = record.verification.replacement_uid
     since = surge_of(record).started_at
-    others = [one for one in context.records if one.name != record.name]
+    others = [other for other in context.records if other.name != record.name]
     live = (pod for pod in context.view.pods_in(record.workload) if pod.detached is None and not pod.terminating)
     pods = [pod for pod in live if pod.owner == old.owner]
-    wave = [one for one in others if one.surging and one.controller == record.controller]
+    wave = [other for other in others if other.surging and other.controller == record.controller]
     if wave and record.verification.node is None:
         # A wave's replacements are alike until they are bound. Then each belongs to the move that chose its node.
-        since = min(since, *(surge_of(one).started_at for one in wave))
-        unbound = [one for one in wave if one.verification.node is None]
-        settled = {one.verification.replacement_uid for one in others if one not in unbound}
-        awaited = {one.destination for one in unbound} - {record.destination, None}
+        since = min(since, *(surge_of(other).started_at for other in wave))
+        unbound = [other for other in wave if other.verification.node is None]
+        settled = {other.verification.replacement_uid for other in others if other not in unbound}
+        awaited = {other.destination for other in unbound} - {record.destination, None}
         pods = [pod for pod in pods if pod.uid not in settled and pod.node not in awaited]
         arrived = (pod for pod in pods if pod.node and pod.node == record.destination)
         if (found := choose_replacement(arrived, known=None, since=since)) is not None:
             return found
         known = known if any(pod.uid == known for pod in pods) else None
-    taken = {one.verification.replacement_uid for one in others}
+    taken = {other.verification.replacement_uid for other in others}
     new = (pod for pod in pods if pod.uid == known or pod.uid not in taken)
     return choose_replacement(new, known=known, since=since, destination=record.destination)
 
@@ -404,8 +404,8 @@ def _stands_by(pod: Pod) -> bool:
     if pod.ready or pod.health is None or pod.health.of({"main"}):
         return False
     first_status = (pod.started_at or pod.created_at) + _FIRST_STATUS_WITHIN
-    readiness = (one for one in pod.health.conditions if one.type in {"Ready", "ContainersReady"})
-    return all(one.status != "True" and (one.since or 0.0) <= first_status for one in readiness)
+    readiness = (condition for condition in pod.health.conditions if condition.type in {"Ready", "ContainersReady"})
+    return all(condition.status != "True" and (condition.since or 0.0) <= first_status for condition in readiness)
 
 
 def _lost_constraint(old: Pod, new: Pod | None) -> _Reason | None:

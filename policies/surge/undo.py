@@ -56,7 +56,7 @@ class ReplicaSetState:
     @property
     def members(self) -> list[Replica]:
         """The pods that the ReplicaSet controls."""
-        return [one for one in self.related if one.pod.owner == self.old.pod.owner]
+        return [replica for replica in self.related if replica.pod.owner == self.old.pod.owner]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -77,13 +77,13 @@ class Risk:
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
     surplus = _find_surplus(state)
-    leaving = {one.pod.uid for one in surplus}
-    settled = replace(state, related=tuple(one for one in state.related if one.pod.uid not in leaving))
+    leaving = {replica.pod.uid for replica in surplus}
+    settled = replace(state, related=tuple(replica for replica in state.related if replica.pod.uid not in leaving))
     if (newer := _find_newer_detached(settled, record)) and not _has_own_replacement(settled, record):
         return Risk(message=f"the newer pod {newer.name} is detached too, and must leave or be given back first")
     if why := _why_rollout_is_short(settled, record):
         return Risk(message=why)
-    if state.wanted != 0 and not all(_stays_surplus(one, settled, record) for one in surplus):
+    if state.wanted != 0 and not all(_stays_surplus(replica, settled, record) for replica in surplus):
         return Risk(message="its ReplicaSet has yet to delete another pod")
     return _find_settled_risk(settled, record)
 
@@ -93,7 +93,7 @@ def _find_newer_detached(state: ReplicaSetState, record: EvictionRecord | None) 
 
     An undo must not cost that pod's own replacement, since its undo would then cost a bystander.
     """
-    pod = max(state.surging, key=lambda one: one.created_at, default=None)
+    pod = max(state.surging, key=lambda surging_pod: surging_pod.created_at, default=None)
     if pod is None or record is None or record.surge is None or state.wanted == 0:
         return None
     younger = pod.created_at > state.old.pod.created_at  # so that no two pods wait for each other
@@ -115,17 +115,17 @@ def _has_own_replacement(state: ReplicaSetState, record: EvictionRecord | None) 
 def _find_surplus(state: ReplicaSetState) -> list[Replica]:
     """Return the pods that the ReplicaSet is about to delete anyway, as for a sibling that has just been given back."""
     members = state.members
-    count = sum(not one.adopted for one in members) if state.wanted is None else len(members) - state.wanted
-    return sorted(members, key=lambda one: (_standing(one), -one.pod.created_at))[: max(0, count)]
+    count = sum(not member.adopted for member in members) if state.wanted is None else len(members) - state.wanted
+    return sorted(members, key=lambda replica: (_standing(replica), -replica.pod.created_at))[: max(0, count)]
 
 
-def _stays_surplus(one: Replica, settled: ReplicaSetState, record: EvictionRecord | None) -> bool:
+def _stays_surplus(replica: Replica, settled: ReplicaSetState, record: EvictionRecord | None) -> bool:
     """Return whether a pod that is about to be deleted still is once one more has come back."""
-    if one.pod.phase is Phase.PENDING or one.cost == LOWEST_COST:
+    if replica.pod.phase is Phase.PENDING or replica.cost == LOWEST_COST:
         return True
     new = _find_replacement(settled, record)
     staying = (other for other in settled.related if other is not new)
-    return _find_rival([one], replace(settled, related=(one, *staying))) is None
+    return _find_rival([replica], replace(settled, related=(replica, *staying))) is None
 
 
 def _why_rollout_is_short(state: ReplicaSetState, record: EvictionRecord | None) -> str | None:
@@ -137,8 +137,8 @@ def _why_rollout_is_short(state: ReplicaSetState, record: EvictionRecord | None)
     if state.wanted >= (state.size or 0) or len(members) < state.wanted:
         return None
     new = _find_replacement(state, record)
-    costs_ready = new.pod.ready if new else all(one.pod.ready for one in members)
-    left = sum(one.pod.ready for one in state.related)
+    costs_ready = new.pod.ready if new else all(member.pod.ready for member in members)
+    left = sum(replica.pod.ready for replica in state.related)
     return f"its rollout needs {format_count(state.least, 'Ready pod')}" if costs_ready and left < state.least else None
 
 
@@ -153,7 +153,7 @@ def _find_settled_risk(state: ReplicaSetState, record: EvictionRecord | None) ->
         message = f"it is not Ready, and {new.pod.name} serves in its place"
         return Risk(message=message, evict=old.pod if goes else None, slight=goes)
     spare = _find_spare(new, state, record)
-    others = [one for one in (old, *state.members) if one is not new and one not in spare]
+    others = [replica for replica in (old, *state.members) if replica is not new and replica not in spare]
     rival = _find_rival([new, *spare], state)
     message = f"its ReplicaSet might delete {rival.pod.name if rival else 'another pod'} instead of {new.pod.name}"
     if record is None and (state.wanted is None or _has_veto(new.pod)):
@@ -164,7 +164,7 @@ def _find_settled_risk(state: ReplicaSetState, record: EvictionRecord | None) ->
         return None
     cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
     # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
-    evicts = doubtful and all(one.pod.phase in _PHASES for one in others) and not _may_be_under_eviction(state, record)
+    evicts = doubtful and all(other.pod.phase in _PHASES for other in others) and not _may_be_under_eviction(state, record)
     return Risk(
         message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None, slight=rival is None
     )
@@ -176,7 +176,7 @@ def _may_lose_its_lead(
     """Return whether a replacement that would be deleted now may be spared in a moment."""
     if not state.old.pod.ready or not (new.pod.ready or _may_turn_ready(new, record)):
         return False
-    if any(one.pod.node is None and one.pod.owner != new.pod.owner for one in state.related):
+    if any(replica.pod.node is None and replica.pod.owner != new.pod.owner for replica in state.related):
         return True  # a rollout's pod is about to share a node with one of them
     ready = replace(new, pod=replace(new.pod, phase=Phase.RUNNING, ready=True), ready_at=new.ready_at or state.now)
     return _find_rival([ready, *spare], state) is not None
@@ -194,7 +194,7 @@ def why_orphan_stays(state: ReplicaSetState) -> str | None:
     """Return why a pod whose ReplicaSet is gone must not be evicted yet, or None."""
     if _has_veto(state.old.pod):
         return "an annotation forbids its eviction"
-    serving = state.related and all(one.pod.ready for one in state.related)
+    serving = state.related and all(replica.pod.ready for replica in state.related)
     return None if serving or state.size == 0 else "its workload's new pods are not all Ready"
 
 
@@ -218,7 +218,7 @@ def choose_replacement(
 def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Replica | None:
     """Return the surge's replacement. Unless a record names it, it is taken to be the youngest pod."""
     if record is None or record.surge is None:
-        younger = (one for one in state.members if one.pod.created_at >= state.old.pod.created_at)
+        younger = (member for member in state.members if member.pod.created_at >= state.old.pod.created_at)
         return max(younger, key=_youth, default=None)
     known = record.verification.replacement_uid
     since = record.surge.started_at // 1 - (0 if known else CLOCKS_APART)
@@ -226,18 +226,18 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
     if _find_newer_detached(state, record):  # the youngest are left to the other detached pods
         pods = sorted(pods, key=_youth, reverse=True)[len(state.surging) :]
     # One with the lowest cost has outlived a sibling's undo, which took this surge's replacement instead.
-    new = (one for one in pods if one.pod.uid == known or one.pod.created_at >= since or one.cost == LOWEST_COST)
+    new = (replica for replica in pods if replica.pod.uid == known or replica.pod.created_at >= since or replica.cost == LOWEST_COST)
 
-    def rank(one: Replica) -> tuple[bool, bool, float, bool, float]:
-        steered = one.pod.annotations.get(STEERED_TO, "") == record.destination
-        return one.pod.uid == known, steered, *_youth(one)
+    def rank(replica: Replica) -> tuple[bool, bool, float, bool, float]:
+        steered = replica.pod.annotations.get(STEERED_TO, "") == record.destination
+        return replica.pod.uid == known, steered, *_youth(replica)
 
     return max(new, key=rank, default=None)
 
 
-def _youth(one: Replica) -> tuple[float, bool, float]:
+def _youth(replica: Replica) -> tuple[float, bool, float]:
     """Order pods by creation. That has whole seconds, so within one the pod that is least far along is the youngest."""
-    return one.pod.created_at, not one.pod.ready, one.pod.bound_at or math.inf
+    return replica.pod.created_at, not replica.pod.ready, replica.pod.bound_at or math.inf
 
 
 def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | None) -> list[Replica]:
@@ -246,9 +246,9 @@ def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | N
     They have not run, and are newer than the surge or replace other detached pods.
     """
     since = record.surge.started_at if record and record.surge else math.inf
-    youngest = sorted((one for one in state.members if one is not new), key=_youth, reverse=True)
-    recent = (one for place, one in enumerate(youngest) if place < len(state.surging) or one.pod.created_at > since)
-    return [one for one in recent if one.pod.phase is Phase.PENDING and not _has_veto(one.pod)]
+    youngest = sorted((member for member in state.members if member is not new), key=_youth, reverse=True)
+    recent = (replica for place, replica in enumerate(youngest) if place < len(state.surging) or replica.pod.created_at > since)
+    return [replica for replica in recent if replica.pod.phase is Phase.PENDING and not _has_veto(replica.pod)]
 
 
 def _may_turn_ready(new: Replica, record: EvictionRecord | None) -> bool:
@@ -279,24 +279,24 @@ def _may_be_under_eviction(state: ReplicaSetState, record: EvictionRecord | None
     return state.now < record.surge.called_at + SETTLES_AFTER
 
 
-def _standing(one: Replica) -> tuple[bool, int, bool, int]:
-    return bool(one.pod.node), _PHASES.get(one.pod.phase, 0), one.pod.ready, one.cost
+def _standing(replica: Replica) -> tuple[bool, int, bool, int]:
+    return bool(replica.pod.node), _PHASES.get(replica.pod.phase, 0), replica.pod.ready, replica.cost
 
 
 def _find_rival(victims: Sequence[Replica], state: ReplicaSetState) -> Replica | None:
     """Return a pod that the ReplicaSet might delete before any of `victims`, or None."""
-    per_node = Counter(one.pod.node for one in (state.old, *state.related))
+    per_node = Counter(replica.pod.node for replica in (state.old, *state.related))
 
-    def rank(one: Replica) -> tuple[bool, int, bool, int, int]:
-        return *_standing(one), -per_node[one.pod.node]
+    def rank(replica: Replica) -> tuple[bool, int, bool, int, int]:
+        return *_standing(replica), -per_node[replica.pod.node]
 
     def precedes(first: Replica, second: Replica) -> bool:
         return _wins_tie(first, second, state.now) if rank(first) == rank(second) else rank(first) < rank(second)
 
-    uids = {one.pod.uid for one in victims}
+    uids = {victim.pod.uid for victim in victims}
     first = min(victims, key=rank)
-    others = (one for one in (*state.members, state.old) if one.pod.uid not in uids)
-    return min((one for one in others if not precedes(first, one)), key=rank, default=None)
+    others = (replica for replica in (*state.members, state.old) if replica.pod.uid not in uids)
+    return min((other for other in others if not precedes(first, other)), key=rank, default=None)
 
 
 def _wins_tie(first: Replica, second: Replica, now: float) -> bool:

@@ -42,28 +42,28 @@ def add_entries(account: Account, entries: Iterable[Entry], *, now: float) -> Ac
     """
     rows = dict(account.totals.rows)
     marks = dict(account.marks)
-    for entry in sorted(entries, key=lambda one: one.at):
+    for entry in sorted(entries, key=lambda entry: entry.at):
         key = digest(entry.key, observed=entry.observed)
         minute = int(entry.at // _MINUTE)
         known = marks.get(key)
         if minute <= account.closed[entry.observed] if known is None else minute < known.minute:
             continue
         before = {} if known is None else known.amounts
-        amounts = {name: round(one) for name, one in entry.amounts.items() if math.isfinite(one) and round(one)}
+        amounts = {name: round(amount) for name, amount in entry.amounts.items() if math.isfinite(amount) and round(amount)}
         if entry.observed or entry.only_grows:
             amounts = dict(Counter(amounts) | Counter(before))
         if amounts != before:
             row = Row(day_of(min(entry.at, now)), entry.observed, entry.namespace)
             if row not in rows and Counter(before) - Counter(amounts):  # what is taken back has lost its name
                 row = row._replace(namespace=OTHER_NAMESPACES)
-            rows[row] = _sum(rows.get(row, {}), amounts, {name: -one for name, one in before.items()})
+            rows[row] = _sum(rows.get(row, {}), amounts, {name: -amount for name, amount in before.items()})
         if amounts or known:
             marks[key] = Mark(minute, entry.observed, amounts)
     first = day_of(now) - KEPT_DAYS
     rows = {row: figures for row, figures in rows.items() if figures and row.day >= first}
     account = replace(account, totals=Totals(since=max(account.totals.since, first * DAY), rows=rows), marks=marks)
     return _forget(
-        account, [key for key, one in marks.items() if now - one.minute * _MINUTE > _MARKS_LAST[one.observed]]
+        account, [key for key, mark in marks.items() if now - mark.minute * _MINUTE > _MARKS_LAST[mark.observed]]
     )
 
 
@@ -100,7 +100,7 @@ def with_fewer_names(totals: Totals, most: int) -> Totals:
     for row, figures in totals.rows.items():
         if row.namespace not in {NO_NAMESPACE, OTHER_NAMESPACES}:
             sizes[row.namespace] += 1
-            events[row.namespace] += sum(abs(one) for name, one in figures.items() if name not in _TIMES)
+            events[row.namespace] += sum(abs(amount) for name, amount in figures.items() if name not in _TIMES)
     named = {NO_NAMESPACE}
     # By the day, so that a namespace that has just become busy can displace one with a long past.
     for name in sorted(sizes, key=lambda name: (-events[name] / sizes[name], -sizes[name], name)):
@@ -125,7 +125,7 @@ def _sum(*parts: Mapping[Figure, int]) -> dict[Figure, int]:
     found = Counter[Figure]()
     for part in parts:
         found.update(part)
-    return {name: one for name, one in found.items() if one}
+    return {name: amount for name, amount in found.items() if amount}
 
 
 def digest(key: str, *, observed: bool) -> str:

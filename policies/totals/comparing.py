@@ -52,8 +52,8 @@ class Comparison:
         under_way_since = readings.cluster.now - readings.policy.eviction.landing_timeout
         moves = [*moves]
         # Until the signals show a real move, its gain would pass for one that is still to be had.
-        relieved = {one.source for one in moves if observed and not (one.observed or one.pod)}
-        for move in (one for one in moves if one.observed == observed and one.source not in relieved):
+        relieved = {move.source for move in moves if observed and not (move.observed or move.pod)}
+        for move in (move for move in moves if move.observed == observed and move.source not in relieved):
             if readings.running(move.pod) and {move.source, move.destination} <= readings.cluster.nodes.keys():
                 if not (observed and self._is_needless(move)):
                     self._add(move)
@@ -63,10 +63,10 @@ class Comparison:
     def overloads(self) -> Iterator[_Difference]:
         """Yield the nodes that are overloaded on one side only, under the namespace of their largest moved pod."""
         for node, moves in self._touching.items():
-            left = [one for one in moves if one.source == node]
-            came = [one for one in moves if one.source != node]
+            left = [move for move in moves if move.source == node]
+            came = [move for move in moves if move.source != node]
             # Noise alone would now and then lift a busy node over the limit.
-            margin = MARGIN if any(one.was_overloaded for one in left) else SMALL_SHARE
+            margin = MARGIN if any(move.was_overloaded for move in left) else SMALL_SHARE
             without = self._excess(self._without, node)
             with_moves = self._excess(self._with, node)
             if left and without > margin and with_moves <= -MARGIN and node not in self._unsettled:
@@ -82,8 +82,8 @@ class Comparison:
         missing = (pods[uid] for uid, slack in self._readings.slack.items() if slack < 0 and uid in pods)
         left = Counter(workload_of(pod) for pod in missing if _stays(pod))
         if self._observed:
-            left.subtract(one.subject for one in found if one.sign >= 0)
-        yield from (one._replace(partial=left[one.subject] > 0) for one in found)
+            left.subtract(difference.subject for difference in found if difference.sign >= 0)
+        yield from (difference._replace(partial=left[difference.subject] > 0) for difference in found)
 
     def _changed_misses(self) -> Iterator[_Difference]:
         for node, touching in self._touching.items():
@@ -97,14 +97,14 @@ class Comparison:
                     if self._is_harmed(service, source, destination):
                         yield _Difference(service, pod.namespace, -1, touching)
                     continue
-                moves = [one for one in self._touching[source] if one.source == source and service in one.misses]
-                if moves := [one for one in moves if own or pod.created_at <= one.at]:
+                moves = [move for move in self._touching[source] if move.source == source and service in move.misses]
+                if moves := [move for move in moves if own or pod.created_at <= move.at]:
                     miss = moves[-1].misses[service]
                     if self._is_cured(service, miss, source, destination):
                         yield _Difference(service, pod.namespace, 1 if miss.resource else 0, moves)
 
     def _namespace_of(self, moves: Iterable[FollowedMove]) -> str:
-        largest = max(moves, key=lambda one: sum(use.pod for use in one.use.values()))
+        largest = max(moves, key=lambda move: sum(use.pod for use in move.use.values()))
         return self._readings.cluster.pods[largest.pod].namespace
 
     def _excess(self, load: Callable[[str, str], float], node: str) -> float:
@@ -119,7 +119,7 @@ class Comparison:
         node = move.source
         if move.pod in self._moved:
             return True
-        if all(one.source != node for one in self._touching.get(node, ())) or self._excess(self._with, node) > 0:
+        if all(move.source != node for move in self._touching.get(node, ())) or self._excess(self._with, node) > 0:
             return False
         staying = self._staying_on(node)
         return all(self._is_cured(name, miss, node, node) for name, miss in move.misses.items() if name in staying)
@@ -130,7 +130,7 @@ class Comparison:
         It was judged without them. Enforcing would have seen them, and might have found no other node.
         """
         node = move.destination
-        came = [one.pod for one in self._touching[node] if one.destination == node]
+        came = [move.pod for move in self._touching[node] if move.destination == node]
         if move.pod in came[: 1 + self._is_newly_overloaded(node)]:  # that overload is subtracted, and pays for one
             return False
         services = self._staying_on(node) | {self._service_of(self._readings.cluster.pods[uid]) for uid in came}
@@ -176,11 +176,11 @@ class Comparison:
     def _refilled(self, node: str, resource: str) -> float:
         """Return the share of a node that new pods have requested in the moved ones' place, and so only with them."""
         cluster = self._readings.cluster
-        left = [one for one in self._touching[node] if one.source == node]
-        since = min(one.at for one in left)
+        left = [move for move in self._touching[node] if move.source == node]
+        since = min(move.at for move in left)
         new = (pod for pod in self._readings.pods_on.get(node, ()) if (pod.bound_at or pod.created_at) > since)
         taken = _requested((pod for pod in new if pod.uid not in self._moved), resource)
-        freed = _requested((cluster.pods[one.pod] for one in left), resource)
+        freed = _requested((cluster.pods[move.pod] for move in left), resource)
         return min(taken, freed) / capacity(cluster.nodes[node].allocatable, resource) if taken else 0.0
 
     def _tolerated(self, service: str, resource: str) -> float:

@@ -58,17 +58,17 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     since = now - 2 * OBSERVE_FOR
     lately = as_records(records).recent(after=since, besides=_has_long_grace)
     recent = [record for record in lately if record.effective_at > since and was_proposed_for_load(record)]
-    observed = [one for one in recent if one.state is RecordState.OBSERVED and not one.hypothetical]
+    observed = [record for record in recent if record.state is RecordState.OBSERVED and not record.hypothetical]
     # A listed pod's step is not followed, and half of a swap would gain too much.
-    halves = (one for one in observed if _has_partner(one) and not policy.only_observes(one.namespace))
-    halved = {node for one in halves for node in (one.node, one.destination)}
-    moves = [one for one in recent if one.counts] + [
-        one
-        for one in observed
-        if policy.only_observes(one.namespace) and not (_has_partner(one) and halved & {one.node, one.destination})
+    halves = (record for record in observed if _has_partner(record) and not policy.only_observes(record.namespace))
+    halved = {node for record in halves for node in (record.node, record.destination)}
+    moves = [record for record in recent if record.counts] + [
+        record
+        for record in observed
+        if policy.only_observes(record.namespace) and not (_has_partner(record) and halved & {record.node, record.destination})
     ]
-    kept = sorted(moves, key=lambda one: (one.counts, one.at, one.name))[-MOST_FOLLOWED:]  # no real one is displaced
-    return sorted(kept, key=lambda one: (one.at, one.name))
+    kept = sorted(moves, key=lambda record: (record.counts, record.at, record.name))[-MOST_FOLLOWED:]  # no real one is displaced
+    return sorted(kept, key=lambda record: (record.at, record.name))
 
 
 def _has_long_grace(record: EvictionRecord) -> bool:
@@ -81,8 +81,8 @@ def _has_partner(record: EvictionRecord) -> bool:
 
 def follow_moves(known: Mapping[str, FollowedMove], readings: Readings) -> dict[str, FollowedMove]:
     """Add new moves and measurements, and drop the moves of which nothing more can be told."""
-    moves = {name: one for name, one in known.items() if _can_be_told(one, readings)}
-    earlier = {one.pod: one for one in known.values() if not one.observed}
+    moves = {name: move for name, move in known.items() if _can_be_told(move, readings)}
+    earlier = {move.pod: move for move in known.values() if not move.observed}
     for record in readings.records:
         move = known.get(record.name) or _begin(record, readings, earlier.get(record.pod_uid))
         moves[record.name] = move if move.pod else _settle(move, record, readings)
@@ -108,7 +108,7 @@ def _begin(record: EvictionRecord, readings: Readings, earlier: FollowedMove | N
         # Without Bayplan the pod would never have been on the node that it leaves now.
         return replace(earlier, measured_at=record.at, pod="", use={})
     loads = _loads_at(record) or {
-        name: one.nodes[record.node] for name, one in readings.use.items() if record.node in one.nodes
+        name: use.nodes[record.node] for name, use in readings.use.items() if record.node in use.nodes
     }
     return FollowedMove(
         at=record.at,
@@ -116,7 +116,7 @@ def _begin(record: EvictionRecord, readings: Readings, earlier: FollowedMove | N
         observed=not record.counts,
         source=record.node,
         was_overloaded=any(loads.get(name, 0.0) > limit for name, limit in readings.limits.items()),
-        misses=_misses(record, readings, {name: one for name, one in loads.items() if name != MEMORY}),
+        misses=_misses(record, readings, {name: load for name, load in loads.items() if name != MEMORY}),
     )
 
 

@@ -27,24 +27,24 @@ def count_gains(followed: Followed, readings: Readings) -> tuple[Followed, dict[
     ended = {key: at for key, at in followed.ended.items() if now - at < FOLLOW_FOR}
     forgotten = min(ended.values()) if len(ended) >= _MOST_ENDED else -math.inf  # up to then, any may have been counted
     rows = defaultdict[Row, Counter[Figure]](Counter)
-    for observed in {one.observed for one in moves.values()}:
+    for observed in {move.observed for move in moves.values()}:
         comparison = Comparison(moves.values(), readings, observed=observed)
         for differences, count, time in _KINDS:
             found = [*differences(comparison)]
-            if observed and sum(one.sign for one in found) < 0:
+            if observed and sum(difference.sign for difference in found) < 0:
                 continue  # observed moves pile up on a destination, where enforced ones would have seen each other
-            harmful = {move.pod for one in found if one.sign < 0 for move in one.moves}
-            for one in found:
-                row = rows[Row(day_of(now), observed, one.namespace)]
-                key = digest(one.subject, observed=observed)
-                since = max(followed.at, now - _LONGEST_GAP, *(move.settled_at for move in one.moves))
-                row[time] += one.sign * max(0, round(now) - round(since))
-                if one.partial:
+            harmful = {move.pod for difference in found if difference.sign < 0 for move in difference.moves}
+            for difference in found:
+                row = rows[Row(day_of(now), observed, difference.namespace)]
+                key = digest(difference.subject, observed=observed)
+                since = max(followed.at, now - _LONGEST_GAP, *(move.settled_at for move in difference.moves))
+                row[time] += difference.sign * max(0, round(now) - round(since))
+                if difference.partial:
                     continue
-                if any(move.pod not in harmful for move in one.moves):  # else the trouble has only changed places
+                if any(move.pod not in harmful for move in difference.moves):  # else the trouble has only changed places
                     # An observed trouble stays. Another is new if it came back and took a further move.
                     if not (observed and key in ended):
-                        row[count] += any(move.at > ended.get(key, forgotten) for move in one.moves)
+                        row[count] += any(move.at > ended.get(key, forgotten) for move in difference.moves)
                     ended[key] = now
     ended = dict(sorted(ended.items(), key=lambda item: item[::-1])[-_MOST_ENDED:])
     return Followed(at=now if moves else followed.at, moves=moves, ended=ended), dict(rows)

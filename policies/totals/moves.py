@@ -49,7 +49,7 @@ def _count_observed(key: str, records: Iterable[EvictionRecord]) -> Iterator[Ent
     """Count the most moves that were proposed at one time for a trouble."""
     began = 0.0
     amounts = Counter[Figure]()
-    for record in sorted(records, key=lambda one: (one.at, one.name)):
+    for record in sorted(records, key=lambda record: (record.at, record.name)):
         if record.at - began > _TOGETHER:
             began = record.at
             amounts = Counter()

@@ -105,7 +105,7 @@ MEASURES: Final = (*GAINS, *_COSTS)
 
 def known_figures(sums: Mapping[Figure, int], *, observed: bool) -> Figures:
     """Return every figure. What observing cannot show, and a time that was not measured, are not known."""
-    unknown = {one.time for one in MEASURES if sums.get(one.figure)} | {*(_NEEDS_ACTING if observed else ())}
+    unknown = {measure.time for measure in MEASURES if sums.get(measure.figure)} | {*(_NEEDS_ACTING if observed else ())}
     return {figure: sums.get(figure) or (None if figure in unknown else 0) for figure in Figure}
 
 
@@ -134,13 +134,13 @@ class Balance:
     @property
     def gains(self) -> str:
         """The gains as a list in words."""
-        return ", ".join(one.describe(self.figures) for one in GAINS if one.occurs_in(self.figures)) or "no gain"
+        return ", ".join(gain.describe(self.figures) for gain in GAINS if gain.occurs_in(self.figures)) or "no gain"
 
     @property
     def costs(self) -> str:
         """The costs as a list in words. It always has the moves."""
         return ", ".join(
-            one.describe(self.figures) for one in _COSTS if one is _COSTS[0] or one.occurs_in(self.figures)
+            cost.describe(self.figures) for cost in _COSTS if cost is _COSTS[0] or cost.occurs_in(self.figures)
         )
 
     def results(self) -> Iterator[_Result]:
@@ -194,9 +194,9 @@ class Balance:
 def balances(totals: Totals, *, start: float, observing: bool) -> list[Balance]:
     """Return what was done, then what was observed. If both are empty, return the one of the present mode."""
     both = [
-        Balance(one, known_figures(totals.in_all(observed=one, start=start), observed=one)) for one in (False, True)
+        Balance(observed, known_figures(totals.in_all(observed=observed, start=start), observed=observed)) for observed in (False, True)
     ]
-    return [one for one in both if any(one.figures.values())] or [both[observing]]
+    return [balance for balance in both if any(balance.figures.values())] or [both[observing]]
 
 
 def describe_usual_period(totals: Totals, *, now: float, observing: bool) -> list[dict[str, Any]]:
@@ -204,10 +204,10 @@ def describe_usual_period(totals: Totals, *, now: float, observing: bool) -> lis
     start = totals.start_of(USUAL_DAYS * DAY, now=now)
     return [
         {
-            "title": one.title,
+            "title": balance.title,
             "since": start,
-            "gains": [(gain.title, gain.amount(one.figures), gain.lasting(one.figures)) for gain in GAINS],
-            "costs": one.costs,
+            "gains": [(gain.title, gain.amount(balance.figures), gain.lasting(balance.figures)) for gain in GAINS],
+            "costs": balance.costs,
         }
-        for one in balances(totals, start=start, observing=observing)
+        for balance in balances(totals, start=start, observing=observing)
     ]

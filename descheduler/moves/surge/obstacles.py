@@ -46,7 +46,7 @@ class ObstacleFinder:
         """
         now = self._clock.monotonic()
         key = (pod.owner, patching)
-        found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
+        found = {other: cached for other, cached in self._found.items() if now - cached[0] < _CACHED_FOR}
         if fresh or key not in found:
             try:
                 tries = patching or may_patch_pods(self._api, pod.namespace) is True
@@ -107,7 +107,7 @@ class ObstacleFinder:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
         now = self._clock.monotonic()
         namespace = ref.namespace
-        found = {other: one for other, one in self._autoscalers.items() if now - one[0] < _CACHED_FOR}
+        found = {other: cached for other, cached in self._autoscalers.items() if now - cached[0] < _CACHED_FOR}
         if namespace not in found:
             found[namespace] = now, read_autoscalers(self._api, namespace)
         self._autoscalers = found

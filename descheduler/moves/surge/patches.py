@@ -41,7 +41,7 @@ def is_attached(raw: RawPod) -> bool:
     """Return whether a pod has the template hash and the controller reference that detaching removes."""
     labels = raw["metadata"].get("labels") or {}
     owners = raw["metadata"].get("ownerReferences") or ()
-    return kind_by_hash(labels).surges and find_mark(labels) is None and any(one.get("controller") for one in owners)
+    return kind_by_hash(labels).surges and find_mark(labels) is None and any(owner.get("controller") for owner in owners)
 
 
 def list_detached(api: KubeApi) -> list[Pod]:
@@ -78,10 +78,10 @@ def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
     path = REPLICA_SET.path(pod.namespace)
     select = f"metadata.name={pod.owner.name}"
     sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
-    owners = (one for raw in sets for one in raw["metadata"].get("ownerReferences") or () if one.get("controller"))
+    owners = (owner for raw in sets for owner in raw["metadata"].get("ownerReferences") or () if owner.get("controller"))
     # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
     return next(
-        ({key: one[key] for key in ("apiVersion", "kind", "name", "uid", "controller")} for one in owners), None
+        ({key: owner[key] for key in ("apiVersion", "kind", "name", "uid", "controller")} for owner in owners), None
     )
 
 
@@ -107,7 +107,7 @@ def detach(  # noqa: PLR0913  # the marks
     metadata = raw["metadata"]
     kind = kind_by_hash(metadata["labels"])
     mark = DETACHED if kind.native and not stand_in else kind.mark
-    owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
+    owners = [{**owner, "controller": False} if owner.get("controller") else owner for owner in metadata["ownerReferences"]]
     added = uncounting if uncounting and uncounting.keys().isdisjoint(metadata.get("annotations") or ()) else {}
     changes = {
         "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
@@ -145,7 +145,7 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
     if annotations.get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
         changes["annotations"][DO_NOT_DISRUPT] = None
     if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
-        changes["ownerReferences"] = [one for one in owners if not one.get("controller")]
+        changes["ownerReferences"] = [owner for owner in owners if not owner.get("controller")]
     _patch(api, raw, changes, dry_run=dry_run)
 
 

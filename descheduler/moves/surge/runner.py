@@ -115,7 +115,7 @@ class SurgeRunner(Undoer):
         if max_in_flight.scales_up_for(len(wave) + 1, workload, context):
             return f"the autoscaler of {workload.ref} would add a replica for {len(wave) + 1} extra pods"
         # Read after the pods, so that each replacement is either missing here or charged there.
-        attached = sum(not (one.detached or one.terminating) for one in context.view.pods_in(workload.ref))
+        attached = sum(not (pod.detached or pod.terminating) for pod in context.view.pods_in(workload.ref))
         return self._obstacles.check_quotas(pod, copies=1 + max(0, (workload.wanted or 0) - attached))
 
     def start(

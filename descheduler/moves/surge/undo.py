@@ -221,7 +221,7 @@ class Undoer:
             return []
         records = self._read_records()  # after the pods: a record is written before its pod is marked
         known = records or {}
-        moving = None if records is None and not halted else {mark for mark, one in known.items() if one.surging}
+        moving = None if records is None and not halted else {mark for mark, record in known.items() if record.surging}
         given_back = []
         for pod in pods:
             marks = pod.detached
@@ -280,7 +280,7 @@ class Undoer:
         except ApiError as error:
             _LOG.warning("failed to update record %s: %s", record.name, error)
         try:
-            return next((one for one in self._ledger_store.read().records if one.name == record.name), record)
+            return next((stored for stored in self._ledger_store.read().records if stored.name == record.name), record)
         except LedgerUnreadable:
             return record
 
