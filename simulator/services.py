@@ -6,7 +6,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final, Protocol
 
-from descheduler.process.service import DeschedulerConfig, OpenSignals, Process
+from descheduler.process.config import DeschedulerConfig, OpenSignals
+from descheduler.process.service import Process
 from descheduler.reporting.decisions import CycleResult
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.consolidation.solving import consolidate

@@ -31,7 +31,10 @@ from bayplan.services.logs import set_up_logging
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from descheduler.process import printing
-from descheduler.process.service import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.cycle_runner import NotLeading
+from descheduler.process.rejected_policy import report_rejected_policy
+from descheduler.process.service import CrdsMissing, Process
 from descheduler.reporting.decisions import CycleResult
 from policies.model.document import PolicyErrors
 from policies.model.policy import Policy, needs_loop

@@ -1,36 +1,41 @@
-"""One descheduling cycle: observe, verify earlier evictions, propose, check, revalidate and evict, report.
+"""One descheduling cycle. `Cycle.run` lists its steps, which come in this order.
 
-This module sets the order of the steps. Decisions come from `policies`; writes go through the evictor, the ledger
-store, the reporter or the event writer.
+1. Read the cluster and its signals, follow up on earlier moves (`past_moves.py`), and choose new ones (`choosing.py`).
+2. Share the measurements with the other parts of the process.
+3. Start the chosen moves (`acting.py`). Each is checked once more on fresh state (`rechecking.py`).
+4. Ask the planner for what single moves cannot do.
+5. Record what would move in the namespaces that are only observed.
+6. Remember the nodes on which nothing could move, and in a single run wait for the surges.
+7. Report the result: in the log, as Events, as metrics and in the DeschedulerReport.
+
+This module only sets the order. Decisions come from `policies`. Writes go through the evictor, the ledger store, the
+reporter or the event writer.
 """
 
 import math
-import random
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
 from descheduler import evictor
 from descheduler.cycle import swapping
+from descheduler.cycle.acting import MoveStarter
+from descheduler.cycle.choosing import Choice, MoveChooser
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentController
 from descheduler.cycle.gates import lift_forgotten_gates
-from descheduler.cycle.misplaced_since import SightingTracker
+from descheduler.cycle.past_moves import record_benefits, record_landings
 from descheduler.cycle.plan_requests import PlanRequester
-from descheduler.cycle.rechecking import Recheck
 from descheduler.cycle.scored_nodes import ScoredNodes
 from descheduler.cycle.shared_signals import SharedSignals
-from descheduler.cycle.signals import CycleSignals, judge
+from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.slo_learning import ToleranceLearner
 from descheduler.cycle.slo_pacing import SloSearchPace
 from descheduler.cycle.state import (
     CycleState,
     Landed,
-    measure_landed,
-    propose,
-    propose_for_unlisted,
     refuse_whole_nodes,
     stranded_pods,
 )
@@ -38,34 +43,23 @@ from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycl
 from descheduler.cycle.stuck_nodes import StuckNodes
 from descheduler.cycle.surges import CycleSurges
 from descheduler.cycle.totals import TotalsCounter
-from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.ledger import verifying
-from descheduler.ledger.store import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
-from descheduler.moves import evicting
-from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
+from descheduler.ledger.store import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.totals import Count
 from policies.buoyancy.saturation import Measured
 from policies.consolidation.slo_misses import find_misses
-from policies.eviction import choosing
-from policies.eviction.context import EvictionContext
-from policies.eviction.observed_namespaces import listed_proposals, listed_refusals, unlisted_proposals
+from policies.eviction.observed_namespaces import listed_refusals
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.failed_starts import LandingTimes
-from policies.eviction.rails.workload import wait_of
-from policies.eviction.reservations import reserve_destination
-from policies.eviction.steering import why_plans_would_miss
-from policies.eviction.swaps import Swap, stuck_proposals
+from policies.eviction.swaps import stuck_proposals
 from policies.model.loading import LoadedPolicy
-from policies.model.policy import Policy, swapping_rules
-from policies.plans.beside_moves import PlanClaims
+from policies.model.policy import Policy
 from policies.rules.analysis import overloaded_nodes
-from policies.rules.registry import rules_for
 from policies.rules.slo.replicas import cpu_use
 from policies.scope import uses_enrolment
 from policies.values.cluster import Cluster
-from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.evictions import Outcome, Refusal, Scope
 from policies.values.indexer import select
 from policies.values.pods import Pod
 from policies.values.status import CauseKind, State, Status
@@ -74,28 +68,28 @@ from sources.kube.leases import leases_path
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
-# After slow reads a single run waits less for its surges, because the CronJob's deadline of 300 s would undo them.
+# A single run must end before the CronJob's deadline of 300 s, or its surges would be undone. So after slow reads it
+# waits less for them: until it is this many seconds old, but at least `_LEAST_WAIT` seconds.
 _WAITS_UNTIL: Final = 210.0
 _LEAST_WAIT: Final = 10.0
-_GATE_POLL_SECONDS: Final = 0.25  # seconds between tries to take the lock
 
 
-@dataclass(frozen=True, slots=True)
-class _Choice:
-    """The moves that a cycle has chosen. `left` has the proposals that are only to be observed, in `context`."""
+@dataclass(slots=True, kw_only=True)
+class _Run:
+    """What the steps of one cycle hand on to each other."""
 
-    outcomes: tuple[Outcome, ...]
-    swaps: tuple[Swap, ...]
-    left: Sequence[Proposal] = ()
-    context: EvictionContext | None = None
+    loaded: LoadedPolicy
+    began: float  # monotonic seconds
+    state: CycleState
+    choice: Choice
+    landed: Landed  # earlier moves whose outcome became known in this cycle
+    judged: Landed  # earlier moves whose benefit was measured in this cycle
 
-
-def _is_gated(pod: Pod) -> bool:
-    return pod.gated
-
-
-def _has_waits(policy: Policy) -> bool:
-    return any(wait_of(rule, policy) for rule in policy.rules)
+    # Later steps fill these in. "Unlisted" are the namespaces outside `enforce`, whose moves are only recorded.
+    passed_over: tuple[Outcome, ...] = ()  # why listed pods stay on the overloaded nodes that were not searched
+    attempts: tuple[EvictionAttempt, ...] = ()
+    unlisted_outcomes: tuple[Outcome, ...] = ()
+    unlisted_attempts: tuple[EvictionAttempt, ...] = ()
 
 
 class Cycle:
@@ -114,7 +108,6 @@ class Cycle:
             wait=deps.pause,
         )
         self._right = EvictionRight(deps.api, deps.clock)
-        self._sightings = SightingTracker(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._slo_pace = SloSearchPace()
         self._unlisted_slo_pace = SloSearchPace()
@@ -133,7 +126,8 @@ class Cycle:
         self.moves = CycleSurges(deps, measure_again=self._signals.measure_again)
         self.shared = SharedSignals(self._signals, deps)
         self._requester = PlanRequester(deps, self._signals, self.shared)
-        self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
+        self._chooser = MoveChooser(deps, self._signals, timed=self._timed)
+        self._starter = MoveStarter(deps, self._signals, self.moves)
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
         """Run one cycle under this policy and return what it did.
@@ -141,187 +135,64 @@ class Cycle:
         `patience` caps the seconds spent retrying temporarily refused evictions, so that the next cycle is not held up.
         `surge_wait` is how many seconds a `--once` run waits for its surges to end.
         """
+        run = self._observe_and_decide(loaded)
+        self._publish_measurements(run)
+        self._evict(run, patience)
+        self._request_plans(run)
+        self._record_observed_moves(run)
+        self._remember_stuck_nodes(run)
+        self._await_surges(run, surge_wait)
+        return self._conclude(run)
+
+    # ------------------------------------------------------------------ observe and decide
+
+    def _observe_and_decide(self, loaded: LoadedPolicy) -> _Run:
         began = self._deps.clock.monotonic()
-        # Everything read here lives until the cycle ends, so garbage collection would free nothing.
+        # Everything read here lives until the cycle ends, so garbage collection would take time and free nothing.
         with self._signals.turn(), COLLECTOR.paused():
-            self.shared.offered = None  # so that two states are never in memory
+            # The planner may reuse the last cycle's state. Drop it first, or two large states would be in memory.
+            self.shared.offered = None
             state = self._observe(loaded)
             with self._timed("verify"):
-                state, landed = _record_landings(self._deps, state)
-                state, judged = _record_benefits(self._deps, state, loaded)
-            state, choice = self._decide(state, loaded)
+                state, landed = record_landings(self._deps, state)
+                state, judged = record_benefits(self._deps, state, loaded)
+            state, choice = self._chooser.decide(state, loaded)
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
-        self.moves.load = state.load
-        self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
-        self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
-        passed_over = (*listed_refusals(state.passed_over, choice.context),) if choice.context else state.passed_over
-        self._tell_consolidation(state, choice.outcomes + passed_over)
-        with self._timed("act"):
-            self.moves.end_needless(state.cluster, state.ledger)
-            attempts = self._act(choice.outcomes, state, loaded, at=began, patience=patience)
-        self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
-        with self._signals.turn(), self._timed("plans"):
-            self._serve_plans(choice, state, loaded, at=began)
-        observed, noted = self._observe_unlisted(choice, state, loaded, at=began)
-        written = [attempt.record for attempt in attempts + noted if attempt.record is not None]
-        if self._stuck is not None:
-            self._stuck.note(choice.outcomes + observed, state, swapping=(swap.leaving.node for swap in choice.swaps))
-        if surge_wait:
-            self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
-        ended = self.moves.take_ended()
-        outcomes = choice.outcomes
-        if loaded.policy.protects_services:
-            outcomes = self._slo_pace.add_to(outcomes, state, loaded)
-            observed = self._unlisted_slo_pace.add_to(observed, replace(state, for_unlisted=True), loaded)
-        result = CycleResult(
-            at=state.cluster.now,
-            mode="observe" if state.observing else "enforce",
-            policy_hash=loaded.hash,
-            leading=self._deps.leads(),
-            duration=self._deps.clock.monotonic() - began,
-            decisions=decisions.decisions_of(outcomes + state.passed_over + observed, attempts + noted),
-            landed=(*landed, *((record, record.verification) for record in ended if record.counts)),
-            moves=ended,
-            judged=judged,
-            troubles=state.troubles,
-            top_users=state.top_users,
-            status=self._status(state, outcomes + passed_over, acted=bool(attempts)),
-        )
-        with self._timed("tell"):
-            self._report(result, state, outcomes, partial(self._totals.count, state=state, written=(*written, *ended)))
-        return result
-
-    # ------------------------------------------------------------------ observe
+        return _Run(loaded=loaded, began=began, state=state, choice=choice, landed=landed, judged=judged)
 
     def _observe(self, loaded: LoadedPolicy) -> CycleState:
+        """Read the ledger of earlier moves, the cluster, and the signals."""
         deps = self._deps
+        policy = loaded.policy
         with self._timed("ledger"):
-            # Before anything that may fail: open moves need neither the snapshot nor signals.
+            # Surges that are under way need neither the snapshot nor signals. They advance first, so that a failure
+            # to read those cannot hold them up.
             ledger = self.moves.advance(self.settle())
+
         with self._timed("snapshot"):
-            cluster, known = on_one_clock(deps.clusters.snapshot(), ledger)
-            taken = deps.clock.monotonic()
-            self.moves.sweep(cluster)
-            if loaded.policy.steering.gates or select(cluster.pods, _is_gated):
-                lift_forgotten_gates(deps.api, cluster, loaded.policy)
-            if uses_enrolment(cluster, loaded.policy):
-                cluster = self.enrolment.add_to(cluster, loaded.policy)
-            cluster = self._scales.add_to(cluster, loaded.policy)
-            if loaded.policy.steers_by_webhook:
-                deps.controls.probe_webhook(cluster, loaded.policy)
-            controls = deps.controls.read(loaded.policy)
-        misses = not loaded.policy.protects_services or self._slo_pace.are_due(loaded, cluster.now)
+            cluster, known_ledger = on_one_clock(deps.clusters.snapshot(), ledger)
+            snapshot_taken = deps.clock.monotonic()
+            self._clean_up_pods(cluster, policy)
+            cluster = self._complete_snapshot(cluster, policy)
+            if policy.steers_by_webhook:
+                deps.controls.probe_webhook(cluster, policy)
+            controls = deps.controls.read(policy)
+
+        # A search for the cause of missed SLOs takes many queries, so not every cycle makes one.
+        examines_misses = not policy.protects_services or self._slo_pace.are_due(loaded, cluster.now)
+        # What was stuck under one policy may be able to move under the next.
         if self._stuck is None or self._stuck.policy_hash != loaded.hash:
-            self._stuck = StuckNodes(loaded.hash) if loaded.policy.skips_stuck_nodes else None
+            self._stuck = StuckNodes(loaded.hash) if policy.skips_stuck_nodes else None
         state = self._signals.evaluate(
             cluster,
-            known,
+            known_ledger,
             loaded,
-            age=deps.clock.monotonic() - taken,
-            misses=misses,
-            unlisted_misses=not loaded.policy.observes_others or self._unlisted_slo_pace.are_due(loaded, cluster.now),
-            pass_over=lambda seen: self._pass_over(replace(seen, controls=controls)),
+            age=deps.clock.monotonic() - snapshot_taken,
+            misses=examines_misses,
+            unlisted_misses=not policy.observes_others or self._unlisted_slo_pace.are_due(loaded, cluster.now),
+            pass_over=lambda early_state: self._pass_over(replace(early_state, controls=controls)),
         )
         return replace(state, controls=controls, lookups=self.moves.surge_runner)
-
-    def _pass_over(self, state: CycleState) -> CycleState:
-        """Settle the overloaded nodes that can give no pod now. A running plan may have to make way for any of them."""
-        if state.analysis is None or self._deps.gate.plan or not overloaded_nodes(state.analysis):
-            return state
-        context = state.context(own_namespace=self._deps.own_namespace)
-        state = state.passing_over(refuse_whole_nodes(state, context))
-        if self._stuck is None or state.analysis is None:
-            return state
-        repeated = [*self._stuck.repeated(state.analysis, context)]
-        return replace(state.passing_over(repeated), repeated=frozenset(outcome.proposal.node for outcome in repeated))
-
-    def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, _Choice]:
-        """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
-        with self._timed("decide"):
-            context = state.context(own_namespace=self._deps.own_namespace)
-            rules = rules_for(state.policy, self._deps.rules)
-            proposals = propose(state, rules, context=context)
-            apart = propose_for_unlisted(state, rules, context=context)
-        if any(proposal.candidates for proposal in proposals + apart):
-            state = self._signals.score_destinations(state, loaded)
-        with self._timed("decide"):
-            view = context.view
-            context = state.context(own_namespace=self._deps.own_namespace)
-            sightings = self._sightings.note(proposals + apart, context) if _has_waits(state.policy) else None
-            context = replace(context, view=view, sightings=sightings)
-            if not state.policy.observes_others:
-                return state, _Choice(*self._choose(proposals, state, context, loaded))
-            outcomes, swaps = self._choose(listed_proposals(proposals, state.policy), state, context, loaded)
-            names = [rule.name for rule in rules]
-            left = (*unlisted_proposals(proposals, outcomes, state.policy), *apart)
-            return state, _Choice(outcomes, swaps, sorted(left, key=lambda proposal: names.index(proposal.rule)), context)
-
-    def _observe_unlisted(
-        self, real: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float
-    ) -> tuple[tuple[Outcome, ...], tuple[EvictionAttempt, ...]]:
-        """Record what would move outside `enforce`. It comes after the real moves, and gets what they leave."""
-        if real.context is None:
-            return (), ()
-        stuck = () if real.swaps else tuple(outcome for outcome in real.outcomes if outcome.victim is None)
-        if not (real.left or stuck_proposals(stuck, state.policy, now=state.cluster.now)):
-            return (), ()
-        state = replace(state, for_unlisted=True)
-        swap = next(iter(real.swaps), None)
-        context = swapping.after(real.outcomes, replace(real.context, observing=True), swap)
-        with self._timed("unlisted"):
-            with self._signals.turn(), COLLECTOR.paused():
-                choice = _Choice(*self._choose(real.left, state, context, loaded, stuck))
-            attempts = self._act(choice.outcomes, state, loaded, at=at, patience=0.0)
-            with self._signals.turn():
-                self._serve_plans(choice, state, loaded, at=at)
-        return choice.outcomes, attempts
-
-    def _choose(
-        self,
-        proposals: Iterable[Proposal],
-        state: CycleState,
-        context: EvictionContext,
-        loaded: LoadedPolicy,
-        stuck: tuple[Outcome, ...] = (),
-    ) -> tuple[tuple[Outcome, ...], tuple[Swap, ...]]:
-        """Serve the proposals by urgency. Swaps are for load, so they come before the moves that can wait.
-
-        `stuck` has the outcomes of listed pods, which might find a partner for a swap outside the list.
-        """
-        urgency = state.policy.urgency_of
-        proposals = self._signals.with_own_use(sorted(proposals, key=lambda proposal: urgency(proposal.rule)), state, loaded)
-        claims = self._plan_claims(context) if proposals else None
-        context = context if claims is None else replace(context, beside_plan=claims.usable)
-        newest = self._signals.newest(state, loaded, at=state.cluster.now) if proposals else None
-        outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
-        while newest and (lasting := newest.call_off(proposals, outcomes)):
-            proposals = lasting
-            outcomes = choosing.choose(lasting, context, state.standings, state.troubled)
-        if (
-            claims
-            and not state.for_unlisted
-            and (first := claims.in_the_way_of(outcomes, state.standings, state.troubled))
-        ):
-            self._deps.gate.ask_to_end(claims.plan.name, f"the move of {first.pod} by the rule {first.rule}")
-        if not swapping_rules(state.policy) or why_plans_would_miss(context):
-            return outcomes, ()
-        if self._deps.gate.plan and (claims is None or claims.purpose.expires):
-            return outcomes, ()  # a swap cannot end this plan, and would be outdated after it
-        urgent = tuple(outcome for outcome in outcomes if not urgency(outcome.proposal.rule).can_wait)
-        swaps = swapping.search(urgent + stuck, state, context, open_reader=partial(self._deps.signals, loaded))
-        if swaps and newest and (lasting := newest.call_off(proposals, urgent, swaps)):
-            return self._choose(lasting, state, context, loaded)
-        if swaps and (others := [proposal for proposal in proposals if urgency(proposal.rule).can_wait]):
-            # A pod that arrived on one of its nodes would outdate the swap.
-            taken = state.troubled | {*swaps[0].targets.values()}
-            outcomes = urgent + choosing.choose(
-                others, swapping.after(urgent, context, swaps[0]), state.standings, taken
-            )
-        return swapping.mention(swaps, outcomes), swaps
-
-    def _plan_claims(self, context: EvictionContext) -> PlanClaims | None:
-        running = self._deps.gate.running
-        return None if running is None else PlanClaims(*running, context)
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
@@ -333,97 +204,191 @@ class Cycle:
         except LedgerUnreadable as error:
             return error
 
-    # ------------------------------------------------------------------ re-validate, act
+    def _clean_up_pods(self, cluster: Cluster, policy: Policy) -> None:
+        """Reattach the detached pods, and lift the scheduling gates, that an interrupted move has left behind."""
+        self.moves.sweep(cluster)
+        if policy.steering.gates or select(cluster.pods, _is_gated):
+            lift_forgotten_gates(self._deps.api, cluster, policy)
 
-    def _act(
-        self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
-    ) -> tuple[EvictionAttempt, ...]:
-        deps = self._deps
-        with self._signals.turn():
-            victims = self._signals.measure_victims([outcome.victim for outcome in outcomes if outcome.victim], state, loaded)
+    def _complete_snapshot(self, cluster: Cluster, policy: Policy) -> Cluster:
+        """Add what takes requests of its own: the state of enrolment, and the scale of the pods' owners."""
+        if uses_enrolment(cluster, policy):
+            cluster = self.enrolment.add_to(cluster, policy)
+        return self._scales.add_to(cluster, policy)
 
-        def outdated() -> bool:
-            return deps.policy().hash != loaded.hash
+    def _pass_over(self, state: CycleState) -> CycleState:
+        """Mark the overloaded nodes from which no pod can move now, so that their pods need not be measured."""
+        # While a plan runs, no node is passed over: the plan may have to make way for a move from any of them.
+        if state.analysis is None or self._deps.gate.plan or not overloaded_nodes(state.analysis):
+            return state
+        context = state.context(own_namespace=self._deps.own_namespace)
+        state = state.passing_over(refuse_whole_nodes(state, context))
+        if self._stuck is None or state.analysis is None:
+            return state
 
-        def halted(pod: Pod) -> Refusal | None:
-            candidate = next(victim.candidate for victim in victims if victim.candidate.pod.uid == pod.uid)
-            return deps.controls.check(candidate, state.policy)
+        # An earlier cycle found these nodes stuck, and its refusals still hold.
+        repeated = [*self._stuck.repeated(state.analysis, context)]
+        repeated_nodes = frozenset(outcome.proposal.node for outcome in repeated)
+        return replace(state.passing_over(repeated), repeated=repeated_nodes)
 
-        def draft(victim: Victim) -> EvictionRecord:
-            record = evicting.draft_record(victim, policy_hash=loaded.hash)
-            if not state.policy.steering.reserve_destination:
-                return record
-            return reserve_destination(record, victim.candidate.pod, state.context(own_namespace=deps.own_namespace))
+    # ------------------------------------------------------------------ publish
 
-        waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
-        barred = last_check_for(leads=deps.leads, stopping=deps.stopping, outdated=outdated)
-        api_evictor = ApiEvictor(deps.api, barred=barred, halted=halted)
-        options = EvictionOptions(
-            observing=state.observing,
-            evictor=RecordingEvictor(deps.api) if state.observing else api_evictor,
-            retry_for=min(state.policy.eviction.retry_for, patience),
-            good_for=state.policy.signals.stale_after,
-            draft=draft,
-            announce=waiter.wait,
-            confirm=partial(deps.controls.confirm, policy=state.policy),
-            surge_runner=self.moves.surge_runner,
-        )
-        eviction_deps = EvictionDependencies(
-            ledger_store=deps.ledger_store,
-            leads=deps.leads,
-            stopping=deps.stopping,
-            outdated=outdated,
-            pause=deps.pause,
-            clock=deps.clock,
-            rng=self._rng,
-            lock=nullcontext if state.for_unlisted else partial(deps.gate.single, wait=self._gate_wait(state)),
-        )
+    def _publish_measurements(self, run: _Run) -> None:
+        """Share what was measured with the surges, with `/nodes` and `/readyz`, and with consolidation."""
+        state = run.state
+        self.moves.load = state.load
+        self.scored = ScoredNodes.of(state, run.loaded, at=run.began) if run.loaded.policy.steers_by_webhook else None
+        self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
 
-        def again(cluster: Cluster, known: Ledger) -> CycleState:
-            return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
-
-        check = Recheck(
-            deps,
-            state,
-            again,
-            at=at,
-            newest=lambda now: self._signals.newest(state, loaded, at=now),
-            present=lambda nodes, now: self._signals.present_load(nodes, state, loaded, at=now),
-            victims=victims,
-            measure_again=partial(self._signals.measure_again, loaded=loaded),
-        )
-        revalidate = self._signals.turn()(check)
-        options = replace(options, extra_time=lambda: check.first_renewal_took)
-        return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
-
-    def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
-        """Return the `wait` callback for `EvictionGate.single`. All of a cycle's victims together wait for one step."""
-        polls = iter(range(math.ceil(state.policy.signals.step / _GATE_POLL_SECONDS)))
-        return lambda: next(polls, None) is not None and not self._deps.pause(_GATE_POLL_SECONDS)
-
-    # ------------------------------------------------------------------ plans
+        context = run.choice.context
+        run.passed_over = tuple(listed_refusals(state.passed_over, context)) if context else state.passed_over
+        self._tell_consolidation(state, run.choice.outcomes + run.passed_over)
 
     def _tell_consolidation(self, state: CycleState, outcomes: tuple[Outcome, ...]) -> None:
-        """Name the services that hold it up, and the pods that need a closed node."""
-        if self._deps.tell_misses is not None:
-            seen = state.analysis if state.policy.consolidates and state.policy.learns_tolerances else None
-            self._deps.tell_misses(find_misses(seen.cluster, seen.tolerances, cpu_use(seen.saturation)) if seen else ())
-        if self._deps.tell_handover is not None:
-            urgent = {outcome.proposal.rule for outcome in outcomes if not state.policy.urgency_of(outcome.proposal.rule).can_wait}
-            self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
+        """Name the services whose missed SLOs hold consolidation up, and the pods that need a node it has closed."""
+        deps = self._deps
+        policy = state.policy
+        if deps.tell_misses is not None:
+            analysis = state.analysis if policy.consolidates and policy.learns_tolerances else None
+            if analysis:
+                deps.tell_misses(find_misses(analysis.cluster, analysis.tolerances, cpu_use(analysis.saturation)))
+            else:
+                deps.tell_misses(())
+        if deps.tell_handover is not None:
+            rules = (outcome.proposal.rule for outcome in outcomes)
+            urgent_rules = {rule for rule in rules if not policy.urgency_of(rule).can_wait}
+            deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent_rules))
 
-    def _serve_plans(self, choice: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
+    # ------------------------------------------------------------------ act
+
+    def _evict(self, run: _Run, patience: float) -> None:
+        """End the surges that are no longer needed, start the chosen moves, and follow the new surges from now on."""
+        state = run.state
+        with self._timed("act"):
+            self.moves.end_needless(state.cluster, state.ledger)
+            run.attempts = self._starter.start(run.choice.outcomes, state, run.loaded, at=run.began, patience=patience)
+        self.moves.follow(attempt.record for attempt in run.attempts if attempt.record is not None)
+
+    def _request_plans(self, run: _Run) -> None:
+        with self._signals.turn(), self._timed("plans"):
+            self._serve_plans(run.choice, run.state, run.loaded, at=run.began)
+
+    def _serve_plans(self, choice: Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
         if state.policy.keeps_planner_ready or choice.swaps or self._deps.gate.plan or self.shared.shares:
             self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
 
+    def _record_observed_moves(self, run: _Run) -> None:
+        """Record what would move in the namespaces that `enforce` does not list.
+
+        This comes after the real moves and gets only what they leave, so that observing never holds up a real move.
+        """
+        real = run.choice
+        if real.context is None:
+            return
+        # A listed pod that could not move, and found no swap among the listed pods, might find a partner here.
+        stuck = () if real.swaps else tuple(outcome for outcome in real.outcomes if outcome.victim is None)
+        if not (real.unlisted_proposals or stuck_proposals(stuck, run.state.policy, now=run.state.cluster.now)):
+            return
+
+        state = replace(run.state, for_unlisted=True)
+        real_swap = next(iter(real.swaps), None)
+        context = swapping.after(real.outcomes, replace(real.context, observing=True), real_swap)
+        with self._timed("unlisted"):
+            with self._signals.turn(), COLLECTOR.paused():
+                choice = self._chooser.choose(real.unlisted_proposals, state, context, run.loaded, stuck)
+            run.unlisted_attempts = self._starter.start(choice.outcomes, state, run.loaded, at=run.began, patience=0.0)
+            with self._signals.turn():
+                self._serve_plans(choice, state, run.loaded, at=run.began)
+        run.unlisted_outcomes = choice.outcomes
+
+    def _remember_stuck_nodes(self, run: _Run) -> None:
+        """Note the nodes from which no pod could move, so that the next cycles can pass over them."""
+        if self._stuck is not None:
+            swapping_nodes = (swap.leaving.node for swap in run.choice.swaps)
+            self._stuck.note(run.choice.outcomes + run.unlisted_outcomes, run.state, swapping=swapping_nodes)
+
+    def _await_surges(self, run: _Run, surge_wait: float) -> None:
+        """Wait for the surges to end. Only a single run does so: the loop advances them between its cycles."""
+        if surge_wait:
+            time_left = run.began + _WAITS_UNTIL - self._deps.clock.monotonic()
+            self.moves.finish(min(surge_wait, max(_LEAST_WAIT, time_left)))
+
     # ------------------------------------------------------------------ report
 
+    def _conclude(self, run: _Run) -> CycleResult:
+        """Put the result together, and report it."""
+        state = run.state
+        ended_surges = self.moves.take_ended()
+        outcomes = run.choice.outcomes
+        unlisted_outcomes = run.unlisted_outcomes
+        if run.loaded.policy.protects_services:
+            # A cycle that skipped the search for missed SLOs repeats the last refusals, or they would seem resolved.
+            outcomes = self._slo_pace.add_to(outcomes, state, run.loaded)
+            unlisted_state = replace(state, for_unlisted=True)
+            unlisted_outcomes = self._unlisted_slo_pace.add_to(unlisted_outcomes, unlisted_state, run.loaded)
+
+        attempts = run.attempts + run.unlisted_attempts
+        landed_surges = [(record, record.verification) for record in ended_surges if record.counts]
+        result = CycleResult(
+            at=state.cluster.now,
+            mode="observe" if state.observing else "enforce",
+            policy_hash=run.loaded.hash,
+            leading=self._deps.leads(),
+            duration=self._deps.clock.monotonic() - run.began,
+            decisions=decisions.decisions_of(outcomes + state.passed_over + unlisted_outcomes, attempts),
+            landed=(*run.landed, *landed_surges),
+            moves=ended_surges,
+            judged=run.judged,
+            troubles=state.troubles,
+            top_users=state.top_users,
+            status=self._status(state, outcomes + run.passed_over, acted=bool(run.attempts)),
+        )
+
+        new_records = [attempt.record for attempt in attempts if attempt.record is not None]
+        count_totals = partial(self._totals.count, state=state, written=(*new_records, *ended_surges))
+        with self._timed("tell"):
+            self._report(result, state, outcomes, count_totals)
+        return result
+
     def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
-        if acted:  # evicting may have taken minutes, or been halted
+        # Evicting may have taken minutes, or an operator may have halted it. The status must show what holds now.
+        if acted:
             state = replace(state, controls=self._deps.controls.read(state.policy))
         context = state.context(own_namespace=self._deps.own_namespace)
         self._deps.stops.note(automatic_stops(context), at=self._deps.clock.monotonic())
         return status_of(state, context, outcomes, denied=self._right.check(context))
+
+    def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome], count: Count) -> None:
+        deps = self._deps
+        self._decision_log.log(result)
+        self._write_events(result, state)
+        context = state.context(own_namespace=deps.own_namespace)
+        record_cycle(deps.metrics, state, result, context=context)
+        if deps.leads():
+            deps.reporter.write(
+                result,
+                consolidating=state.policy.plan.consolidation.enabled,
+                count=count,
+                sightings=self._chooser.encode_sightings(outcomes, state.policy),
+                tolerances=self._tolerances.annotation if state.policy.learns_tolerances else "",
+            )
+            deps.metrics.totals.show(deps.reporter.daily, now=result.at)
+
+    def _write_events(self, result: CycleResult, state: CycleState) -> None:
+        # On a node that was passed over, the refusals are those of an earlier cycle. Their pods have an Event already.
+        already_told = {
+            (candidate.pod.uid, candidate.rule) for outcome in state.passed_over for candidate, _ in outcome.refused
+        }
+        new_decisions = tuple(
+            decision
+            for decision in result.decisions
+            if decision.pod is None or (decision.pod.uid, decision.rule) not in already_told
+        )
+        notices = [
+            *decisions.notices(replace(result, decisions=new_decisions), state.cluster),
+            *decisions.objective_notices(state.analysis),
+        ]
+        self._deps.events.tell(notices)
 
     def report_blind(self, cause: str, *, kind: CauseKind = CauseKind.OTHER) -> None:
         """Report that no cycle could complete, so that the previous state is not shown as current."""
@@ -437,31 +402,6 @@ class Cycle:
             deps.reporter.write_status(status)
             self.moves.rescue(cause)
 
-    def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome], count: Count) -> None:
-        deps = self._deps
-        self._decision_log.log(result)
-        # Refusals of pods that are only repeated have been told.
-        told = {(candidate.pod.uid, candidate.rule) for outcome in state.passed_over for candidate, _ in outcome.refused}
-        new = tuple(decision for decision in result.decisions if decision.pod is None or (decision.pod.uid, decision.rule) not in told)
-        deps.events.tell(
-            [
-                *decisions.notices(replace(result, decisions=new), state.cluster),
-                *decisions.objective_notices(state.analysis),
-            ]
-        )
-        context = state.context(own_namespace=deps.own_namespace)
-        record_cycle(deps.metrics, state, result, context=context)
-        if deps.leads():
-            sightings = self._sightings.encode(outcomes) if _has_waits(state.policy) else ""
-            deps.reporter.write(
-                result,
-                consolidating=state.policy.plan.consolidation.enabled,
-                count=count,
-                sightings=sightings,
-                tolerances=self._tolerances.annotation if state.policy.learns_tolerances else "",
-            )
-            deps.metrics.totals.show(deps.reporter.daily, now=result.at)
-
     @contextmanager
     def _timed(self, step: str) -> Iterator[None]:
         began = self._deps.clock.monotonic()
@@ -469,29 +409,5 @@ class Cycle:
         self._deps.metrics.cycle_seconds.labels(step).observe(self._deps.clock.monotonic() - began)
 
 
-def _record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleState, Landed]:
-    """Record the outcome of earlier evictions, including those of other processes. Only the leader does this."""
-    if not deps.leads():
-        return state, ()
-    news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
-    written = [
-        (record, seen) for record, seen in (*news, *measure_landed(state)) if deps.ledger_store.land(record, seen)
-    ]
-    state = state.with_records(tuple(replace(record, verification=seen) for record, seen in written))
-    changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
-    deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
-    deps.ledger_store.forget(tuple(record for record in deletable if record.name not in changed))
-    closed = (pair for pair in written if is_open(pair[0]))
-    return state, tuple((record, seen) for record, seen in closed if seen.landing is not record.verification.landing)
-
-
-def _record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
-    """Record how much overload earlier moves have removed. Only the leader does this."""
-    if not (state.ledger.records and deps.leads() and deps.ledger_store.stores_benefits):
-        return state, ()
-    use = dict(state.replacements)
-    news = judge(state, partial(deps.signals, loaded), share=use.update)
-    state = replace(state, replacements=use)
-    written = tuple((record, seen) for record, seen in news if deps.ledger_store.write_benefit(record, seen))
-    changed = tuple(replace(record, verification=seen) for record, seen in written)
-    return state.with_records(changed) if changed else state, written
+def _is_gated(pod: Pod) -> bool:
+    return pod.gated

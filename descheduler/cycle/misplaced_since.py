@@ -32,14 +32,24 @@ class SightingTracker:
         """
         if context.observing and not self._leads():
             return None
-        misplaced = [candidate for proposal in proposals if wait_of(proposal.rule, context.policy) for candidate in proposal.candidates]
+        misplaced = [
+            candidate
+            for proposal in proposals
+            if wait_of(proposal.rule, context.policy)
+            for candidate in proposal.candidates
+        ]
         latest = self._read_latest(context) if misplaced else self._seen
         self._seen = latest.continued(misplaced, now=context.now)
         return None if context.observing and not latest.at else self._seen
 
     def encode(self, outcomes: Iterable[Outcome]) -> str:
         """Return what the report must keep. Pods that wait come first, so that immovable ones do not crowd them out."""
-        waiting = (candidate for outcome in outcomes for candidate, refusal in outcome.refused if refusal.rail == JUST_MISPLACED)
+        waiting = (
+            candidate
+            for outcome in outcomes
+            for candidate, refusal in outcome.refused
+            if refusal.rail == JUST_MISPLACED
+        )
         return encode_sightings(self._seen, first={*map(sighting_key, waiting)})
 
     def _read_latest(self, context: EvictionContext) -> Sightings:

@@ -38,7 +38,8 @@ class NewestSamples:
         self._by_node.update(dict.fromkeys(nodes, self.reader.newest(resource, self.at, nodes=nodes, span=span)))
 
     def _check(self, candidates: Sequence[Candidate]) -> Refusal | None:
-        return next(filter(None, (check_load_lasts(candidate, self.analysis, self._by_node) for candidate in candidates)), None)
+        refusals = (check_load_lasts(candidate, self.analysis, self._by_node) for candidate in candidates)
+        return next(filter(None, refusals), None)
 
     def call_off(
         self, proposals: Iterable[Proposal], outcomes: Sequence[Outcome], swaps: Sequence[Swap] = ()

@@ -26,7 +26,9 @@ class PlanRequester:
         self._deps = deps
         self._signals = signals
         self._shared = shared
-        self._violations = {observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)}
+        self._violations = {
+            observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)
+        }
 
     def serve(
         self,

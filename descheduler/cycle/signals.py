@@ -255,9 +255,13 @@ class CycleSignals:
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
         """Add their measured use to the first candidates of the rules that read no signals themselves."""
-        measured = self._own_use((candidate for proposal in proposals for candidate in proposal.candidates), state, loaded)
+        candidates = (candidate for proposal in proposals for candidate in proposal.candidates)
+        measured = self._own_use(candidates, state, loaded)
         with_use = partial(_with_use, measured=measured)
-        return [replace(proposal, candidates=tuple(map(with_use, proposal.candidates))) if measured else proposal for proposal in proposals]
+        return [
+            replace(proposal, candidates=tuple(map(with_use, proposal.candidates))) if measured else proposal
+            for proposal in proposals
+        ]
 
     def measure_victims(self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy) -> list[Victim]:
         """Add their measured use to the victims that were chosen by an estimate, for their last check."""
@@ -267,7 +271,11 @@ class CycleSignals:
     def _own_use(
         self, candidates: Iterable[Candidate], state: CycleState, loaded: LoadedPolicy
     ) -> Mapping[str, Candidate]:
-        moving = (candidate for candidate in candidates if candidate.action is Action.MOVE and not intent_of(candidate, state.policy).for_load)
+        moving = (
+            candidate
+            for candidate in candidates
+            if candidate.action is Action.MOVE and not intent_of(candidate, state.policy).for_load
+        )
         pods = [candidate.pod for candidate in islice(moving, _MOST_MEASURED)]
         return measure_pods(pods, state=state, open_reader=partial(self._open_reader, loaded))
 
@@ -355,7 +363,9 @@ class CycleSignals:
         reader = self._open_reader(loaded, few)
         names = {*state.wanted}
         if memory_rules(state.policy):  # `_with_memory` reads the memory; a move for it must fit the others too
-            additive = (name for name, signal in state.policy.signals.resources.items() if signal.additive and signal.pod)
+            additive = (
+                name for name, signal in state.policy.signals.resources.items() if signal.additive and signal.pod
+            )
             names = names.union(additive) - {MEMORY}
         return {name: reader.pods(name, state.cluster.now) for name in sorted(names)}
 
@@ -502,8 +512,7 @@ def judge(
 
     Only the replacements' use is queried, and only if a sample is due. `share` is called with it.
     """
-    # the time that records carry
-    cluster = replace(state.cluster, now=state.ledger.now)
+    cluster = replace(state.cluster, now=state.ledger.now)  # the time that records carry
     policy = state.policy
     moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
     # A pod can outlast its grace period.

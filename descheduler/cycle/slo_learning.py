@@ -71,7 +71,8 @@ class ToleranceLearner:
             _LOG.warning("failed to read from the report what services tolerate: %s", error)
             return
         if self.annotation is None or stored.at > self._known.at:
-            self._known, self.annotation = stored, encode_tolerances(stored, use)
+            self.annotation = encode_tolerances(stored, use)
+            self._known = stored
             self._earlier_use.clear()
             if stored.at >= use_since:
                 self._earlier_use.append(use)

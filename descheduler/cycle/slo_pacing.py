@@ -31,7 +31,10 @@ class SloSearchPace:
         seen = state.analysis
         if seen is not None and not (seen.examines_unlisted_misses if state.for_unlisted else seen.examines_misses):
             return outcomes + self._refused
-        rules = {soft_slo.NAME, *(name for name, settings in state.policy.rules.items() if isinstance(settings, ObjectivesRule))}
+        rules = {
+            soft_slo.NAME,
+            *(name for name, settings in state.policy.rules.items() if isinstance(settings, ObjectivesRule)),
+        }
         own = (outcome for outcome in outcomes if outcome.proposal.rule in rules)
         self._refused = tuple(outcome for outcome in own if outcome.victim is None)
         # In step with learning, or a new limit or suspect would wait up to a window for its examination.

@@ -249,12 +249,16 @@ class CycleState:
 
     def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
         """Return the signals together with the present usage by workload of each resource."""
-        resources = {name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()}
+        resources = {
+            name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()
+        }
         return replace(self.history, resources=resources)
 
     def with_use_history(self, past: Mapping[str, UseHistory]) -> "CycleState":
         """Return the state with the workloads' past usage of each resource."""
-        resources = {name: replace(readings, history=past.get(name)) for name, readings in self.history.resources.items()}
+        resources = {
+            name: replace(readings, history=past.get(name)) for name, readings in self.history.resources.items()
+        }
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
@@ -394,7 +398,9 @@ def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: E
 def rules_for_nodes(policy: Policy) -> list[Rule]:
     """Return the rules that relieve overloaded nodes."""
     kinds = MemoryRule, ExpectedOverloadRule
-    return [rule for rule in rules_for(policy) if rule.name == overloaded_nodes.NAME or isinstance(rule.settings, kinds)]
+    return [
+        rule for rule in rules_for(policy) if rule.name == overloaded_nodes.NAME or isinstance(rule.settings, kinds)
+    ]
 
 
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
@@ -472,10 +478,16 @@ def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str], urgent:
     """Yield the UIDs of the pods that lack a destination, on overloaded nodes or proposed by the `urgent` rules."""
     for outcome in outcomes:
         if outcome.victim is None and (outcome.proposal.node in troubled or outcome.proposal.rule in urgent):
-            lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            lacking = (
+                candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE}
+            )
             # A miss counts only within its namespace's allowance, which `MissTracker` keeps.
             lacking = (candidate for candidate in lacking if not candidate.for_services)
-            yield from (candidate.pod.uid for candidate in lacking if candidate.action is Action.MOVE and not candidate.hypothetical)
+            yield from (
+                candidate.pod.uid
+                for candidate in lacking
+                if candidate.action is Action.MOVE and not candidate.hypothetical
+            )
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
@@ -487,7 +499,11 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
     if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
         return ()
     overload = outcome.proposal.overload
-    lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not candidate.hypothetical)
+    lacking = (
+        candidate
+        for candidate, refusal in outcome.refused
+        if refusal.rail == NO_DESTINATION and not candidate.hypothetical
+    )
     # A plan's records name no service, so its moves would escape the price and the bounds on cures.
     moves = (candidate for candidate in lacking if candidate.action is Action.MOVE and not candidate.for_services)
     worthwhile = (move.pod.uid for move in moves if overload is None or overload.suffices(move))

@@ -93,7 +93,8 @@ def _describe_observing(policy: Policy) -> str:
 def _describe_acting(policy: Policy) -> str:
     if policy.enforce is None:
         return "eviction.mode is enforce"
-    return f"enforce has {_describe_list(policy.enforce)}" + "; other namespaces are observed" * policy.observes_others
+    others = "; other namespaces are observed" if policy.observes_others else ""
+    return f"enforce has {_describe_list(policy.enforce)}{others}"
 
 
 def _describe_borne_failures(history: SignalHistory) -> str:
@@ -104,7 +105,9 @@ def _describe_borne_failures(history: SignalHistory) -> str:
 
 def _describe_list(names: Sequence[str]) -> str:
     named = sorted({*names} - {EVERYWHERE})
-    shown = ["every namespace in scope"] * (EVERYWHERE in names) + named[:_MOST_NAMED]
+    shown = named[:_MOST_NAMED]
+    if EVERYWHERE in names:
+        shown.insert(0, "every namespace in scope")
     return ", ".join(shown) + (f" and {len(named) - _MOST_NAMED} more" if len(named) > _MOST_NAMED else "")
 
 

@@ -107,7 +107,8 @@ def _may_end_unseen(outcome: Outcome) -> bool:
     if (whole := outcome.proposal.refusal) is not None:
         return whole.rail not in {OWN_LIMIT, PAGE_CACHE}
     return any(
-        refusal.rail in NO_SUITABLE_NODE or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY)
+        refusal.rail in NO_SUITABLE_NODE
+        or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY)
         for _, refusal in outcome.refused
     )
 

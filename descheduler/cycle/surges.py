@@ -130,7 +130,9 @@ class CycleSurges:
 
     def give_back_all(self, why: str) -> None:
         """Undo the unfinished surges, if this process is still the leader."""
-        for record in list(self._open.values()) if self._deps.leads() else ():
+        if not self._deps.leads():
+            return
+        for record in list(self._open.values()):
             self._note(self.surge_runner.give_back(record, Cause.HALTED, why))
 
     def take_ended(self) -> tuple[EvictionRecord, ...]:
@@ -198,8 +200,10 @@ class CycleSurges:
         return any(record.pod_uid == uid for record in self._open.values())
 
     def _step_all(self, recheck: LastCheck | None) -> dict[str, EvictionRecord]:
+        if not self._deps.leads():
+            return {}
         stepped = {}
-        for record in list(self._open.values()) if self._deps.leads() else ():
+        for record in list(self._open.values()):
             stepped[record.name] = self._step(record, recheck)
         return stepped
 

@@ -34,23 +34,32 @@ def search(
 
 def after(outcomes: Sequence[Outcome], context: EvictionContext, swap: Swap | None = None) -> EvictionContext:
     """Return the context in which the victims of these outcomes, and the two pods of a swap, are chosen."""
-    victims = [outcome.victim for outcome in outcomes if outcome.victim is not None and not outcome.victim.candidate.hypothetical]
+    victims = [
+        outcome.victim
+        for outcome in outcomes
+        if outcome.victim is not None and not outcome.victim.candidate.hypothetical
+    ]
     if swap is not None:
         victims += [
-            Victim(candidate=candidate, destination=swap.targets[candidate.pod.uid]) for candidate in (swap.leaving, swap.partner)
+            Victim(candidate=candidate, destination=swap.targets[candidate.pod.uid])
+            for candidate in (swap.leaving, swap.partner)
         ]
     return replace(context, victims=(*context.victims, *victims))
 
 
 def mention(swaps: Sequence[Swap], outcomes: tuple[Outcome, ...]) -> tuple[Outcome, ...]:
     """Return the outcomes, in which the refusal of a pod that is to be swapped says so."""
-    notes = {swap.leaving.pod.uid: f"a swap with {swap.partner.pod} on {swap.partner.node} is planned" for swap in swaps}
+    notes = {
+        swap.leaving.pod.uid: f"a swap with {swap.partner.pod} on {swap.partner.node} is planned" for swap in swaps
+    }
 
     def noted(candidate: Candidate, refusal: Refusal) -> tuple[Candidate, Refusal]:
         note = notes.get(candidate.pod.uid)
         return candidate, refusal if note is None else replace(refusal, message=f"{note}; alone, {refusal.message}")
 
-    return tuple(replace(outcome, refused=tuple(starmap(noted, outcome.refused))) for outcome in outcomes) if swaps else outcomes
+    if not swaps:
+        return outcomes
+    return tuple(replace(outcome, refused=tuple(starmap(noted, outcome.refused))) for outcome in outcomes)
 
 
 def swap_request(swaps: Sequence[Swap], state: CycleState, *, at: float) -> PlanRequest:

@@ -161,7 +161,9 @@ class DrainController:
         """Return the watched holds, with this process's own writes that the watch has yet to show."""
         known = self.reflector.values()
         written = self._written.items()
-        self._written = {uid: write for uid, write in written if uid in known and known[uid].resource_version in write[0]}
+        self._written = {
+            uid: write for uid, write in written if uid in known and known[uid].resource_version in write[0]
+        }
         return known | {uid: hold for uid, (_, hold) in self._written.items()}
 
     def _step_all(self, known: dict[str, EvictionHold]) -> None:

@@ -37,7 +37,8 @@ class SharedReads:
         if "/pods/" in path or (method != "GET" and path != ACCESS_PATH):
             return self._api.request(method, path, **how)
         if self._clock.monotonic() - self._since > _SHARED_FOR:
-            self._responses, self._since = {}, self._clock.monotonic()
+            self._responses = {}
+            self._since = self._clock.monotonic()
         key = repr((path, how))
         if key not in self._responses:
             self._responses[key] = self._api.request(method, path, **how)

@@ -143,7 +143,9 @@ def deletable_records(
     times = LandingTimes.of(policy)
     horizon = cluster.now - retention(policy)
     old = [record for record in view.records.until(horizon) if record.at < horizon and record.counts]
-    failed = {record.workload: record.at for record in old if not can_judge(record, view) or has_failed(record, view, times)}
+    failed = {
+        record.workload: record.at for record in old if not can_judge(record, view) or has_failed(record, view, times)
+    }
     # Keep the workload's records up to then too: they show which new pods replaced other victims.
     needed = (record.name for record in old if record.at <= failed.get(record.workload, -math.inf) + times.timeout)
     return expired_records(records, policy, now=cluster.now, besides=(*needed, *_remembered(view)))

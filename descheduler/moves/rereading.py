@@ -226,7 +226,8 @@ class ListedClusters:
             read = {key: decoded.values[key] for key in changed_keys(decoded.values, known)} if known else {}
             gone = dict.fromkeys(filterfalse(decoded.values.__contains__, known))
             stores[kind] = with_changes(known or decoded.values, {**gone, **read})
-        self._stores, skipped = stores, {kind: decoded.skipped for kind, decoded in lists.listed.items()}
+        self._stores = stores
+        skipped = {kind: decoded.skipped for kind, decoded in lists.listed.items()}
         return assemble_cluster(
             stores, now=lists.now, unreadable=lists.unreadable, skipped=skipped, resolver=self._resolver
         )

@@ -265,7 +265,8 @@ def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dic
     gap = at - (unix_seconds_or_none(before.get("updatedAt")) or at)
     period = max(_SHORTEST_PERIOD, min(gap, _LONGEST_PERIOD))
     since = {
-        (condition.get("type"), condition.get("status")): condition.get("lastTransitionTime") for condition in before.get("conditions") or ()
+        (condition.get("type"), condition.get("status")): condition.get("lastTransitionTime")
+        for condition in before.get("conditions") or ()
     }
 
     def condition(state: State) -> dict[str, str]:

@@ -35,7 +35,8 @@ def why_in_doubt(pod: Pod) -> str | None:
         return "it tolerates a drain's taint, so its replacement may start on the drained node"
     if wants.host_ports and preempts_others(pod):
         return "its replacement may preempt another pod for a host port"
-    if key := next((constraint.topology_key for constraint in wants.spread if constraint.topology_key != "kubernetes.io/hostname"), None):
+    spread_keys = (constraint.topology_key for constraint in wants.spread)
+    if key := next((topology for topology in spread_keys if topology != "kubernetes.io/hostname"), None):
         return f"it would still count in the hard spread over {key} when its replacement is placed"
     return None
 

@@ -62,9 +62,8 @@ def why_looping(hold: EvictionHold, pod: Pod, others: Iterable[EvictionHold], co
     if hold.drainer is not Drainer.KARPENTER or not is_evictable(pod, context):
         return None
     drained = (other for other in others if other.drainer is Drainer.KARPENTER and other.phase is HoldPhase.DONE)
-    # creation times are whole seconds
     since = context.now - _LOOP_WITHIN
-    until = (pod.created_at or 0.0) + 1
+    until = (pod.created_at or 0.0) + 1  # creation times are whole seconds
     nodes = {hold.node for hold in drained if since <= hold.requested_at < until and not hold.observed}
     if len(nodes) < _LOOP_ROUNDS:
         return None

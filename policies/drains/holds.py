@@ -108,7 +108,9 @@ def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> l
     one_by_one = any((pdb.disruptions_allowed or 0) <= 1 for pdb in context.view.pdbs_of(pod))
     if one_by_one or math.isfinite(end_by_notice(hold, pod, context)):
         return []
-    others = (sibling for sibling in context.view.pods_in(hold.workload) if sibling.uid != pod.uid and not sibling.terminating)
+    others = (
+        sibling for sibling in context.view.pods_in(hold.workload) if sibling.uid != pod.uid and not sibling.terminating
+    )
     return [sibling for sibling in others if is_detached_for_drain(sibling, namespace)]
 
 
@@ -128,13 +130,19 @@ def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str |
     ready_for = steady_after(hold, workload, context)
 
     def is_steady(sibling: Pod) -> bool:
-        return sibling.ready and not sibling.terminating and max(0.0, context.now - (sibling.ready_since or 0.0)) >= ready_for
+        return (
+            sibling.ready
+            and not sibling.terminating
+            and max(0.0, context.now - (sibling.ready_since or 0.0)) >= ready_for
+        )
 
     new = context.cluster.pods.get(hold.replacement_uid or "")
     if new is not None and is_steady(new):
         return None
     # A rollout or a scale-down can make the replacement needless, and no leader may have named it.
-    attached = (sibling for sibling in context.view.pods_in(hold.workload) if sibling.detached is None and sibling is not pod)
+    attached = (
+        sibling for sibling in context.view.pods_in(hold.workload) if sibling.detached is None and sibling is not pod
+    )
     if sum(map(is_steady, attached)) >= (workload.wanted or 0):
         return None
     if new is None or new.terminating:
@@ -294,7 +302,8 @@ def _while_held(hold: EvictionHold, pod: Pod, state: HoldState) -> EvictionHold:
         return in_phase(hold, phase, context.now, why or "its replacement is Ready")
     if hold.phase is HoldPhase.SURGING and hold.started_at and hold.replacement_uid is None:
         return replacements.with_earlier_pods(hold, context)  # the patch is yet to be made, or to be seen
-    hold, workload = replace(hold, replacement=None, replacement_uid=None, started_at=0.0), _workload(hold, context)
+    workload = _workload(hold, context)
+    hold = replace(hold, replacement=None, replacement_uid=None, started_at=0.0)
     if why := next(_reasons_not_to_start(pod, workload, state), None):
         return in_phase(hold, HoldPhase.WAITING, context.now, why)
     hold = replace(hold, started_at=context.now, replicas=(workload.wanted or 0) if workload else 0)

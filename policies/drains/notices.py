@@ -11,9 +11,8 @@ from policies.values.drains import Drainer
 from policies.values.pods import Pod
 from policies.values.workload_kinds import traits_of
 
-# seconds of notice: on AWS, and on Azure and Google Cloud
-_LONG = 120.0
-_SHORT = 30.0
+_LONG = 120.0  # seconds of notice on AWS
+_SHORT = 30.0  # seconds of notice on Azure and Google Cloud
 _HANDLER_TAINTS: Final = "aws-node-termination-handler/"
 _NOTICE_TAINTS: Final = {
     "aws-node-termination-handler/spot-itn": _LONG,
@@ -86,7 +85,9 @@ def shutdown_time(grace: float, neighbours: Iterable[Pod], node: Node, drainer: 
     """Return the seconds that a pod needs to stop, together with the pods that the drainer evicts only after it."""
     if drainer is Drainer.KUBECTL:
         return grace
-    running = [neighbour for neighbour in neighbours if not (neighbour.terminating or neighbour.ended or neighbour.static)]
+    running = [
+        neighbour for neighbour in neighbours if not (neighbour.terminating or neighbour.ended or neighbour.static)
+    ]
     if drainer is not Drainer.KARPENTER:
         return max([grace, *(pod.grace_seconds for pod in running if not traits_of(pod.owner).per_node)])
     # Karpenter evicts daemons and critical pods in later turns, each once the last has ended.

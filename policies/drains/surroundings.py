@@ -54,7 +54,8 @@ class Surroundings:
 
     def neighbours(self) -> Iterable[Pod]:
         """Return the other pods of the node."""
-        return [neighbour for neighbour in self._context.view.pods_on.get(self._pod.node or "", ()) if neighbour is not self._pod]
+        on_node = self._context.view.pods_on.get(self._pod.node or "", ())
+        return [neighbour for neighbour in on_node if neighbour is not self._pod]
 
     def rely_on_sibling(self, *, ready_for: float) -> Pod | None:
         """Return a replica that keeps serving. If there is one, no other answer may count on the pod itself."""

@@ -29,7 +29,11 @@ def may_become_needless(record: EvictionRecord, policy: Policy) -> bool:
 def needless_surges(context: EvictionContext) -> Iterator[EvictionRecord]:
     """Yield the records of the surges to undo. `context` must hold the whole cluster and ledger."""
     surges = () if context.cluster.unreadable else context.view.records.where(is_surging)
-    cheap = (record for record in surges if may_become_needless(record, context.policy) and _is_cheap_to_undo(record, context))
+    cheap = (
+        record
+        for record in surges
+        if may_become_needless(record, context.policy) and _is_cheap_to_undo(record, context)
+    )
     doubtful = [record for record in cheap if not _is_misplaced(record, context)]
     if not doubtful:
         return
@@ -85,5 +89,7 @@ def _is_misplaced(record: EvictionRecord, context: EvictionContext) -> bool:
     rules = (rule for rule in rules_for(context.policy) if rule.name == record.rule)
     found = (candidate for rule in rules for proposal in rule.proposals(given) for candidate in proposal.candidates)
     # The rules for soft placement propose only some of a large workload's pods, so a sibling on its node stands for it.
-    places = context.view.memo((_is_misplaced, record.rule), lambda: {(candidate.workload, candidate.node) for candidate in found})
+    places = context.view.memo(
+        (_is_misplaced, record.rule), lambda: {(candidate.workload, candidate.node) for candidate in found}
+    )
     return (record.workload, record.node) in places

@@ -452,7 +452,8 @@ def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: Evi
     if new.node is None:
         return Cause.UNSCHEDULABLE, f"{new.name} is not scheduled"
     if not new.ready or new.ready_since is None:
-        return Cause.NOT_READY, f"{new.name} is not Ready{', though it runs without a fault' * surge.standby}"
+        remark = ", though it runs without a fault" if surge.standby else ""
+        return Cause.NOT_READY, f"{new.name} is not Ready{remark}"
     # An autoscaler that counts the old pod adds replicas until it is gone, so it goes once a plain eviction would do.
     floor = max(2, eviction.min_ready_replicas)
     hurried = surge.added and wanted > floor and len(context.view.ready_in(workload.ref)) >= floor

@@ -164,7 +164,9 @@ def _find_settled_risk(state: ReplicaSetState, record: EvictionRecord | None) ->
         return None
     cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
     # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
-    evicts = doubtful and all(other.pod.phase in _PHASES for other in others) and not _may_be_under_eviction(state, record)
+    evicts = (
+        doubtful and all(other.pod.phase in _PHASES for other in others) and not _may_be_under_eviction(state, record)
+    )
     return Risk(
         message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None, slight=rival is None
     )
@@ -226,7 +228,11 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
     if _find_newer_detached(state, record):  # the youngest are left to the other detached pods
         pods = sorted(pods, key=_youth, reverse=True)[len(state.surging) :]
     # One with the lowest cost has outlived a sibling's undo, which took this surge's replacement instead.
-    new = (replica for replica in pods if replica.pod.uid == known or replica.pod.created_at >= since or replica.cost == LOWEST_COST)
+    new = (
+        replica
+        for replica in pods
+        if replica.pod.uid == known or replica.pod.created_at >= since or replica.cost == LOWEST_COST
+    )
 
     def rank(replica: Replica) -> tuple[bool, bool, float, bool, float]:
         steered = replica.pod.annotations.get(STEERED_TO, "") == record.destination
@@ -247,7 +253,11 @@ def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | N
     """
     since = record.surge.started_at if record and record.surge else math.inf
     youngest = sorted((member for member in state.members if member is not new), key=_youth, reverse=True)
-    recent = (replica for place, replica in enumerate(youngest) if place < len(state.surging) or replica.pod.created_at > since)
+    recent = (
+        replica
+        for place, replica in enumerate(youngest)
+        if place < len(state.surging) or replica.pod.created_at > since
+    )
     return [replica for replica in recent if replica.pod.phase is Phase.PENDING and not _has_veto(replica.pod)]
 
 

@@ -49,7 +49,9 @@ def add_entries(account: Account, entries: Iterable[Entry], *, now: float) -> Ac
         if minute <= account.closed[entry.observed] if known is None else minute < known.minute:
             continue
         before = {} if known is None else known.amounts
-        amounts = {name: round(amount) for name, amount in entry.amounts.items() if math.isfinite(amount) and round(amount)}
+        amounts = {
+            name: round(amount) for name, amount in entry.amounts.items() if math.isfinite(amount) and round(amount)
+        }
         if entry.observed or entry.only_grows:
             amounts = dict(Counter(amounts) | Counter(before))
         if amounts != before:

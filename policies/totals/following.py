@@ -65,9 +65,12 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     moves = [record for record in recent if record.counts] + [
         record
         for record in observed
-        if policy.only_observes(record.namespace) and not (_has_partner(record) and halved & {record.node, record.destination})
+        if policy.only_observes(record.namespace)
+        and not (_has_partner(record) and halved & {record.node, record.destination})
     ]
-    kept = sorted(moves, key=lambda record: (record.counts, record.at, record.name))[-MOST_FOLLOWED:]  # no real one is displaced
+    # Real moves sort last, so that an observed move never displaces one.
+    ranked = sorted(moves, key=lambda record: (record.counts, record.at, record.name))
+    kept = ranked[-MOST_FOLLOWED:]
     return sorted(kept, key=lambda record: (record.at, record.name))
 
 

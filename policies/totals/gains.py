@@ -41,7 +41,8 @@ def count_gains(followed: Followed, readings: Readings) -> tuple[Followed, dict[
                 row[time] += difference.sign * max(0, round(now) - round(since))
                 if difference.partial:
                     continue
-                if any(move.pod not in harmful for move in difference.moves):  # else the trouble has only changed places
+                # If all its moves did harm elsewhere, the trouble has only changed places.
+                if any(move.pod not in harmful for move in difference.moves):
                     # An observed trouble stays. Another is new if it came back and took a further move.
                     if not (observed and key in ended):
                         row[count] += any(move.at > ended.get(key, forgotten) for move in difference.moves)

@@ -24,7 +24,12 @@ def in_hours(seconds: float) -> str:
 
 def in_node_hours(seconds: float) -> str:
     """Write the time for which nodes are overloaded, by however much."""
-    return f"{in_hours(seconds)} node-hour{'s' * (in_hours(seconds) != '1')}"
+    hours = in_hours(seconds)
+    return f"{hours} node-hour{_plural_ending(hours)}"
+
+
+def _plural_ending(amount: str | int | None) -> str:
+    return "" if amount in {1, "1"} else "s"
 
 
 def _in_pod_hours(seconds: float) -> str:
@@ -34,7 +39,7 @@ def _in_pod_hours(seconds: float) -> str:
 def in_words(seconds: float) -> str:
     """Write a duration with its unit spelt out: `7 days`."""
     number, unit = format_duration(seconds).split()
-    return f"{number} {_UNITS[unit]}{'s' * (number != '1')}"
+    return f"{number} {_UNITS[unit]}{_plural_ending(number)}"
 
 
 def in_utc(at: float) -> str:
@@ -62,7 +67,9 @@ class Measure:
         """Return the time that goes with the amount, or nothing."""
         if self.time is None or not (seconds := figures[self.time]):
             return ""
-        return f"{'est. ' * (self.time in ESTIMATED)}{self.unit(abs(seconds))}{' added' * (seconds < 0)}"
+        prefix = "est. " if self.time in ESTIMATED else ""
+        suffix = " added" if seconds < 0 else ""
+        return f"{prefix}{self.unit(abs(seconds))}{suffix}"
 
     def cell(self, figures: Figures) -> str:
         """Return the amount with its time: `3 (20 s)`."""
@@ -70,7 +77,8 @@ class Measure:
 
     def describe(self, figures: Figures) -> str:
         """Return the phrase with its time: `3 gaps (20 s)`."""
-        return self._with_time(self.phrase.format(n=self.amount(figures), s="s" * (figures[self.figure] != 1)), figures)
+        phrase = self.phrase.format(n=self.amount(figures), s=_plural_ending(figures[self.figure]))
+        return self._with_time(phrase, figures)
 
     def occurs_in(self, figures: Figures) -> bool:
         """Return whether there is anything to say."""
@@ -105,7 +113,9 @@ MEASURES: Final = (*GAINS, *_COSTS)
 
 def known_figures(sums: Mapping[Figure, int], *, observed: bool) -> Figures:
     """Return every figure. What observing cannot show, and a time that was not measured, are not known."""
-    unknown = {measure.time for measure in MEASURES if sums.get(measure.figure)} | {*(_NEEDS_ACTING if observed else ())}
+    unknown = {measure.time for measure in MEASURES if sums.get(measure.figure)}
+    if observed:
+        unknown.update(_NEEDS_ACTING)
     return {figure: sums.get(figure) or (None if figure in unknown else 0) for figure in Figure}
 
 
@@ -151,7 +161,9 @@ class Balance:
         overload = self._effect(Figure.OVERLOAD_SECONDS, in_node_hours, "of overload")
         yield self._result("overload", overloads, f"{who} ended {count(overloads, 'overload')}{overload}.")
         yield self._result("cost", nodes, f"{who} freed {count(nodes, 'node')} to be given up.")
-        hung = f", and kept drains from getting stuck on {count(stuck, 'workload')}" * stuck.occurs_in(self.figures)
+        hung = ""
+        if stuck.occurs_in(self.figures):
+            hung = f", and kept drains from getting stuck on {count(stuck, 'workload')}"
         main = stuck if hung and not outages.occurs_in(self.figures) else outages
         yield self._result("upgrades", main, f"{who} prevented {count(outages, 'outage')} in node drains{hung}.")
         missed = self._effect(Figure.OBJECTIVE_SECONDS, _in_pod_hours, "of missed objectives")
@@ -162,24 +174,28 @@ class Balance:
     def _disruption(self) -> str:
         moves, in_vain, gaps, drains = _COSTS
         figures = self.figures
-        time = f" ({gaps.lasting(figures)} without a Ready pod)" * bool(gaps.lasting(figures))
-        parts = [
-            self._count(moves, "move") + f" ({in_vain.amount(figures)} in vain)" * in_vain.occurs_in(figures),
-            f"caused {self._count(gaps, 'gap')}{time}",
-            *[f"added {'up to ' * self.observed}{drains.amount(figures)} to drains"] * drains.occurs_in(figures),
-        ]
-        unknown = "; moves in vain are not known" * self.observed
+        made = self._count(moves, "move")
+        if in_vain.occurs_in(figures):
+            made += f" ({in_vain.amount(figures)} in vain)"
+        caused = f"caused {self._count(gaps, 'gap')}"
+        if downtime := gaps.lasting(figures):
+            caused += f" ({downtime} without a Ready pod)"
+        parts = [made, caused]
+        if drains.occurs_in(figures):
+            bound = "up to " if self.observed else ""
+            parts.append(f"added {bound}{drains.amount(figures)} to drains")
+        unknown = "; moves in vain are not known" if self.observed else ""
         return name_some(parts) + unknown
 
     def _result(self, topic: str, measure: Measure, sentence: str) -> _Result:
         value = self.figures[measure.figure]
         amount = measure.amount(self.figures) if value else f"No{self._new(measure)}"
-        gist = measure.phrase.format(n=amount, s="s" * (value != 1))
+        gist = measure.phrase.format(n=amount, s=_plural_ending(value))
         return _Result(topic, gist, sentence, measure.figure)
 
     def _count(self, measure: Measure, noun: str) -> str:
         value = self.figures[measure.figure]
-        return f"{value:,} {noun}{'s' * (value != 1)}" if value else f"no{self._new(measure)} {noun}"
+        return f"{value:,} {noun}{_plural_ending(value)}" if value else f"no{self._new(measure)} {noun}"
 
     def _new(self, measure: Measure) -> str:
         """Qualify a "no": a trouble that was ended before the period can still save time in it."""
@@ -187,14 +203,15 @@ class Balance:
 
     def _effect(self, figure: Figure, unit: Callable[[float], str], what: str) -> str:
         if not (seconds := self.figures[figure]):
-            return "; the time saved is not known" * (seconds is None)
+            return "; the time saved is not known" if seconds is None else ""
         return f", and {'removed' if seconds > 0 else 'added'} an estimated {unit(abs(seconds))} {what}"
 
 
 def balances(totals: Totals, *, start: float, observing: bool) -> list[Balance]:
     """Return what was done, then what was observed. If both are empty, return the one of the present mode."""
     both = [
-        Balance(observed, known_figures(totals.in_all(observed=observed, start=start), observed=observed)) for observed in (False, True)
+        Balance(observed, known_figures(totals.in_all(observed=observed, start=start), observed=observed))
+        for observed in (False, True)
     ]
     return [balance for balance in both if any(balance.figures.values())] or [both[observing]]
 

@@ -41,7 +41,9 @@ def is_attached(raw: RawPod) -> bool:
     """Return whether a pod has the template hash and the controller reference that detaching removes."""
     labels = raw["metadata"].get("labels") or {}
     owners = raw["metadata"].get("ownerReferences") or ()
-    return kind_by_hash(labels).surges and find_mark(labels) is None and any(owner.get("controller") for owner in owners)
+    return (
+        kind_by_hash(labels).surges and find_mark(labels) is None and any(owner.get("controller") for owner in owners)
+    )
 
 
 def list_detached(api: KubeApi) -> list[Pod]:
@@ -78,7 +80,9 @@ def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
     path = REPLICA_SET.path(pod.namespace)
     select = f"metadata.name={pod.owner.name}"
     sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
-    owners = (owner for raw in sets for owner in raw["metadata"].get("ownerReferences") or () if owner.get("controller"))
+    owners = (
+        owner for raw in sets for owner in raw["metadata"].get("ownerReferences") or () if owner.get("controller")
+    )
     # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
     return next(
         ({key: owner[key] for key in ("apiVersion", "kind", "name", "uid", "controller")} for owner in owners), None
@@ -107,7 +111,9 @@ def detach(  # noqa: PLR0913  # the marks
     metadata = raw["metadata"]
     kind = kind_by_hash(metadata["labels"])
     mark = DETACHED if kind.native and not stand_in else kind.mark
-    owners = [{**owner, "controller": False} if owner.get("controller") else owner for owner in metadata["ownerReferences"]]
+    owners = [
+        {**owner, "controller": False} if owner.get("controller") else owner for owner in metadata["ownerReferences"]
+    ]
     added = uncounting if uncounting and uncounting.keys().isdisjoint(metadata.get("annotations") or ()) else {}
     changes = {
         "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},

@@ -9,7 +9,9 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from descheduler.consolidation.controller import SINGLE_RUN
-from descheduler.process.service import DeschedulerConfig, Process, report_rejected_policy
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.rejected_policy import report_rejected_policy
+from descheduler.process.service import Process
 from descheduler.solver.opening import open_solver
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ClosedNode, ConsolidationReport, StayingNode, format_time

@@ -11,7 +11,8 @@ from typing import Any
 import pytest
 
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, Triggers
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.service import Process
 from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy

@@ -4,7 +4,8 @@ import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from descheduler.process.service import CycleRunner, DeschedulerConfig
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.cycle_runner import CycleRunner
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from simulator.clock import SteppingEvent

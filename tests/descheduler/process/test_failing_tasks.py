@@ -9,8 +9,9 @@ import pytest
 from descheduler.cycle.cycle import Cycle
 from descheduler.plans.planner import Planner
 from descheduler.plans.requests import PlanRequest
+from descheduler.process.config import DeschedulerConfig
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.service import Process
 from policies.model.loading import LoadedPolicy
 from simulator.clock import SteppingEvent
 from sources.kube.api import Unreachable

@@ -13,7 +13,8 @@ from typing import Any
 
 import pytest
 
-from descheduler.process.service import NotLeading, Process
+from descheduler.process.cycle_runner import NotLeading
+from descheduler.process.service import Process
 from policies.model.loading import LoadedPolicy
 from simulator.kube.faults import After, Fail
 from simulator.kube.objects import Failure

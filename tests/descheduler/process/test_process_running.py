@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.process.service import NotLeading
+from descheduler.process.cycle_runner import NotLeading
 from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
 from simulator.clock import SteppingEvent

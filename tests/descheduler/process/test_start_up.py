@@ -6,7 +6,8 @@ from threading import Event
 
 import pytest
 
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.service import Process
 from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock

@@ -1,6 +1,7 @@
 """The descheduler as a CronJob, on virtual time."""
 
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.service import Process
 from simulator.clock import CooperativeThreads
 from simulator.kube.server import NonBlockingApi
 from simulator.services import OWN

@@ -188,7 +188,7 @@ def test_a_surge_is_undone_when_its_namespace_leaves_the_list(left, monkeypatch)
 @pytest.mark.parametrize("surge", [True, False])
 def test_the_last_step_refuses_an_unlisted_pod_that_the_rails_let_through(surge, monkeypatch):
     monkeypatch.setattr(EvictionContext, "scope", property(lambda one: PodScope.of(one.policy.scope, "own")))
-    monkeypatch.setattr("descheduler.cycle.cycle.listed_proposals", lambda proposals, _: proposals)
+    monkeypatch.setattr("descheduler.cycle.choosing.listed_proposals", lambda proposals, _: proposals)
     with _Teams() as teams:
         teams.heat("search/index", "n1")
         eviction = {"surge": {"enabled": surge}, "minReadyReplicas": 0}

@@ -8,7 +8,9 @@ import pytest
 import yaml
 
 from descheduler.evictor import AnswerKind, delete_unbound
-from descheduler.process.service import NotLeading, Process, report_rejected_policy
+from descheduler.process.cycle_runner import NotLeading
+from descheduler.process.rejected_policy import report_rejected_policy
+from descheduler.process.service import Process
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named

@@ -7,7 +7,8 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.service import Process
 from descheduler.solver.opening import open_solver
 from extender.page.frames import FrameReader
 from policies.values.cluster import CLOSED_TAINT

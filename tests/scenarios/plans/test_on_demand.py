@@ -7,7 +7,8 @@ import pytest
 import yaml
 
 from descheduler.cycle.signals import CycleSignals
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.config import DeschedulerConfig
+from descheduler.process.service import Process
 from simulator import services
 from simulator.cluster import deployment
 from simulator.prometheus import simulated_reader

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from descheduler.process.service import DeschedulerConfig
+from descheduler.process.config import DeschedulerConfig
 from policies.values.surges import DETACHED
 from simulator.cluster import budget, deployment, node
 from simulator.kube.writes import is_ready

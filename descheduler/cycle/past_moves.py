@@ -1,0 +1,66 @@
+"""Follows up on the moves of earlier cycles: where each replacement landed, and whether the move helped.
+
+Both answers are written to the move's EvictionRecord. Only the leader does this, also for the moves of other processes.
+"""
+
+from dataclasses import replace
+from functools import partial
+
+from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.cycle.signals import judge
+from descheduler.cycle.state import (
+    CycleState,
+    Landed,
+    measure_landed,
+)
+from descheduler.ledger import verifying
+from descheduler.ledger.store import deletable_records, is_open
+from policies.eviction.rails.failed_starts import LandingTimes
+from policies.model.loading import LoadedPolicy
+
+
+def record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleState, Landed]:
+    """Record what became of earlier evictions, and delete the records that are no longer needed.
+
+    Return the state with the updated records, and the moves whose outcome has just become known.
+    """
+    if not deps.leads():
+        return state, ()
+    verified = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
+    news = (*verified, *measure_landed(state))
+    written = [(record, verification) for record, verification in news if deps.ledger_store.land(record, verification)]
+    state = state.with_records(tuple(replace(record, verification=verification) for record, verification in written))
+
+    # A record that was just written has a new resourceVersion, so deleting the version that we hold would fail.
+    changed_names = {record.name for record, _ in written}
+    deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
+    deps.ledger_store.forget(tuple(record for record in deletable if record.name not in changed_names))
+
+    landed = tuple(
+        (record, verification)
+        for record, verification in written
+        if is_open(record) and verification.landing is not record.verification.landing
+    )
+    return state, landed
+
+
+def record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
+    """Record how much overload earlier moves have removed.
+
+    Return the state with the updated records, and the moves that were judged.
+    """
+    if not (state.ledger.records and deps.leads() and deps.ledger_store.stores_benefits):
+        return state, ()
+    # Judging a move measures what its replacement uses. The state keeps that, so that it is not queried twice.
+    replacement_use = dict(state.replacements)
+    news = judge(state, partial(deps.signals, loaded), share=replacement_use.update)
+    state = replace(state, replacements=replacement_use)
+
+    written = tuple(
+        (record, verification) for record, verification in news if deps.ledger_store.write_benefit(record, verification)
+    )
+    if written:
+        state = state.with_records(
+            tuple(replace(record, verification=verification) for record, verification in written)
+        )
+    return state, written
