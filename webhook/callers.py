@@ -21,4 +21,6 @@ class RecentCallers:
 
     def addresses(self, now: float) -> list[str]:
         """Return the addresses as the network sees them, which is without the mapping of IPv4 into IPv6."""
-        return sorted(one.removeprefix("::ffff:") for one, at in self._last_calls.items() if now - at < _KEPT_FOR)
+        return sorted(
+            address.removeprefix("::ffff:") for address, at in self._last_calls.items() if now - at < _KEPT_FOR
+        )

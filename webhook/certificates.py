@@ -32,7 +32,7 @@ class Identity:
 
     def is_valid(self, hosts: Collection[str], now: float) -> bool:
         """Return whether a client that trusts the CA accepts it for each of these hosts."""
-        return self.begins_at <= now < self.expires_at and all(str(_name(one).value) in self.hosts for one in hosts)
+        return self.begins_at <= now < self.expires_at and all(str(_name(host).value) in self.hosts for host in hosts)
 
 
 def issue_identity(hosts: Collection[str], *, now: float, lifetime: float) -> Identity:

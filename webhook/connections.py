@@ -46,8 +46,8 @@ class IdleCloser:
     def _sweep(self, server: web.Server) -> None:
         self.watch(server)  # first, so that an error does not end the sweeps
         self.unready = self._why_unready() is not None
-        for one in server.connections:
-            if isinstance(one, Connection) and not one.calling:
-                if self.unready and one.found_idle:
-                    one.force_close()
-                one.found_idle = True
+        for connection in server.connections:
+            if isinstance(connection, Connection) and not connection.calling:
+                if self.unready and connection.found_idle:
+                    connection.force_close()
+                connection.found_idle = True

@@ -44,8 +44,10 @@ class ReviewEndpoint:
                 return self._allow(uid, "error")
 
     def _check(self, request: dict[str, Any]) -> None:
-        operation, kind = got = request["operation"], request["kind"]["kind"]
+        operation = request["operation"]
+        kind = request["kind"]["kind"]
         if operation != "CREATE" or kind not in self._route.kinds:
+            got = (operation, kind)
             raise ValueError(f"expected a review of a new {self._route.kinds[0]}, got {got!r:.100}")
         if len(request["userInfo"].get("username") or "") > _LONGEST_NAME:
             raise ValueError(f"expected a user name of at most {_LONGEST_NAME} characters")

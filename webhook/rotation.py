@@ -99,7 +99,8 @@ class OwnCertificates:
         hooks = deepcopy(raw.get("webhooks"))
         for hook in hooks or ():
             present = _bundle_of(hook["clientConfig"])
-            former = [] if self._polls >= _RETIRE_AFTER else [one for one in present if one not in needed]
+            unneeded = [authority for authority in present if authority not in needed]
+            former = [] if self._polls >= _RETIRE_AFTER else unneeded
             wanted = dict.fromkeys([*former[-_MOST_FORMER:], *needed])
             if wanted.keys() != set(present):
                 hook["clientConfig"]["caBundle"] = b64encode(b"".join(wanted)).decode()

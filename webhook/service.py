@@ -114,7 +114,7 @@ class WebhookService:
         unread = (f"{kind}: {why}" for kind, why in self._reviewer.watch.troubles().items())
         rejected = self._policy.trouble and "the policy file is invalid"
         found = (self._certificate_trouble, rejected, *unread, *self._reviewer.troubles(), *self._health.troubles())
-        return [one for one in found if one]
+        return [trouble for trouble in found if trouble]
 
     def _choose_certificates(self, api: KubeApi, settings: WebhookSettings) -> CertificateSource:
         if settings.tls_dir is not None:

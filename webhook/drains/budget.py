@@ -51,18 +51,18 @@ class OwnBudget:
         if caches.why_idle():
             return False
         holds = filter(None, (caches.watch.get(HOLDS, uid) for uid in caches.drains.holding()))
-        held = (one.pod_uid for one in holds if context.now < deadline_of(one, context.policy.drains))
+        held = (hold.pod_uid for hold in holds if context.now < deadline_of(hold, context.policy.drains))
         if any((pod := caches.watch.get(PODS, uid)) and not pod.terminating for uid in held):
             return True
         if context.now - (self._kept_since or context.now) >= _ASKED_WITHIN:
             return False
         nodes = dict.fromkeys([own.node or "", *reversed(dict(caches.drains.closures))])
-        pods = itertools.islice((one for node in nodes for one in caches.pods_on(node)), _MOST_PODS)
-        unasked = (one for one in pods if caches.watch.get(HOLDS, one.uid) is None)
-        return any(why_not_held(one, caches.context_with(one, ())) is None for one in unasked)
+        pods = itertools.islice((pod for node in nodes for pod in caches.pods_on(node)), _MOST_PODS)
+        unasked = (pod for pod in pods if caches.watch.get(HOLDS, pod.uid) is None)
+        return any(why_not_held(pod, caches.context_with(pod, ())) is None for pod in unasked)
 
 
 def _is_last_on_draining_node(pod: Pod, context: EvictionContext) -> bool:
-    others = (one for one in context.cluster.pods.values() if one.uid != pod.uid and not one.terminating)
+    others = (other for other in context.cluster.pods.values() if other.uid != pod.uid and not other.terminating)
     node = context.cluster.nodes.get(pod.node or "")
-    return node is not None and (is_draining(node) or not node.ready) and not any(one.ready for one in others)
+    return node is not None and (is_draining(node) or not node.ready) and not any(other.ready for other in others)

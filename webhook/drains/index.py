@@ -53,7 +53,7 @@ class DrainIndex:
         if change.kind == NODES:
             self._heard_node((change.after or change.before).name, change.before, change.after)
         elif change.kind == PODS:
-            before, after = (set(_groups_of_pod(one)) for one in (change.before, change.after))
+            before, after = (set(_groups_of_pod(pod)) for pod in (change.before, change.after))
             self._move((change.after or change.before).uid, before, after)
             self._count(change.before, change.after)
             self._note_leaving(change.before, change.after)
@@ -147,7 +147,7 @@ class DrainIndex:
             self.closures.pop(name, None)
         elif name not in self.closures:
             self._close(name, seen_open=before is not None)
-        was, now = ({(NODES,)} if one and one.ready and not is_draining(one) else set() for one in (before, after))
+        was, now = ({(NODES,)} if node and node.ready and not is_draining(node) else set() for node in (before, after))
         self._move(name, was, now)
         self.openings += bool(now - was)
 

@@ -66,5 +66,5 @@ class RivalFinder:
 
     def _drained_with(self, node: str, now: float) -> frozenset[str]:
         closures = dict(self._caches.drains.closures).items()
-        recent = (name for name, one in closures if one.seen_open and now - one.at < _DRAINED_TOGETHER)
+        recent = (name for name, closure in closures if closure.seen_open and now - closure.at < _DRAINED_TOGETHER)
         return frozenset({node, *itertools.islice(recent, _MOST_PACKED)})

@@ -38,7 +38,7 @@ class StrandedFinder:
         with self._lock:
             if (found := self.known(node, drainer, now)) is None:
                 found = self._search(node, drainer, now)
-                fresh = {key: one for key, one in self._found.items() if now < one[0]}
+                fresh = {key: finding for key, finding in self._found.items() if now < finding[0]}
                 self._found = fresh | {(node.name, drainer): (now + _KEPT_FOR, found)}
             return found
 
@@ -46,7 +46,7 @@ class StrandedFinder:
         caches = self._caches
         left = self._one_of_each(caches.drains.pods_that_left(node.name))
         may_return = partial(stranded.may_return, node=node)
-        pods = [one for one in left if stranded.is_stranded(self._replicas_of(one), now) and may_return(one)]
+        pods = [pod for pod in left if stranded.is_stranded(self._replicas_of(pod), now) and may_return(pod)]
         if drainer is not None and not pods:
             pods = [*filter(may_return, self._foresee(node.name, drainer, left, now))]
         if pods and any(map(self._blocks_drain, caches.pods_on(node.name))):
@@ -60,16 +60,18 @@ class StrandedFinder:
         """Return a pod of each workload that leaves unreplaced, and for which the other nodes have no room."""
 
         def is_only_here(pod: Pod) -> bool:
-            return not any(one.node != node and stranded.has_place(one, now) for one in self._replicas_of(pod))
+            return not any(
+                replica.node != node and stranded.has_place(replica, now) for replica in self._replicas_of(pod)
+            )
 
         lowest = self._caches.drains.lowest_priority()
-        serving = (one for one in self._caches.pods_on(node) if one.ready and not one.terminating)
-        pods = [one for one in self._one_of_each([*left, *serving]) if is_only_here(one)]
+        serving = (pod for pod in self._caches.pods_on(node) if pod.ready and not pod.terminating)
+        pods = [pod for pod in self._one_of_each([*left, *serving]) if is_only_here(pod)]
         if not self._room.find_unplaced(pods, now):  # spares most drains a context for each pod
             return []
-        unplaced = self._room.find_unplaced([one for one in pods if self._goes_down(one, drainer)], now)
+        unplaced = self._room.find_unplaced([pod for pod in pods if self._goes_down(pod, drainer)], now)
         # The room may have just gone to the pod's own replacement.
-        return [one for one in unplaced if stranded.needs_free_room(one, lowest_priority=lowest) and is_only_here(one)]
+        return [pod for pod in unplaced if stranded.needs_free_room(pod, lowest_priority=lowest) and is_only_here(pod)]
 
     def _goes_down(self, pod: Pod, drainer: Drainer) -> bool:
         """Return whether neither a PDB nor a hold keeps a workload serving, if it fits nowhere else."""
@@ -77,8 +79,8 @@ class StrandedFinder:
         context = self._caches.context_with(pod, ())
         if not stranded.is_sure_to_be_replaced(pod, context):
             return False
-        if not (serving := sum(one.ready and not one.terminating for one in replicas)):
-            return any(not one.ended and one.node in {None, pod.node} for one in replicas)
+        if not (serving := sum(replica.ready and not replica.terminating for replica in replicas)):
+            return any(not replica.ended and replica.node in {None, pod.node} for replica in replicas)
         pod = context.cluster.pods[pod.uid]
         settings = context.policy.drains
         if any((pdb.disruptions_allowed or 0) < serving for pdb in context.view.pdbs_of(pod)):
@@ -88,7 +90,7 @@ class StrandedFinder:
 
     def _one_of_each(self, pods: Iterable[Pod]) -> list[Pod]:
         """Return the last pod of each workload."""
-        return [*{self._caches.watch.workload_of(one): one for one in pods if stranded.is_replica(one)}.values()]
+        return [*{self._caches.watch.workload_of(pod): pod for pod in pods if stranded.is_replica(pod)}.values()]
 
     def _replicas_of(self, pod: Pod) -> Iterator[Pod]:
         """Yield the watched pods of a pod's workload. It may be gone itself."""

@@ -149,11 +149,11 @@ class WatchedSurroundings(Surroundings):
         found = (finder.known if self._reads_until is None else finder.find)(node, drainer, self._context.now)
         if found is None:
             raise ReadNeeded
-        return next((str(one) for one in found if one != self._watch.workload_of(self._pod)), "")
+        return next((str(workload) for workload in found if workload != self._watch.workload_of(self._pod)), "")
 
     def neighbours(self) -> Iterator[Pod]:
         """Return the node's other watched pods."""
-        return (one for one in self._replica.caches.pods_on(self._pod.node or "") if one.uid != self._pod.uid)
+        return (pod for pod in self._replica.caches.pods_on(self._pod.node or "") if pod.uid != self._pod.uid)
 
     def rely_on_sibling(self, *, ready_for: float) -> Pod | None:
         """Return a replica whose node was seen open after the pod's own was seen closed.
@@ -162,10 +162,10 @@ class WatchedSurroundings(Surroundings):
         """
         now = self._context.now
         spared = self._replica.spared
-        for one in itertools.islice(self._serving_siblings(ready_for), _MOST_SIBLINGS_READ):
-            sure = self._seen_closed or self._still_serves(one)
-            if sure and (self._request.dry_run or spared.add(self._pod, sibling=one, now=now)):
-                return one
+        for sibling in itertools.islice(self._serving_siblings(ready_for), _MOST_SIBLINGS_READ):
+            sure = self._seen_closed or self._still_serves(sibling)
+            if sure and (self._request.dry_run or spared.add(self._pod, sibling=sibling, now=now)):
+                return sibling
         return None
 
     def holds_on(self, node: str, /) -> Sequence[EvictionHold]:
@@ -174,8 +174,8 @@ class WatchedSurroundings(Surroundings):
             return ()
         since = self._closed_at(node) - _WATCH_LAG
         holds = map(self._replica.notes.find, self._drains.holds_on(node))
-        own = (one for one in holds if one is not None and one.caller == self._request.caller)
-        return [one for one in own if not one.ended or one.last_request_at >= since]
+        own = (hold for hold in holds if hold is not None and hold.caller == self._request.caller)
+        return [hold for hold in own if not hold.ended or hold.last_request_at >= since]
 
     def only_open_hold(self) -> EvictionHold | None:
         """Return the caller's open hold, if the watch shows just one."""
@@ -195,12 +195,12 @@ class WatchedSurroundings(Surroundings):
         """Look for a pod without a hold that no PDB may have kept."""
         caches = self._replica.caches
         at = hold.requested_at
-        for one in caches.pods_on(hold.node):
-            if workload_name(one) and self._replica.notes.find(one.uid) is None:
-                context = caches.context_with(one, ())
-                ready = caches.index.count_ready(one.namespace, workload_name(one), before=at)
-                if eligibility.would_have_gone(context.cluster.pods[one.uid], context, at=at, ready_since_then=ready):
-                    return self._is_left_alone(one, hold) or self.has_left(hold, fresh=True)
+        for pod in caches.pods_on(hold.node):
+            if workload_name(pod) and self._replica.notes.find(pod.uid) is None:
+                context = caches.context_with(pod, ())
+                ready = caches.index.count_ready(pod.namespace, workload_name(pod), before=at)
+                if eligibility.would_have_gone(context.cluster.pods[pod.uid], context, at=at, ready_since_then=ready):
+                    return self._is_left_alone(pod, hold) or self.has_left(hold, fresh=True)
         return False
 
     def _is_left_alone(self, pod: Pod, hold: EvictionHold) -> bool:
@@ -218,13 +218,15 @@ class WatchedSurroundings(Surroundings):
         now = self._context.now
         replica = self._replica
         workload = self._context.cluster.workload_of.get(pod.uid)
-        for one in replica.caches.index.siblings_of(pod):
-            node = self._watch.get(NODES, one.node or "")
-            hold = replica.notes.find(one.uid)
-            leaves = (hold is not None and not hold.ended) or replica.spared.has(one, now)
-            serves = not leaves and eligibility.keeps_serving(one, node, ready_for=ready_for, now=now)
-            if serves and (one.node != pod.node or not self._is_closed()) and self._watch.workload_of(one) == workload:
-                yield one
+        for sibling in replica.caches.index.siblings_of(pod):
+            node = self._watch.get(NODES, sibling.node or "")
+            hold = replica.notes.find(sibling.uid)
+            leaves = (hold is not None and not hold.ended) or replica.spared.has(sibling, now)
+            serves = not leaves and eligibility.keeps_serving(sibling, node, ready_for=ready_for, now=now)
+            if not serves or (sibling.node == pod.node and self._is_closed()):
+                continue
+            if self._watch.workload_of(sibling) == workload:
+                yield sibling
 
     def _is_closed(self) -> bool:
         node = self.node()

@@ -33,7 +33,7 @@ class Claims:
 
     def unclaimed(self, reservations: Sequence[Reservation]) -> list[Reservation]:
         """Return those that are not known to be claimed, without asking."""
-        return [one for one in reservations if one.record.name not in self._known]
+        return [reservation for reservation in reservations if reservation.record.name not in self._known]
 
     def claim(self, reservations: Sequence[Reservation], *, until: float) -> Reservation | None:
         """Claim the first reservation that is free, or return None if all are taken.

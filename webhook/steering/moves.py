@@ -26,7 +26,7 @@ class OpenMoves:
     def reservations(self) -> list[Reservation]:
         """Return the reservations that have not lapsed."""
         now = self.watch.server_time.now()
-        return [one for one in self._reservations if now < one.until] if self.steers else []
+        return [reservation for reservation in self._reservations if now < reservation.until] if self.steers else []
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations of the replica's Lease. The descheduler waits for them before it begins a move."""
@@ -35,7 +35,7 @@ class OpenMoves:
             return listed | {SCHEDULERS: "", RESERVATIONS: None}
         return listed | {
             SCHEDULERS: ",".join(self._policy.current.policy.scope.scheduler_names),
-            RESERVATIONS: ",".join(sorted(one.record.name for one in self.reservations())),
+            RESERVATIONS: ",".join(sorted(reservation.record.name for reservation in self.reservations())),
         }
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
@@ -45,5 +45,7 @@ class OpenMoves:
         name = (change.after or change.before).name
         now = self.watch.server_time.now()
         new = None if change.after is None else Reservation.of(change.after)
-        others = (one for one in self._reservations if one.record.name != name)
-        self._reservations = tuple(one for one in (*others, new) if one is not None and now < one.until)
+        others = (reservation for reservation in self._reservations if reservation.record.name != name)
+        self._reservations = tuple(
+            reservation for reservation in (*others, new) if reservation is not None and now < reservation.until
+        )
