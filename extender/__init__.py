@@ -4,6 +4,8 @@
 evict a pod, or do I/O during a request. Read `handler.py` first.
 
 * `service.py` wires up a replica, and `http/` receives the calls.
+* `background.py` runs the work between calls, and `readiness.py` reports on it.
+* `explanation.py` says what the handler would answer for a pod, and why.
 * `caches.py` holds the pods, nodes and eviction records. `scores/` holds the nodes' scores.
 * `plans/` follows the active plan, and `trackers/` keeps what the other decisions need.
 * `waiting/` makes kube-scheduler retry the pods that were refused.

@@ -333,7 +333,9 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
     status = raw.get("status") or {}
     last_run = status.get("lastRun") or {}
     annotations = (raw.get("metadata") or {}).get("annotations") or {}
-    changed = {one.get("type"): one.get("lastTransitionTime") for one in status.get("conditions") or ()}
+    changed = {
+        condition.get("type"): condition.get("lastTransitionTime") for condition in status.get("conditions") or ()
+    }
     return ReportStatus(
         totals=decode_totals(raw),
         last_run=last_run,

@@ -173,13 +173,13 @@ class Gauges(Collector):
             "bayplan_extender_node_contention", "Contention score of a node's resource.", labels=["node", "resource"]
         )
         ratings = self._memory.scores.ratings
-        for one in standings:
-            _add(buoyancy, [one.node, "filter"], one.filter_buoyancy)
-            _add(buoyancy, [one.node, "prioritize"], one.score_buoyancy)
-            _add(headroom, [one.node], one.headroom)
-            _add(score, [one.node], ratings.scores.get(one.node))
-            for resource, value in one.scores.items():
-                _add(contention, [one.node, resource], value)
+        for standing in standings:
+            _add(buoyancy, [standing.node, "filter"], standing.filter_buoyancy)
+            _add(buoyancy, [standing.node, "prioritize"], standing.score_buoyancy)
+            _add(headroom, [standing.node], standing.headroom)
+            _add(score, [standing.node], ratings.scores.get(standing.node))
+            for resource, value in standing.scores.items():
+                _add(contention, [standing.node, resource], value)
         yield from (buoyancy, headroom, score, contention)
 
     def _objectives(self) -> Iterator[Metric]:
@@ -191,9 +191,9 @@ class Gauges(Collector):
             "Fraction of the pods covered by an SLO whose average value meets the objective.",
             labels=["slo"],
         )
-        for name, one in self._memory.scores.readings.slacks.objectives.items():
-            slack.add_metric([name], one.slack)
-            compliance.add_metric([name], one.compliance)
+        for name, objective in self._memory.scores.readings.slacks.objectives.items():
+            slack.add_metric([name], objective.slack)
+            compliance.add_metric([name], objective.compliance)
         yield from (slack, compliance)
 
     def _plans(self) -> Iterator[Metric]:
@@ -251,7 +251,9 @@ class Gauges(Collector):
             labels=["state"],
         )
         current = self._memory.reports.status.state_at(self._clock.now())
-        for state in (*State, STALE) if current is not None else ():
+        if current is None:
+            return states
+        for state in (*State, STALE):
             states.add_metric([str(state)], float(state == current))
         return states
 

@@ -1,7 +1,13 @@
-"""The handler behind the filter, prioritize and preempt calls and `/explain`.
+"""The handler behind kube-scheduler's filter, prioritize and preempt calls.
 
-Each call builds a `PlacementView` from in-memory state and passes it to `policies.placement`. The handler then records
-any resulting holds and claims, except for `/explain`.
+A filter call takes these steps, and none of them does I/O:
+
+1. `view` collects what the caches know about the pod into a `PlacementView`.
+2. `policies.placement` decides from that view.
+3. The handler records what the pod has claimed, so that the next pod does not get the same room.
+4. If the pod has to wait, the handler notes when kube-scheduler should try it again.
+
+A preempt call takes the same steps. A prioritize call scores the nodes, and never makes a pod wait.
 """
 
 import logging
@@ -18,7 +24,6 @@ from extender.http.codec import Victims
 from extender.http.packed_calls import filter_packed, score_fullest, score_packed
 from extender.http.packed_names import IndexedNames, NodeTable, Scores
 from extender.plans.tracker import PlanTracker
-from extender.scores.cache import NodeScoreCache
 from extender.trackers.consolidation import PinTracker
 from extender.trackers.replicas import ReplicaTracker
 from extender.trackers.reservations import ReservationTracker
@@ -28,7 +33,6 @@ from extender.waiting.pods import WaitingPods
 from extender.waiting.vetoes import Veto, VetoedPods
 from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
-from policies.placement.explanation import ask_filter, describe_placement
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
 from policies.placement.immovable_pods import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
@@ -47,11 +51,13 @@ from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
 
-# Condition times are truncated to whole seconds, and a hold must not end early: a preemption cannot be undone.
+# Kubernetes truncates the time of a condition to whole seconds, so a pod may seem to have waited longer than it has.
+# Its hold must not end early, because the preemption that follows cannot be undone.
 _TIMESTAMP_RESOLUTION: Final = 1.0
-# Seconds; if a preemption finds no victim or another extender refuses a pod's only node, kube-scheduler does not retry
-# the pod until something changes.
+# A pod may be left with one node that another extender refuses, or where preemption finds no victim. kube-scheduler
+# would not retry the pod until something changes, so we ask for a retry after this many seconds.
 _RETRY_AFTER: Final = 5.0
+# In a large cluster, kube-scheduler offers only a sample of the nodes. A pod that skips one is retried this soon.
 _NEXT_SAMPLE_AFTER: Final = 1.0
 _ON_DETOUR: Final = "vetoed: the pod fits, and has only skipped a sample of the nodes"
 
@@ -85,12 +91,7 @@ class NodeScoreSource(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HandlerState:
-    """The state from which webhook calls are answered.
-
-    Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
-    unschedulable; it is used if the pod's PodScheduled condition has no timestamp. `kept_room` returns the nodes where
-    a pod would use room reserved by `plan.keepRoom`. `congests` returns whether a pod's load would congest a node.
-    """
+    """The state from which kube-scheduler's calls are answered."""
 
     compiled_policies: CompiledPolicyCache
     nodes: NodeScoreSource
@@ -98,9 +99,13 @@ class HandlerState:
     waiting_pods: WaitingPods
     clock: Clock
     plans: PlanTracker = field(default_factory=PlanTracker)
+    # Setting this event asks kube-scheduler to retry the waiting pods.
     nudged: threading.Event = field(default_factory=threading.Event)
+    # When a pod, given by UID, was first seen unschedulable. It is used if its PodScheduled condition has no time.
     refused_at: Callable[[str], float | None] = lambda _uid: None
+    # The nodes where a pod would use room that `plan.keepRoom` keeps for larger pods.
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
+    # Whether a pod's expected load would congest a node.
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
     siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
@@ -126,37 +131,17 @@ class ExtenderHandler:
 
     def filter(self, pod: Pod, names: Collection[str]) -> FilterDecision:
         """Decide which of the nodes pass the filter for a pod, and record whether the pod has to wait."""
+        # Deciding and claiming share one lock. Otherwise two calls could both be given the last room on a node.
         with self.lock:
             view = self.view(pod)
-            decision, part = self._decide_filter(pod, names, view)
-            skips = Reason.SAMPLE in decision.refused
-            self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
-            if view.reserved.own is not None and (decision.passed or skips):
-                self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
-            if decision.exempt is None and (decision.passed or skips) and self._replaces_last(pod):
-                self._state.replicas.found_place(pod, preempts=False, now=self._state.clock.now())
+            decision, checked_part = self._decide_filter(pod, names, view)
+            self._record_claims(pod, view, decision, checked_part)
+        # The next replica may be scored before this one is bound. It must know of this one to keep the workload spread.
         if decision.passed and decision.exempt is None and view.ratings.ranking is not None:
             self._state.siblings.passed_filter(pod, now=self._state.clock.monotonic())
-        if decision.emptied:
-            self._hold(pod, view, asleep=True)
-            self._recheck(decision)
-        elif (
-            skips
-            or Reason.DESTINATION in decision.refused
-            or (not decision.passed and Reason.PLACEHOLDERS in decision.refused)
-        ):
-            now = self._state.clock.monotonic()
-            again = now + (_NEXT_SAMPLE_AFTER if skips else _RETRY_AFTER)
-            self._state.waiting_pods.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
-        elif not decision.passed and _waits_for_headroom(pod, decision, view):
-            self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
-        elif decision.exempt is None:
-            self._state.waiting_pods.awaken(_key(pod))
+        self._schedule_retry(pod, view, decision)
         if _LOG.isEnabledFor(logging.DEBUG):
-            refused = {reason.value: list(names) for reason, names in decision.refused.items()}
-            _LOG.debug(
-                "filter %s: %d of %d pass (%s)", pod, len(decision.passed), len(names), decision.exempt or refused
-            )
+            _log_decision(pod, decision, asked=len(names))
         return decision
 
     def _decide_filter(
@@ -164,11 +149,48 @@ class ExtenderHandler:
     ) -> tuple[FilterDecision, FilterDecision | None]:
         """Return the decision and, for packed names, its part about the nodes that were checked one by one."""
         state = self._state
-        samples = state.compiled_policies.current.policy.steering.sample_nodes
-        if samples and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
+        # kube-scheduler may have offered only a sample of the nodes. If the pod belongs on a node outside the sample,
+        # it is refused the whole sample. We call that a detour.
+        may_skip_sample = state.compiled_policies.current.policy.steering.sample_nodes
+        if may_skip_sample and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
             return decision, None
-        packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, state.nodes.table)
-        return packed or (decide_filter(pod, names, view), None)
+        # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
+        if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
+            return packed
+        return decide_filter(pod, names, view), None
+
+    def _record_claims(
+        self, pod: Pod, view: PlacementView, decision: FilterDecision, checked_part: FilterDecision | None
+    ) -> None:
+        """Record what the pod is about to take, because the watch shows its binding only later. Needs the lock."""
+        state = self._state
+        state.plans.answered(view.plan, pod, checked_part or decision, now=state.clock.monotonic())
+        # A pod that skips a sample was given no node, but it is still on its way to one.
+        skips_sample = Reason.SAMPLE in decision.refused
+        if not decision.passed and not skips_sample:
+            return
+        if view.reserved.own is not None:
+            state.reservations.claim(view.reserved.own, pod, on_detour=skips_sample)
+        if decision.exempt is None and self._replaces_last(pod):
+            state.replicas.found_place(pod, preempts=False, now=state.clock.now())
+
+    def _schedule_retry(self, pod: Pod, view: PlacementView, decision: FilterDecision) -> None:
+        """Note when kube-scheduler should try the pod again, if the pod may have to wait."""
+        # kube-scheduler retries a refused pod when the cluster changes. It cannot see that a node's load has fallen
+        # or that a hold has ended, so the retry is up to us.
+        if decision.emptied:
+            self._hold(pod, view, asleep=True)
+            self._retry_if_node_recovered(decision)
+        elif Reason.SAMPLE in decision.refused:
+            self._retry_after(pod, _NEXT_SAMPLE_AFTER)
+        elif Reason.DESTINATION in decision.refused:
+            self._retry_after(pod, _RETRY_AFTER)  # another extender may refuse the only node that we passed
+        elif not decision.passed and Reason.PLACEHOLDERS in decision.refused:
+            self._retry_after(pod, _RETRY_AFTER)  # its preemption may find no placeholder
+        elif not decision.passed and _waits_for_headroom(pod, decision, view):
+            self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
+        elif decision.exempt is None:
+            self._state.waiting_pods.awaken(_key(pod))
 
     @property
     def decode_pod(self) -> PodDecoder:
@@ -206,18 +228,18 @@ class ExtenderHandler:
         gathering: Gathering | None = None,
         packing: Packing | None = None,
     ) -> PreferredScores:
+        """Score the nodes as consolidation wishes, and remember the favoured node for the pods that follow."""
         with self.lock:
             view = replace(self.view(pod), gathering=gathering, packing=packing)
             if isinstance(names, IndexedNames) and (packed := score_fullest(pod, names, view, self._state.nodes.table)):
-                found = PreferredScores(*packed)
+                preferred = PreferredScores(*packed)
             else:
                 scores = decide_prioritize(pod, names, view)
-                found = PreferredScores(
-                    scores, [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None
-                )
-        if found.node is not None:
-            pins.chose(pod, found.node, now=self._state.clock.monotonic())
-        return found
+                chosen = [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None
+                preferred = PreferredScores(scores, chosen)
+        if preferred.node is not None:
+            pins.chose(pod, preferred.node, now=self._state.clock.monotonic())
+        return preferred
 
     def gathering(self, pod: Pod) -> Gathering | None:
         """Return what is known about pinned nodes if the pod can never move, without recording anything."""
@@ -230,8 +252,7 @@ class ExtenderHandler:
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
         nodes = self._state.nodes
-        exempt = self._state.compiled_policies.current.scope.exemption(pod) is not None
-        if exempt:
+        if self._state.compiled_policies.current.scope.exemption(pod) is not None:
             return None
         return score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_after_wait)
 
@@ -265,7 +286,8 @@ class ExtenderHandler:
             self._state.detours.forget(pod.uid)
         if decision.held:
             self._hold(pod, view, asleep=view.emptied)
-        # A pod that the filter has just refused is woken together with the others that it refused.
+        # A pod whose preemption we veto must be woken later, so the veto is remembered. That is needless if the filter
+        # has just refused the pod (`passing` or `emptied`), because it is then woken with the other refused pods.
         if decision.kept or not candidates or view.passing or view.emptied:
             self._state.vetoes.forget(pod.uid)
         else:
@@ -282,8 +304,9 @@ class ExtenderHandler:
     def _preemption_view(self, pod: Pod, candidates: Mapping[str, Victims]) -> PlacementView:
         state = self._state
         view = self.view(pod)
-        # No plan makes room on a node that is left out.
-        plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
+        # No plan makes room on a node that Bayplan leaves out. With only such candidates, waiting would be in vain.
+        all_left_out = candidates.keys() <= view.ratings.left_out.keys()
+        plan_first = not all_left_out and self._must_wait_for_plan(pod)
         return replace(
             view,
             plan_first=plan_first and view.preemption is None,
@@ -295,9 +318,9 @@ class ExtenderHandler:
     def view(self, pod: Pod) -> PlacementView:
         """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
         state = self._state
-        section = self._state.compiled_policies.current.policy.plan
-        plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
-        kept_room = state.kept_room(pod) if section.keep_room else ()
+        settings = state.compiled_policies.current.policy.plan
+        plan_view = state.plans.plan_view(pod, most_held=settings.max_held, now=state.clock.monotonic())
+        kept_room = state.kept_room(pod) if settings.keep_room else ()
         reserved = state.reservations.view(pod, now=state.clock.now())
         return self._view(pod, plan=plan_view, kept_room=kept_room, reserved=reserved)
 
@@ -318,7 +341,7 @@ class ExtenderHandler:
     ) -> PlacementView:
         """Build the state needed to decide on a pod. The keyword arguments may be omitted for scoring."""
         state = self._state
-        compiled = self._state.compiled_policies.current
+        compiled = state.compiled_policies.current
         waiting = state.waiting_pods.of(_key(pod))
         records = state.ledger.of(owners(pod))
         return PlacementView(
@@ -345,12 +368,18 @@ class ExtenderHandler:
         return self._state.siblings.siblings_after_wait(pod, now=self._state.clock.monotonic())
 
     def _replaces_last(self, pod: Pod) -> bool:
+        """Return whether the pod's workload has no other replica that stays."""
         records = self._state.ledger.of(owners(pod))
         now = self._state.clock.now()
-        evicted = {one.pod_uid for one in records if one.state in STEERING_STATES and now < one.gone_by + SETTLES_AFTER}
+        # The watch may still show a replica that has just been evicted. It must not count as one that stays.
+        evicted = {
+            record.pod_uid
+            for record in records
+            if record.state in STEERING_STATES and now < record.gone_by + SETTLES_AFTER
+        }
         return self._state.replicas.replaces_last(pod, evicted=evicted, now=now)
 
-    def _plan_first(self, pod: Pod) -> bool:
+    def _must_wait_for_plan(self, pod: Pod) -> bool:
         """Return whether the pod must delay preemption, because the descheduler may still make a plan that places it.
 
         The delay lasts at most `plan.beforePreemption`.
@@ -358,30 +387,40 @@ class ExtenderHandler:
         policy = self._state.compiled_policies.current.policy
         plans = self._state.plans
         now = self._state.clock.monotonic()
-        if not policy.plan.before_preemption or not plan_may_come(
-            policy, leader_silent_for=plans.leader_silent_for(now)
-        ):
+        if not policy.plan.before_preemption:
+            return False
+        if not plan_may_come(policy, leader_silent_for=plans.leader_silent_for(now)):
             return False
         if not policy.plan.serves(pod.priority):
             return False
-        asked_for = plans.preempting_for(pod, now=now)
-        return self._left(policy.plan.before_preemption, asked_for, pod) > 0
+        preempting_for = plans.preempting_for(pod, now=now)
+        return self._wait_left(pod, policy.plan.before_preemption, preempting_for) > 0
 
     def _steered(self, records: Sequence[EvictionRecord], compiled: CompiledPolicy) -> Mapping[str, float]:
+        """Return the nodes that the workload was recently evicted from, each with the time of that eviction."""
         if not records:
             return {}
         avoid = compiled.policy.steering.avoid_source
         return steered_nodes(records, now=self._state.clock.now(), avoid_source=avoid)
 
     def _hold_left(self, pod: Pod, compiled: CompiledPolicy) -> float:
+        """Return the seconds for which the pod may still be refused every node."""
         waiting = self._state.waiting_pods.of(_key(pod))
         held_for = None if waiting is None else self._state.clock.monotonic() - waiting.since
-        return self._left(compiled.policy.buoyancy.max_hold, held_for, pod)
+        return self._wait_left(pod, compiled.policy.buoyancy.max_hold, held_for)
 
-    def _left(self, longest: float, held_for: float | None, pod: Pod) -> float:
+    def _wait_left(self, pod: Pod, longest: float, held_for: float | None) -> float:
+        """Return how much is left of a wait of `longest` seconds. Time spent unschedulable counts as waiting too."""
         since = self._state.refused_at(pod.uid) if pod.refused_at is None else pod.refused_at
-        waits_for = None if since is None else self._state.clock.now() - since - _TIMESTAMP_RESOLUTION
-        return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=waits_for)
+        unschedulable_for = None if since is None else self._state.clock.now() - since - _TIMESTAMP_RESOLUTION
+        return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=unschedulable_for)
+
+    def _retry_after(self, pod: Pod, seconds: float) -> None:
+        now = self._state.clock.monotonic()
+        retry_at = now + seconds
+        self._state.waiting_pods.refuse(
+            _key(pod), now=now, until=retry_at, asleep=True, wakes=retry_at, congested=False
+        )
 
     def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool, congested: bool = True) -> None:
         """Start or renew the hold of a pod that was refused every node.
@@ -391,19 +430,20 @@ class ExtenderHandler:
         compiled = self._state.compiled_policies.current
         now = self._state.clock.monotonic()
         until = now + self._hold_left(pod, compiled)
-        ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
-        wakes = min([until, *(now + left for left in ends)])
+        avoid_for = compiled.policy.steering.avoid_source
+        avoidance_left = [evicted_at + avoid_for - self._state.clock.now() for evicted_at in view.steered.values()]
+        wakes = min([until, *(now + seconds for seconds in avoidance_left)])
         self._state.waiting_pods.refuse(
             _key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested
         )
 
-    def _recheck(self, decision: FilterDecision) -> None:
+    def _retry_if_node_recovered(self, decision: FilterDecision) -> None:
         """Trigger a retry of the pod if a node recovered just after the filter refused that node for low buoyancy.
 
         The pod was not yet recorded as waiting at that moment, so the recovery itself did not trigger a retry.
         """
-        low = self._state.nodes.ratings.below
-        if any(name not in low for name in decision.refused[Reason.BUOYANCY]):
+        congested = self._state.nodes.ratings.below
+        if any(name not in congested for name in decision.refused[Reason.BUOYANCY]):
             self._state.nudged.set()
 
 
@@ -414,69 +454,10 @@ def _waits_for_headroom(pod: Pod, decision: FilterDecision, view: PlacementView)
     return any(view.congests(pod, name) for name in decision.refused.get(Reason.PLANNED, ()))
 
 
+def _log_decision(pod: Pod, decision: FilterDecision, *, asked: int) -> None:
+    refused = {reason.value: list(names) for reason, names in decision.refused.items()}
+    _LOG.debug("filter %s: %d of %d pass (%s)", pod, len(decision.passed), asked, decision.exempt or refused)
+
+
 def _key(pod: Pod) -> str:
     return pod.uid or str(pod)
-
-
-def explain(
-    pod: Pod,
-    names: Sequence[str],
-    *,
-    handler: ExtenderHandler,
-    nodes: NodeScoreCache,
-    objects: Mapping[str, Node] | None = None,
-) -> dict[str, Any]:
-    """Return the filter and prioritize results for the named nodes, with reasons, without recording anything."""
-    standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
-    with handler.lock:
-        view = replace(handler.view(pod), gathering=handler.gathering(pod), packing=handler.packing(pod))
-        answer = ask_filter(pod, names, view, standings.get)
-        plan = _plan(view.plan)
-        promises = _promises(view.plan)
-    described = describe_placement(answer, objects or {name: Node(name=name) for name in names}, standings.get)
-    for row in described["nodes"]:
-        row["promised"] = promises.get(row["node"])
-        for resource, measured in nodes.measured(row["node"]).items():
-            if resource in row["resources"]:
-                row["resources"][resource] |= {"measured": measured.value, "age": measured.age}
-    return described | {"plan": plan}
-
-
-def _plan(plan_view: PodPlanView | None) -> Mapping[str, Any] | None:
-    """Describe the active plan's effect on the pod: where it is expected, its claim, and whether it is held."""
-    if plan_view is None:
-        return None
-    claim = plan_view.claims.of(plan_view.pod.uid)
-    return {
-        "name": plan_view.plan.name,
-        "version": plan_view.plan.version,
-        "phase": plan_view.plan.phase,
-        "hold": plan_view.plan.hold,
-        "planned": plan_view.planned,
-        "held": plan_view.held,
-        "awaited": {**plan_view.awaited},
-        "open": {**plan_view.open},
-        "claim": None if claim is None else {"place": claim.place and claim.place.node, "nodes": [*claim.nodes]},
-    }
-
-
-def _promises(plan_view: PodPlanView | None) -> Mapping[str, Mapping[str, Any]]:
-    """Describe each reserved node: the pods expected, the capacity left for this pod, and the claims."""
-    if plan_view is None:
-        return {}
-    return {
-        name: {
-            "to": [
-                {
-                    "whom": one.reservation_key
-                    if isinstance(one.reservation_key, str)
-                    else str(one.reservation_key.controller),
-                    "count": one.count,
-                }
-                for one in reserve.promises
-            ],
-            "left": {**reserve.room(plan_view.pod.priority).left},
-            "claimed": {**plan_view.claims.on(name)},
-        }
-        for name, reserve in plan_view.force.promised.items()
-    }

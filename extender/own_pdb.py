@@ -33,7 +33,7 @@ def is_kept_in_vain(cache: PodAndNodeCache, *, namespace: str, name: str) -> boo
 
 def _serves_other_pools(own: Pod, cache: PodAndNodeCache) -> bool:
     """Return whether a scheduler that is pinned to the drained pool is still needed to place pods elsewhere."""
-    usable = (one for one in list(cache.nodes.values()) if why_unusable(one) is None and tolerated(one.taints, ()))
+    usable = (node for node in list(cache.nodes.values()) if why_unusable(node) is None and tolerated(node.taints, ()))
     return own.labels[_COMPONENT] == "scheduler" and not all(
-        matches_node_affinity(own.constraints, one) for one in usable
+        matches_node_affinity(own.constraints, node) for node in usable
     )

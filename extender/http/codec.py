@@ -147,8 +147,8 @@ def _read_usual_preemption(body: bytes) -> PreemptRequest | None:
         return None
     make = tuple.__new__  # a NamedTuple's own constructor takes three times as long
     nodes = {
-        name: make(Victims, (tuple(map(_UID, one.pods)), one.violations, _NO_PRIORITIES))
-        for name, one in args.nodes.items()
+        name: make(Victims, (tuple(map(_UID, victims.pods)), victims.violations, _NO_PRIORITIES))
+        for name, victims in args.nodes.items()
     }
     return PreemptRequest(_pod(args.pod), nodes)
 
@@ -213,7 +213,8 @@ def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
         return orjson.dumps([{"Host": name, "Score": score} for name, score in zip(names, scores, strict=True)])
     between = {score: f'","Score":{score}}},{{"Host":"' for score in {*scores}}
     parts = [""] * (2 * len(names))
-    parts[::2], parts[1::2] = names, itemgetter(*scores)(between)  # half of what a comprehension costs
+    parts[::2] = names
+    parts[1::2] = itemgetter(*scores)(between)  # half of what a comprehension costs
     return f'[{{"Host":"{"".join(parts).removesuffix(_NEXT_HOST)}]'.encode()
 
 

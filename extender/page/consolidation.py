@@ -13,7 +13,7 @@ def describe_consolidation(report: ConsolidationReport | None, nodes: Iterable[N
 
     The nodes themselves say which are closed, so a taint that outlived the descheduler is shown too.
     """
-    pods_left = {} if report is None else {one.name: one.pods for one in report.closed}
+    pods_left = {} if report is None else {closed.name: closed.pods for closed in report.closed}
     return {
         "mode": mode if report is None else report.mode,
         "at": report and report.at,
@@ -33,7 +33,8 @@ def _describe_finding(report: ConsolidationReport) -> Json:
         "waiting": report.waiting,
         "removable": [{"name": name, "moves": moves} for name, moves in report.removable.items()],
         "staying": [
-            {"name": one.name, "reason": one.reason, "pod": one.pod, "message": one.message} for one in report.staying
+            {"name": staying.name, "reason": staying.reason, "pod": staying.pod, "message": staying.message}
+            for staying in report.staying
         ],
         "reasons": [
             {"reason": reason, "nodes": count}

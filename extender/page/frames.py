@@ -109,7 +109,7 @@ class FrameReader:
                 **_busiest(self._each(nodes), [full_at.get(name, 1.0) for name in resources]),
                 "headroom": _lowest(node.headroom for node in nodes),
                 "slack": slack,
-                "slo": next((one["slo"] for one in slacks.workloads if one["slack"] == slack), None),
+                "slo": next((workload["slo"] for workload in slacks.workloads if workload["slack"] == slack), None),
                 "missed": _missed(objectives),
                 "pods": len(memory.cache),
                 "pending": len(memory.cache.pending()),
@@ -146,7 +146,7 @@ class FrameReader:
         describer.add_actions(self.memory.compiled_policies.current.policy, self._each(records), report.last_run)
         return describer.overview() | {
             "services": [*self._each(islice(describer.services(), _MOST_SERVICES))],
-            "limits": {name: one.tolerates for name, one in known.services.items()},
+            "limits": {name: service.tolerates for name, service in known.services.items()},
             "sharedUpTo": SHARED_UP_TO,
         }
 

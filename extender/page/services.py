@@ -33,13 +33,13 @@ class ServiceDescriber:
 
     def add_actions(self, policy: Policy, records: Iterable[EvictionRecord], last_run: Mapping[str, Any]) -> None:
         """Note what is done for each service: its recent move, or else the last cycle's first refusal."""
-        rules = {soft_slo.NAME, *(name for name, one in policy.rules.items() if isinstance(one, ObjectivesRule))}
+        rules = {soft_slo.NAME, *(name for name, rule in policy.rules.items() if isinstance(rule, ObjectivesRule))}
         for line in reversed(last_run.get("decisions") or ()):
             if line.get("rule") in rules and "rail" in line:
                 name = self._service_in(*(line.get(key, "") for key in ("trouble", "reason", "workload")))
                 subject = f"{line['pod']} stays" if "pod" in line else "nothing moves"
                 self._actions[name] = f"{subject} ({line['rail']}: {line.get('message', '')})"
-        for record in sorted((one for one in records if one.rule in rules), key=attrgetter("at")):
+        for record in sorted((record for record in records if record.rule in rules), key=attrgetter("at")):
             if verb := self._verb(record):
                 name = self._service_in(record.reason if record.sufferers else str(record.workload))
                 whom = "its neighbour" if record.sufferers else "its pod"

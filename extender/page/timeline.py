@@ -182,11 +182,11 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     if policy.consolidates:
         sections.append(("plan.consolidation", policy.plan.consolidation.limits, True))
     for section, limits, enforced in sections:
-        made = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
-        counted = [one for one in made if policy.own_limits_of(one.rule) in {None, section}]
+        made = [record for record in records if record.uses_limits or (not enforced and _observed_in_scope(record))]
+        counted = [record for record in made if policy.own_limits_of(record.rule) in {None, section}]
         for limit in limits:
             if section == "eviction":
-                counted = [one for one in made if policy.counts_against(one.rule, limit)]
+                counted = [record for record in made if policy.counts_against(record.rule, limit)]
             sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
             yield {"section": section} | _budget(sized, counted, now)
 
@@ -194,10 +194,17 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
 def describe_rule_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
     """Yield the remaining evictions under the limits of each enabled rule, which count only that rule's evictions."""
     observing = not policy.moves_pods
-    made = [one for one in records if one.happened or one.uses_limits or (observing and _observed_in_scope(one))]
+    made = [
+        record
+        for record in records
+        if record.happened or record.uses_limits or (observing and _observed_in_scope(record))
+    ]
     for name, rule in policy.rules.items():
-        for limit in rule.limits if rule.enabled else ():
-            yield {"section": f"rules.{name}"} | _budget(limit, [one for one in made if one.is_for_rule(name)], now)
+        if not rule.enabled:
+            continue
+        for limit in rule.limits:
+            by_this_rule = [record for record in made if record.is_for_rule(name)]
+            yield {"section": f"rules.{name}"} | _budget(limit, by_this_rule, now)
 
 
 def _observed_in_scope(record: EvictionRecord) -> bool:
@@ -206,7 +213,7 @@ def _observed_in_scope(record: EvictionRecord) -> bool:
 
 def _budget(limit: Limit, records: Sequence[EvictionRecord], now: float) -> Json:
     times = limit_usage(limit, records, now=now)
-    member = max(times, key=lambda one: len(times[one]), default=None)
+    member = max(times, key=lambda member: len(times[member]), default=None)
     used = times.get(member, [])
     return {
         "scope": limit.scope,

@@ -254,7 +254,10 @@ class PlanTracker:
             if force is None and self._force is None:
                 return
             over = self._force is not None and (force is None or force.plan.uid != self._force.plan.uid)
-            self.active_plan.obeyed, self._force, self._claiming.claims = obeyed, force, Claims()
+            no_claims = Claims()
+            self.active_plan.obeyed = obeyed
+            self._force = force
+            self._claiming.claims = no_claims
             # Ignore the clock here: `step` must notice the hold's end even if it expires before the next step.
             self._everybody = obeyed is not None and obeyed.plan.revision == 0
             self.waiting.release()

@@ -17,16 +17,14 @@ import numpy as np
 from extender.caches import CompiledPolicyCache, PodAndNodeCache
 from extender.http.codec import Victims, score_line
 from extender.http.packed_names import NodeTable
+from policies.buoyancy.aging import aged, next_expiry, with_last_known
 from policies.buoyancy.assumed_load import LoadEstimator, WorkloadPod, estimate_use
 from policies.buoyancy.headroom import lacks_headroom, load_moved_to
 from policies.buoyancy.node_scores import (
     NO_SLACKS,
     NodeSlacks,
     Standings,
-    aged,
-    next_expiry,
     score_nodes,
-    with_last_known,
 )
 from policies.buoyancy.ranking import Ratings, RiskRanking, rate_all, rate_node
 from policies.buoyancy.saturation import Measured, compute_saturation

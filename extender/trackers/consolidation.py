@@ -90,14 +90,14 @@ class PinTracker:
         # The choices are read first, because `step` drops one only after the index has counted its pod.
         workload = workload_of(pod)
         choices = self._choices.copy().items()
-        expected_on = (one.node for uid, one in choices if workload_of(one.pod) == workload and uid != pod.uid)
+        expected_on = (choice.node for uid, choice in choices if workload_of(choice.pod) == workload and uid != pod.uid)
         return index.gathering(pod, expected_on=expected_on)
 
     def packing(self, pod: Pod) -> Packing | None:
         """Return what is needed to pack a pod, or None if no pod is packed."""
         if (shares := self._shares) is None:
             return None
-        coming = [(one.pod, one.node) for uid, one in self._choices.copy().items() if uid != pod.uid]
+        coming = [(choice.pod, choice.node) for uid, choice in self._choices.copy().items() if uid != pod.uid]
         return shares.packing(pod, coming=coming)
 
     def chose(self, pod: Pod, node: str, *, now: float) -> None:

@@ -77,7 +77,7 @@ class ReplicaTracker:
                 # Passing the filter again neither renews the pod's turn nor shortens it.
                 if not preempts and workload in self._first and self._first[workload].uid == pod.uid:
                     return
-                self._first = {key: one for key, one in self._first.items() if self._is_on_its_way(one, now)}
+                self._first = {key: first for key, first in self._first.items() if self._is_on_its_way(first, now)}
                 self._first[workload] = _FirstReplacement(pod.uid, now, preempts)
 
     def _is_on_its_way(self, first: _FirstReplacement, now: float) -> bool:

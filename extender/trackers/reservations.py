@@ -44,7 +44,7 @@ class ReservationTracker:
                 return
             # After a restart, or if the watch of records is behind, the replacement may already be there.
             entry = self._entries[record.name] = _Entry(reservation)
-            claimants = {one.claimed_by for one in self._entries.values()}
+            claimants = {entry.claimed_by for entry in self._entries.values()}
             for turn in self._cache.turns(reservation.node):
                 if not turn.ended and turn.pod.uid not in claimants and reservation.accepts(turn.pod):
                     self._fill(entry, turn.pod)
@@ -52,7 +52,8 @@ class ReservationTracker:
     def _fill(self, entry: _Entry, pod: Pod) -> None:
         """Let a bound pod fill only one reservation: in a wave, it is young enough for the next one too."""
         if not entry.filled and pod.node is not None and pod.uid not in self._counted_until:
-            entry.filled, self._counted_until[pod.uid] = True, entry.reservation.until
+            entry.filled = True
+            self._counted_until[pod.uid] = entry.reservation.until
 
     def remove(self, name: str) -> None:
         """Forget the reservation of a record, if it has one."""
@@ -84,7 +85,8 @@ class ReservationTracker:
             if claimed is not None and not claimed.on_detour:
                 return NOTHING_RESERVED
             free = (entry.reservation for entry in waiting if entry.claimed_by is None)
-            own = claimed.reservation if claimed else next((one for one in free if one.accepts(pod)), None)
+            accepting = (reservation for reservation in free if reservation.accepts(pod))
+            own = claimed.reservation if claimed else next(accepting, None)
             return ReservedNodes.among((entry.reservation for entry in waiting), own=own)
 
     def claim(self, reservation: Reservation, pod: Pod, *, on_detour: bool = False) -> None:

@@ -120,10 +120,11 @@ class DetourTracker:
         with self._lock:
             pods = [pod] if self._has_adopted else [pod, *self._cache.pending()]
             self._has_adopted = self._has_adopted or len(pods) > 1
-            for one in pods:
-                node = one.nominated_node
-                if node and NOT_IN_SAMPLE in one.unscheduled and one.scheduler_name == pod.scheduler_name:
-                    self._detours.setdefault(one.uid, _Detour(until=now + _LONGEST, preferred=node, nominated={node}))
+            for pending in pods:
+                node = pending.nominated_node
+                if node and NOT_IN_SAMPLE in pending.unscheduled and pending.scheduler_name == pod.scheduler_name:
+                    detour = _Detour(until=now + _LONGEST, preferred=node, nominated={node})
+                    self._detours.setdefault(pending.uid, detour)
 
     def _review_preference(self, pod: Pod, names: Collection[str], *, detour: _Detour, now: float) -> None:
         """Give up a pod's preferred node, unless the pod has merely come back before its nomination."""
@@ -167,7 +168,9 @@ class DetourTracker:
         """Return the planned nodes whose open places the pod's siblings are already on their way to."""
         if view.plan is None or view.plan.kind is None:
             return set()
-        coming = Counter(one.node for one in self._detours.values() if one.refused and one.refused.owner == pod.owner)
+        coming = Counter(
+            detour.node for detour in self._detours.values() if detour.refused and detour.refused.owner == pod.owner
+        )
         return {name for name, places in view.plan.open.items() if coming[name] >= places}
 
     def vetoes(self, pod: Pod, candidates: Collection[str]) -> bool:

@@ -10,6 +10,7 @@ The formulas are Bayplan's, and docs/design/buoyancy.md defines them. A missing 
 `node_scores.py` first: buoyancy is the lower of a node's headroom and its pods' slack.
 
 * `saturation.py` puts every resource on one scale, and `contention.py` derives the headroom from that.
+* `aging.py` lets readings go stale when no poll replaces them.
 * `assumed_load.py` and `departed_load.py` correct for pods that came or left after the last sample.
 * `headroom.py` tells whether a node keeps its headroom with one more pod.
 * `expected_use.py` makes scenarios from each workload's last day (docs/design/overload.md).

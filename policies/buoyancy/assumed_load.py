@@ -442,7 +442,7 @@ def _workloads_of(pods: Collection[Pod]) -> Sequence[str]:
 
 def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:
     """Return the bindings that even a fresh sample may not reflect yet."""
-    window = max((one.rate_window for one in signals.resources.values()), default=0)
+    window = max((signal.rate_window for signal in signals.resources.values()), default=0)
     since = now - signals.stale_after - signals.calm_step - window
     return [
         PodTransition(pod.bound_at, pod, workload_of(pod))
@@ -459,8 +459,8 @@ def requested_by_workload(pods: Iterable[Pod]) -> Requested:
     sums: dict[str, dict[str, int]] = {}
     for group in alike.values():
         amounts = sums.setdefault(workload_of(group[0]), {})
-        for name, each in group[0].requests.amounts.items():
-            amounts[name] = amounts.get(name, 0) + each * len(group)
+        for name, requested in group[0].requests.amounts.items():
+            amounts[name] = amounts.get(name, 0) + requested * len(group)
     return sums
 
 
@@ -501,7 +501,9 @@ def _rescaled(total: Grid, replicas: Mapping[str, int], *, requested: Requested,
 
 def _measured_replicas(total: Grid, requested: Requested, unseen: Mapping[str, float]) -> Floats:
     # Every pod requests one of the resource `pods`.
-    measured = np.array([one.get(PODS, 0) if one else 0 for one in map(requested.get, total.objects)], np.float64)
+    measured = np.array(
+        [amounts.get(PODS, 0) if amounts else 0 for amounts in map(requested.get, total.objects)], np.float64
+    )
     for name in unseen.keys() & total.row.keys():
         measured[total.row[name]] -= unseen[name]
     return np.where(measured > _LEAST_MEASURED, measured, np.nan)

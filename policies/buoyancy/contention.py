@@ -146,7 +146,7 @@ def without_departed(
         return saturation
     since = _seen_before(saturation, arithmetic)  # the ledger holds a day of evictions
     evicted = [departure for departure in departures if departure.at >= since and departure.node in saturation.row]
-    left = [one for one in gone if one.node in saturation.row and len(one.scores)]
+    left = [departed for departed in gone if departed.node in saturation.row and len(departed.scores)]
     if not (evicted or left):
         return saturation
     recorded, measured, others, peak = np.zeros((4, *saturation.scores.shape))
@@ -157,11 +157,11 @@ def without_departed(
             part = departure.scores.get(resource) if resource in arithmetic.additive else None
             recorded[k, row] += _taken(share, part)
             peak[k, row] += _taken(np.ceil(share), part)
-    for one in left:
-        at = (saturation.resources.index(one.resource), saturation.row[one.node])
-        scores = _since_first(one, saturation)
-        (measured if one.evicted else others)[at] += scores
-        peak[at] += 0.0 if one.evicted else np.where(scores > 0, np.maximum.accumulate(scores), 0.0)
+    for departed in left:
+        at = (saturation.resources.index(departed.resource), saturation.row[departed.node])
+        scores = _since_first(departed, saturation)
+        (measured if departed.evicted else others)[at] += scores
+        peak[at] += 0.0 if departed.evicted else np.where(scores > 0, np.maximum.accumulate(scores), 0.0)
     taken = np.maximum(recorded, measured) + others
     return _subtract_load(saturation, taken, peak=np.maximum(peak, taken))
 

@@ -114,7 +114,7 @@ def _may_leave_late(record: EvictionRecord) -> bool:
 
 def long_ago(cluster: Cluster, policy: Policy) -> float:
     """Return a time before which a pod's departure shows in none of the samples that the rules see."""
-    window = max((one.rate_window for one in policy.signals.resources.values()), default=0.0)
+    window = max((signal.rate_window for signal in policy.signals.resources.values()), default=0.0)
     return cluster.now - policy.history_span - window - policy.signals.stale_after - _SPARE
 
 
@@ -162,13 +162,15 @@ def split_by_grace(
 ) -> tuple[list[Candidate], list[Candidate]]:
     """Return the candidates to try first, which leave soon and cost no more than any slow one, and then the rest."""
     patience = patience_for(resource)
-    slow = (one.pod for one in candidates if one.pod.grace_seconds > patience)
+    slow = (candidate.pod for candidate in candidates if candidate.pod.grace_seconds > patience)
     most = min((move_cost(pod, policy) for pod in slow), default=None)
     first = list[Candidate]()
     rest = list[Candidate]()
-    for one in candidates:
-        preferred = most is None or (one.pod.grace_seconds <= patience and move_cost(one.pod, policy) <= most)
-        (first if preferred else rest).append(one)
+    for candidate in candidates:
+        preferred = most is None or (
+            candidate.pod.grace_seconds <= patience and move_cost(candidate.pod, policy) <= most
+        )
+        (first if preferred else rest).append(candidate)
     return first, rest
 
 

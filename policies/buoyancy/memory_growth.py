@@ -132,8 +132,8 @@ def memory_outlook(
     rules = memory_rules(policy)
 
     def describe(pod: Pod, size: float) -> PodMemory:
-        others = (one for one in wanted.oldest.get(cluster.workload_of.get(pod.uid), ()) if one.uid != pod.uid)
-        sizes = [known for one in others if (known := use.newest(str(one))) is not None][:_SIBLINGS]
+        others = (other for other in wanted.oldest.get(cluster.workload_of.get(pod.uid), ()) if other.uid != pod.uid)
+        sizes = [known for other in others if (known := use.newest(str(other))) is not None][:_SIBLINGS]
         origin = origins.get(pod.uid)
         return PodMemory(
             size=size,

@@ -1,12 +1,22 @@
-"""Node buoyancy and integer scores at the newest evaluation, and the ageing of readings between polls.
+"""A node's buoyancy, and the score that prioritize gives for it.
 
-`score_nodes` computes all nodes as arrays, from which a `NodeStanding` is built on lookup. A bind changes only one
-node, which `Standings.after` recomputes.
+    headroom = 1 - the saturation of the node's busiest resource
+    slack    = the lowest average SLO slack among the node's pods
+    buoyancy = min(headroom, slack)
+
+For example, a node with CPU at 0.7 and memory at 0.4 has a headroom of 0.3. If one of its pods has a slack of only 0.1,
+its buoyancy is 0.1. An unknown value is left out of the minimum, and never counts as zero.
+
+A node has two buoyancies. The one for scoring uses every reading. The one for the filter can refuse a node, so it uses
+only verified readings, which are those whose age is known.
+
+`score_nodes` computes all nodes at once, as arrays. Binding a pod changes only one node, which `Standings.after`
+recomputes.
 """
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Final, Literal, NamedTuple, TypeAlias, TypedDict
 
 import numpy as np
@@ -15,22 +25,14 @@ from numpy.typing import NDArray
 from policies.buoyancy.assumed_load import with_load
 from policies.buoyancy.contention import headroom
 from policies.buoyancy.saturation import TOLERANCE, Flags, Saturation, below
-from policies.values.signals import Confidence, Floats, Freshness, Grid, NodeStanding, ResourceReadings, SignalHistory
+from policies.values.signals import Confidence, Floats, Freshness, NodeStanding
 
 IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
 
-# With the extender weight of 4 in existing configurations, kube-scheduler turns each point into 40. Users' soft
-# preferences give 200 (spread, affinity) or 300 (taints) and must win, so use at most 4 of the 10 points (160).
+# Existing configurations give the extender a weight of 4, so kube-scheduler turns each of our points into 40. A user's
+# soft preference gives 200 (spread, affinity) or 300 (taints), and must win. So we use only 4 of the 10 points, or 160.
 HIGHEST_SCORE: Final = 4
 EXTENDER_POINTS: Final = 40
-
-
-def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
-    """Return the buoyancy that the filter uses.
-
-    This is the headroom, capped by the SLO slack if `include` is `filter`.
-    """
-    return np.fmin(headroom, slack) if include == "filter" else headroom
 
 
 def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
@@ -41,6 +43,14 @@ def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Fl
     return headroom if include == "off" else np.fmin(headroom, slack)
 
 
+def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
+    """Return the buoyancy that the filter uses.
+
+    This is the headroom, capped by the SLO slack if `include` is `filter`.
+    """
+    return np.fmin(headroom, slack) if include == "filter" else headroom
+
+
 def node_score(buoyancy: float) -> int:
     """Convert a buoyancy to a node score from 0 to 4.
 
@@ -49,7 +59,8 @@ def node_score(buoyancy: float) -> int:
     """
     if not buoyancy > 0:
         return 0
-    return min(HIGHEST_SCORE, max(1, math.ceil(min(1.0, buoyancy) * HIGHEST_SCORE - TOLERANCE)))
+    points = math.ceil(min(1.0, buoyancy) * HIGHEST_SCORE - TOLERANCE)
+    return min(HIGHEST_SCORE, max(1, points))
 
 
 def node_scores(buoyancy: Floats) -> NDArray[np.int64]:
@@ -196,9 +207,11 @@ def score_nodes(
     """Score all nodes. `loads` is the assumed load `dR`, resources x nodes, ordered as in `Saturation`."""
     newest = _newest(saturation, slacks, include_slack)
     assumed = np.zeros(newest.scores.shape) if loads is None else loads
+    # A pod that was just bound does not show in the measurements yet, so its expected load is added.
     scores = with_load(newest.scores, assumed)
     all_headroom = headroom(scores)
-    verified_headroom = headroom(np.where(saturation.verified[:, None], scores, np.nan))
+    verified_scores = np.where(saturation.verified[:, None], scores, np.nan)
+    verified_headroom = headroom(verified_scores)
     by_score = score_buoyancy(all_headroom, newest.slack, include_slack)
     return Standings(
         nodes=newest.nodes,
@@ -239,34 +252,35 @@ def _by_node(nodes: tuple[str, ...], slack: Mapping[str, float]) -> Floats:
     return np.fromiter((slack.get(node, math.nan) for node in nodes), dtype=np.float64, count=len(nodes))
 
 
-def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
+def _standing(newest: _Newest, row: int, loads: Sequence[float]) -> NodeStanding:
     """Compute one node's scores and buoyancy. This avoids numpy, which is ten times slower for a single node."""
     scores: dict[str, float] = {}
-    proven: list[float] = []
+    verified_scores: list[float] = []
     absent: dict[str, str] = {}
     assumed: dict[str, float] = {}
     pressure: dict[str, float] = {}
-    for k, resource in enumerate(newest.resources):
-        measured = newest.scores.item(k, at)
-        if not newest.whole.item(k, at):
-            absent[resource] = Freshness(newest.states.item(k, at)).name.lower()
+    for layer, resource in enumerate(newest.resources):
+        measured = newest.scores.item(layer, row)
+        if not newest.whole.item(layer, row):
+            absent[resource] = Freshness(newest.states.item(layer, row)).name.lower()
         if math.isnan(measured):
             continue
-        scores[resource] = score = max(measured + loads[k], 0.0)
-        if loads[k]:
-            assumed[resource] = loads[k]
-        if (waiting := newest.pressure.item(k, at)) > 0:
-            pressure[resource] = waiting
-        if newest.verified[k]:
-            proven.append(score)
+        scores[resource] = score = max(measured + loads[layer], 0.0)
+        if loads[layer]:
+            assumed[resource] = loads[layer]
+        if (from_pressure := newest.pressure.item(layer, row)) > 0:
+            pressure[resource] = from_pressure
+        if newest.verified[layer]:
+            verified_scores.append(score)
+    # This is the formula of `score_buoyancy` and `filter_buoyancy` again, for plain numbers.
     room = 1.0 - max(scores.values()) if scores else None
-    verified_room = 1.0 - max(proven) if proven else None
-    slack = newest.slack.item(at)
-    verified_slack = newest.verified_slack.item(at)
-    by_filter = _least(verified_room, verified_slack if newest.include == "filter" else math.nan)
-    by_score = _least(room, slack if newest.include != "off" else math.nan)
+    verified_room = 1.0 - max(verified_scores) if verified_scores else None
+    slack = newest.slack.item(row)
+    verified_slack = newest.verified_slack.item(row)
+    by_filter = _lower_known(verified_room, verified_slack if newest.include == "filter" else math.nan)
+    by_score = _lower_known(room, slack if newest.include != "off" else math.nan)
     return NodeStanding(
-        node=newest.nodes[at],
+        node=newest.nodes[row],
         confidence=_confidence(by_score, room=room, complete=not absent),
         headroom=room,
         slack=None if math.isnan(slack) else slack,
@@ -281,7 +295,8 @@ def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
     )
 
 
-def _least(room: float | None, slack: float) -> float | None:
+def _lower_known(room: float | None, slack: float) -> float | None:
+    """Return the lower of headroom and slack. If one is unknown, return the other."""
     if math.isnan(slack):
         return room
     return slack if room is None else min(room, slack)
@@ -299,64 +314,3 @@ def _confidence(buoyancy: float | None, *, room: float | None, complete: bool) -
     if buoyancy is None:
         return Confidence.UNKNOWN
     return Confidence.FULL if complete and room is not None else Confidence.PARTIAL
-
-
-def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHistory:
-    """Return the readings of one evaluation as of a later time (Unix seconds), with expired values marked stale.
-
-    A value of unknown age counts as at least as old as the poll that read it.
-    """
-    elapsed = at - float(history.times[-1])
-    if elapsed <= 0:
-        return history
-    resources = {
-        name: replace(
-            readings,
-            node=_older(readings.node, elapsed, stale_after),
-            pressure=readings.pressure and _older(readings.pressure, elapsed, stale_after),
-            workload=readings.workload and _older(readings.workload, elapsed, stale_after),
-        )
-        for name, readings in history.resources.items()
-    }
-    return replace(history, times=history.times + elapsed, resources=resources)
-
-
-def with_last_known(latest: SignalHistory, last: SignalHistory, *, stale_after: float) -> SignalHistory:
-    """Fill in the resources whose queries failed with their last values, as long as those are fresh."""
-    before = aged(last, at=float(latest.times[-1]), stale_after=stale_after).resources
-    failures = {name for name in latest.failures if not name.endswith(".history")}  # the reader keeps what it has
-    unasked = {name.partition(".")[0] for name in failures} | (before.keys() - latest.resources.keys())
-    kept = {name: _kept(name, latest, before[name]) for name in unasked & before.keys()}
-    windows = latest.rate_windows or last.rate_windows
-    return replace(latest, resources={**latest.resources, **kept}, rate_windows=windows) if kept else latest
-
-
-def _kept(name: str, latest: SignalHistory, before: ResourceReadings) -> ResourceReadings:
-    """Return fallback readings for a resource whose queries failed.
-
-    If only the workload query failed, only the workload values come from the previous readings.
-    """
-    now = latest.resources.get(name)
-    failed = {query for query in latest.failures if query.partition(".")[0] == name} - {f"{name}.history"}
-    if now is None or failed != {f"{name}.workload"}:
-        return before
-    return replace(now, workload=before.workload, history=before.history)
-
-
-def next_expiry(history: SignalHistory, *, stale_after: float) -> float:
-    """Return when (Unix seconds) the first fresh node value becomes stale, infinity where there is none."""
-    oldest = -math.inf
-    for readings in history.resources.values():
-        for grid in (readings.node, readings.pressure):
-            if grid is not None and (fresh := grid.states == Freshness.FRESH).any():
-                oldest = max(oldest, float(np.nan_to_num((grid.ages - grid.carried)[fresh]).max()))
-    return math.inf if math.isinf(oldest) else float(history.times[-1]) + max(0.0, stale_after - oldest)
-
-
-def _older(grid: Grid, elapsed: float, stale_after: float) -> Grid:
-    ages = grid.ages + elapsed
-    known = np.where(np.isnan(ages), elapsed + grid.carried, ages)
-    expired = (grid.states == Freshness.FRESH) & (known - grid.carried > stale_after + TOLERANCE)
-    states = np.where(expired, np.uint8(Freshness.STALE), grid.states)
-    values = np.where(expired, np.nan, grid.values)
-    return replace(grid, values=values, states=states, ages=known)

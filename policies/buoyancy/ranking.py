@@ -108,7 +108,7 @@ class RiskRanking:
         self._tolerances = tolerances
         self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
         self._resources = self._ranked_resources()
-        ranked = {one.index for one in self._resources}
+        ranked = {resource.index for resource in self._resources}
         self._others = [index for index in range(len(standings.resources)) if index not in ranked]
         # The extra last row stands for all unknown nodes. The extra last column is each node's `exposure`.
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
@@ -119,7 +119,7 @@ class RiskRanking:
         self._sure_overload = sure_overload(self._model, _SCENARIOS)
         self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
         self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
-        self._cpu = next((one for one in self._resources if one.name == CPU), None)
+        self._cpu = next((resource for resource in self._resources if resource.name == CPU), None)
         self._services: ServiceCosts | None = None
         if tolerances.services:
             self._services = ServiceCosts(tolerances, standings.nodes, model=self._model, scenarios=_SCENARIOS)
@@ -247,10 +247,13 @@ class RiskRanking:
         """Return a node's expected load by resource, with a new pod on it if one is given."""
         row = self.row.get(node, -1)
         found = dict[str, ExpectedLoad]()
-        for one in self._resources if self._ceilings[row] != UNRANKED else ():
-            load = one.load[row] + (0.0 if pod is None else self._use(pod)[one.columns] / one.capacity[row])
+        if self._ceilings[row] == UNRANKED:
+            return found
+        for resource in self._resources:
+            added = 0.0 if pod is None else self._use(pod)[resource.columns] / resource.capacity[row]
+            load = resource.load[row] + added
             over = float(time_over_limit(load, self._model))
-            found[one.name] = ExpectedLoad(peak=float(load.max()), limit=self._model.limit, timeOverLimit=over)
+            found[resource.name] = ExpectedLoad(peak=float(load.max()), limit=self._model.limit, timeOverLimit=over)
         if self._services is not None and CPU in found:
             workload = "" if pod is None else service_of(pod, self._tolerances)
             rows = self.rows_of([node])
@@ -264,8 +267,8 @@ class RiskRanking:
         """Return by row whether a node has room for the least that a pod uses, which `fits_at_peak` requires."""
         use = self._use_when_packed(pod)
         fits: Flags = (self._ceilings >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
-        for one, room in zip(self._resources, self._peak_room, strict=True):
-            fits &= room >= use[one.columns].min()
+        for resource, room in zip(self._resources, self._peak_room, strict=True):
+            fits &= room >= use[resource.columns].min()
         return fits
 
     def fits_at_peak(self, pod: Pod, nodes: Sequence[str], coming: Mapping[str, Sequence[Pod]]) -> Flags:
@@ -282,10 +285,10 @@ class RiskRanking:
         arrivals = [(at, coming[node]) for at, node in enumerate(nodes) if node in coming]
         for at, pods in arrivals:
             use[at] += sum(map(self._use_when_packed, pods))
-        for one in self._resources:
-            load = one.load.take(rows, axis=0) + use[:, one.columns] / one.capacity.take(rows)[:, None]
+        for resource in self._resources:
+            load = resource.load.take(rows, axis=0) + use[:, resource.columns] / resource.capacity.take(rows)[:, None]
             fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
-            if self._services is not None and one is self._cpu:
+            if self._services is not None and resource is self._cpu:
                 name_of = partial(service_of, known=self._tolerances)
                 limits = self._services.limits(name_of(pod), rows)
                 for at, pods in arrivals:
@@ -306,7 +309,9 @@ class RiskRanking:
     def _knows_peak(self, pod: Pod) -> bool:
         """Return whether a pod's workload has a history, and a request for each resource that has none."""
         workload = workload_of(pod)
-        lacking = [one.name for one in self._resources if not self._estimator.has_history(workload, one.name)]
+        lacking = [
+            resource.name for resource in self._resources if not self._estimator.has_history(workload, resource.name)
+        ]
         return len(lacking) < len(self._resources) and all(pod.requests[name] for name in lacking)
 
     def _use(self, pod: Pod) -> NDArray[np.float32]:
@@ -314,11 +319,11 @@ class RiskRanking:
         estimator = self._estimator
         workload = workload_of(pod)
         use = [1.0] * self._weights.shape[1]
-        for one in self._resources:  # for so few numbers, lists are faster than arrays
-            now = estimator.present(pod, workload, one.name)
-            least = one.least_use
-            changes = (0.0, *estimator.deviation(workload, one.name).tolist())
-            use[one.columns] = [then if (then := now + change) > least else least for change in changes]
+        for resource in self._resources:  # for so few numbers, lists are faster than arrays
+            now = estimator.present(pod, workload, resource.name)
+            least = resource.least_use
+            changes = (0.0, *estimator.deviation(workload, resource.name).tolist())
+            use[resource.columns] = [then if (then := now + change) > least else least for change in changes]
         return np.array(use, np.float32)
 
     def _ranked_resources(self) -> list[_Resource]:
@@ -352,19 +357,20 @@ class RiskRanking:
         scores = with_load(newest.scores[:, rows], assumed)
         known = standings.full[rows]
         weights = np.zeros((len(workloads), self._weights.shape[1]))
-        for place, one in enumerate(self._resources):
-            capacity = one.capacity[rows]
-            pressure = self._estimator.saturation.pressure[one.index, rows, -1]
-            present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
-            changes = self._estimator.node_deviations(one.name, workloads)
-            if self._services is not None and one is self._cpu:  # limits are learned without pressure
-                use = expected_use((scores[one.index] - pressure) * capacity, changes)
+        for place, resource in enumerate(self._resources):
+            capacity = resource.capacity[rows]
+            pressure = self._estimator.saturation.pressure[resource.index, rows, -1]
+            present = present_load(scores[resource.index], pressure, self._buoyancy) * capacity
+            changes = self._estimator.node_deviations(resource.name, workloads)
+            if self._services is not None and resource is self._cpu:  # limits are learned without pressure
+                use = expected_use((scores[resource.index] - pressure) * capacity, changes)
                 self._services.fill(rows, workloads, use=use, capacity=capacity)
             nodes = NodeLoads(use=expected_use(present, changes), capacity=capacity, model=self._model)
-            one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
+            weights[:, resource.columns] = marginal_overload(nodes)
+            resource.load[rows] = nodes.load
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
             peak = nodes.load.max(axis=1)
-            one.peak[rows] = peak
+            resource.peak[rows] = peak
             self._peak_room[place, rows] = (self._model.limit - 2 * self._model.error + _ROUNDING - peak) * capacity
             known = known & (capacity > 0)
         rest = score_buoyancy(headroom(scores[self._others]), newest.slack[rows], newest.include)

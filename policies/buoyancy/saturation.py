@@ -1,7 +1,13 @@
-"""Resource scores: the saturation of every resource on one scale, computed from fresh readings.
+"""The saturation of a resource, which puts CPU, memory and every other resource on one scale.
 
-`R = max(0, (raw - zero) / (full - zero))`: 0 is idle, 1 saturated, more than 1 oversubscribed. A missing raw value
-gives a missing score, never 0.
+    raw        = use, plus pressure once the use reaches the gate
+    saturation = max(0, (raw - zero) / (full - zero))
+
+0 is idle, 1 is saturated, and more than 1 is oversubscribed. Pressure is the share of time that tasks wait for the
+resource. For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 with a pressure of 0.2 then gives 1.1.
+
+`compute_saturation` applies this to every resource, node and evaluation time. A missing or stale reading gives a
+missing score (NaN), never 0. The code calls a saturation a score, and the design calls it `R`.
 """
 
 import math
@@ -21,59 +27,12 @@ Flags: TypeAlias = NDArray[np.bool_]
 DIGITS: Final = 9
 # `1 - 0.9` is 0.09999999999999998: without a tolerance, a node at R = 0.9 would be refused at a threshold of 0.1.
 TOLERANCE: Final = 1e-9
-# Use never exceeds 1, so alone it would never oversubscribe a node. With these, it does above 0.9.
-_WAITING_FROM = 0.85
-_WAITING_SLOPE = 2.0
+# Some nodes cannot report pressure. Their use never exceeds 1, so they would never count as oversubscribed. Their
+# pressure is therefore estimated, with numbers that make a use above 0.9 count as oversubscribed.
+_WAITING_FROM: Final = 0.85
+_WAITING_SLOPE: Final = 2.0
 
 Kind = TypeVar("Kind", bound=np.generic)
-
-
-@overload
-def below(value: float, threshold: float) -> bool: ...
-@overload
-def below(value: Floats, threshold: float) -> Flags: ...
-def below(value: float | Floats, threshold: float) -> bool | Flags:
-    """Return whether a value is below a threshold; NaN is never below anything."""
-    return value < threshold - TOLERANCE
-
-
-@overload
-def above(value: float, threshold: float) -> bool: ...
-@overload
-def above(value: Floats, threshold: float) -> Flags: ...
-def above(value: float | Floats, threshold: float) -> bool | Flags:
-    """Return whether a value is above a threshold; NaN is never above anything."""
-    return value > threshold + TOLERANCE
-
-
-def round_to_tolerance(value: float) -> float:
-    """Round a sort key so that values closer than the tolerance usually compare equal."""
-    return round(value, DIGITS)
-
-
-def amount(resources: Resources, resource: str) -> float:
-    """Return the amount of a resource, in cores for `cpu` and base units otherwise, or 0 if it is not listed."""
-    return resources[resource] / per_unit(resource)
-
-
-def per_unit(resource: str) -> int:
-    """Return the number of stored units per base unit of a resource: 1000 for CPU (millicores), otherwise 1."""
-    return 1000 if resource == CPU else 1
-
-
-def capacity(allocatable: Resources, resource: str) -> float:
-    """Return a node's allocatable amount of a resource, or NaN if it declares none."""
-    declared = amount(allocatable, resource)
-    return declared if declared > 0 else math.nan
-
-
-def capacity_ratio(source: Resources, destination: Resources, resource: str) -> float:
-    """Return the source's capacity divided by the destination's.
-
-    It is 1 for a resource that nodes do not declare, such as memory bandwidth.
-    """
-    ratio = capacity(source, resource) / capacity(destination, resource)
-    return ratio if math.isfinite(ratio) else 1.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,35 +86,6 @@ def shares_of(use: Floats, capacity: Floats, anchors: Anchors) -> Floats:
     with np.errstate(over="ignore", invalid="ignore", divide="ignore"):
         score = np.maximum(0.0, use / capacity / anchors.span)
     return np.where(np.isfinite(score) & (capacity > 0), score, np.nan)
-
-
-def trim_history(history: SignalHistory, *, span: float) -> SignalHistory:
-    """Trim a history to the evaluations within `span` of the newest one.
-
-    A long-running descheduler keeps more history than a single run can query, and would otherwise decide differently.
-    """
-    if not len(history.times):
-        return history
-    kept = history.times >= history.times[-1] - span - history.step / 1000  # Unix seconds are only exact to 1e-7
-    if kept.all():
-        return history
-    return replace(
-        history,
-        times=history.times[kept],
-        resources={name: _cut_readings(readings, kept) for name, readings in history.resources.items()},
-        slos={name: _cut(grid, kept) for name, grid in history.slos.items()},
-    )
-
-
-def _cut_readings(readings: ResourceReadings, kept: Flags) -> ResourceReadings:
-    pressure = None if readings.pressure is None else _cut(readings.pressure, kept)
-    return replace(readings, node=_cut(readings.node, kept), pressure=pressure)
-
-
-def _cut(grid: Grid, kept: Flags) -> Grid:
-    if not grid.objects:
-        return grid
-    return replace(grid, values=grid.values[:, kept], states=grid.states[:, kept], ages=grid.ages[:, kept])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -215,8 +145,9 @@ def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Seque
     """
     names = tuple(nodes)
     resources = tuple(sorted(signals.resources))
-    layers = [_layer(history, signals.resources[name], name=name, nodes=names) for name in resources]
+    layers = [_score_resource(history, signals.resources[name], name=name, nodes=names) for name in resources]
     shape = (len(names), len(history.times))
+    estimated_nodes = frozenset[str]().union(*(readings.by_use for readings in history.resources.values()))
     return Saturation(
         times=history.times,
         step=history.step,
@@ -230,7 +161,7 @@ def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Seque
         newest_sample=_stack([layer.newest_sample for layer in layers], shape[:1], np.float64),
         pressure=_stack([layer.pressure for layer in layers], shape, np.float64),
         gates=np.array([layer.gate for layer in layers], dtype=np.float64),
-        by_use=frozenset[str]().union(*(one.by_use for one in history.resources.values())),
+        by_use=estimated_nodes,
     )
 
 
@@ -239,31 +170,39 @@ def fresh_values(grid: Grid) -> Floats:
     return np.where((grid.states == Freshness.FRESH) & np.isfinite(grid.values), grid.values, np.nan)
 
 
-def _layer(history: SignalHistory, signal: ResourceSignal, *, name: str, nodes: tuple[str, ...]) -> _Layer:
+def _score_resource(history: SignalHistory, signal: ResourceSignal, *, name: str, nodes: tuple[str, ...]) -> _Layer:
+    """Compute the saturation of one resource on every node."""
     readings = history.resources.get(name) or ResourceReadings(node=Grid.empty())
     use = _aligned(readings.node, nodes, times=history.times, what=f"{name}.node")
-    values = use.values
+    raw = use.values
     states = use.states
     verified = readings.node.verified
-    lacking = np.zeros(values.shape, dtype=np.bool_)
+    only_lower_bound = np.zeros(raw.shape, dtype=np.bool_)
+
     if signal.pressure is not None:
         grid = readings.pressure or Grid.empty()
         pressure = _aligned(grid, nodes, times=history.times, what=f"{name}.pressure")
         if readings.by_use:
             estimated = np.where(_among(nodes, readings.by_use), estimated_pressure(use.values), pressure.values)
             pressure = replace(pressure, values=estimated)
-        lacking = pressure_lacking(use.values, pressure.values, signal.gate)
-        values = gated(use.values, pressure.values, signal.gate)
-        states = np.where(lacking, pressure.states, use.states)
+        raw = gated(use.values, pressure.values, signal.gate)
+        # A busy node without a pressure reading may be worse off than its use shows. Its state says what is missing.
+        only_lower_bound = pressure_lacking(use.values, pressure.values, signal.gate)
+        states = np.where(only_lower_bound, pressure.states, use.states)
         verified = verified and (grid.verified or not grid.objects)
+
     anchors = Anchors(signal.zero, signal.full)
-    scores = normalise(values, anchors)
-    unusable = ~np.isfinite(scores) & (states == Freshness.FRESH)  # fresh, but no number after normalising
-    whole = np.isfinite(scores) & ~lacking
+    scores = normalise(raw, anchors)
+    # A fresh reading may still give no score, for example if `full` equals `zero`. It must not be reported as fresh.
+    unusable = ~np.isfinite(scores) & (states == Freshness.FRESH)
+    whole = np.isfinite(scores) & ~only_lower_bound
+    # A node that cannot measure this resource will never have a score. It is judged by its other resources.
+    if readings.unsupported:
+        whole = whole | _among(nodes, readings.unsupported)
     return _Layer(
         scores=scores,
         states=np.where(unusable, np.uint8(Freshness.NAN), states),
-        whole=whole | _among(nodes, readings.unsupported) if readings.unsupported else whole,
+        whole=whole,
         verified=verified,
         newest_sample=use.newest_sample,
         pressure=np.maximum(0.0, scores - normalise(use.values, anchors)),
@@ -272,11 +211,14 @@ def _layer(history: SignalHistory, signal: ResourceSignal, *, name: str, nodes: 
 
 
 def _among(nodes: Sequence[str], names: Collection[str]) -> Flags:
+    """Return a column that marks the named nodes."""
     return np.array([node in names for node in nodes], np.bool_)[:, None]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Aligned:
+    """The fresh readings of one query, with one row for each node."""
+
     values: Floats
     states: States
     newest_sample: Floats
@@ -310,6 +252,37 @@ def _stack(parts: list[NDArray[Kind]], shape: tuple[int, ...], kind: type[Kind])
     return np.stack(parts) if parts else np.empty((0, *shape), dtype=kind)
 
 
+def trim_history(history: SignalHistory, *, span: float) -> SignalHistory:
+    """Trim a history to the evaluations within `span` of the newest one.
+
+    A long-running descheduler keeps more history than a single run can query, and would otherwise decide differently.
+    """
+    if not len(history.times):
+        return history
+    # Unix seconds are only exact to 1e-7. Without a margin, an evaluation exactly `span` ago might be dropped.
+    margin = history.step / 1000
+    kept = history.times >= history.times[-1] - span - margin
+    if kept.all():
+        return history
+    return replace(
+        history,
+        times=history.times[kept],
+        resources={name: _cut_readings(readings, kept) for name, readings in history.resources.items()},
+        slos={name: _cut(grid, kept) for name, grid in history.slos.items()},
+    )
+
+
+def _cut_readings(readings: ResourceReadings, kept: Flags) -> ResourceReadings:
+    pressure = None if readings.pressure is None else _cut(readings.pressure, kept)
+    return replace(readings, node=_cut(readings.node, kept), pressure=pressure)
+
+
+def _cut(grid: Grid, kept: Flags) -> Grid:
+    if not grid.objects:
+        return grid
+    return replace(grid, values=grid.values[:, kept], states=grid.states[:, kept], ages=grid.ages[:, kept])
+
+
 def coverage(saturation: Saturation, *, among: Collection[str]) -> float:
     """Return the share of the named nodes whose verified resources are all complete at the newest evaluation.
 
@@ -339,11 +312,14 @@ class Measured:
         """Return the counts of a newer evaluation. None stands for one that measured nothing."""
         if saturation is None:
             return Measured(nodes=self.nodes, ever=self.ever, unsupported=self.unsupported)
-        counts = np.isfinite(saturation.scores[:, :, -1:]).sum(axis=(1, 2)).tolist()
-        fresh = dict(zip(saturation.resources, counts, strict=True))
+        newest = saturation.scores[:, :, -1:]
+        fresh_counts = np.isfinite(newest).sum(axis=(1, 2)).tolist()
+        fresh = dict(zip(saturation.resources, fresh_counts, strict=True))
         ever = self.ever.union(name for name, count in fresh.items() if count)
-        exempt = (saturation.whole[:, :, -1:] & np.isnan(saturation.scores[:, :, -1:])).sum(axis=(1, 2)).tolist()
-        unsupported = {name: count for name, count in zip(saturation.resources, exempt, strict=True) if count}
+        # A score is both missing and `whole` only where the node cannot measure the resource.
+        cannot_measure = saturation.whole[:, :, -1:] & np.isnan(newest)
+        counts = cannot_measure.sum(axis=(1, 2)).tolist()
+        unsupported = {name: count for name, count in zip(saturation.resources, counts, strict=True) if count}
         return Measured(nodes=len(saturation.nodes), fresh=fresh, ever=ever, unsupported=unsupported)
 
     def describe(self, resources: Iterable[str]) -> dict[str, dict[str, int]]:
@@ -360,3 +336,57 @@ class Measured:
                 yield f"signals: {name} has not been measured on any node yet"
             elif not self.fresh.get(name):
                 yield f"signals: {name} is no longer measured on any node"
+
+
+# Comparisons that forgive rounding errors.
+
+
+@overload
+def below(value: float, threshold: float) -> bool: ...
+@overload
+def below(value: Floats, threshold: float) -> Flags: ...
+def below(value: float | Floats, threshold: float) -> bool | Flags:
+    """Return whether a value is below a threshold; NaN is never below anything."""
+    return value < threshold - TOLERANCE
+
+
+@overload
+def above(value: float, threshold: float) -> bool: ...
+@overload
+def above(value: Floats, threshold: float) -> Flags: ...
+def above(value: float | Floats, threshold: float) -> bool | Flags:
+    """Return whether a value is above a threshold; NaN is never above anything."""
+    return value > threshold + TOLERANCE
+
+
+def round_to_tolerance(value: float) -> float:
+    """Round a sort key so that values closer than the tolerance usually compare equal."""
+    return round(value, DIGITS)
+
+
+# The units in which use and capacity are compared.
+
+
+def amount(resources: Resources, resource: str) -> float:
+    """Return the amount of a resource, in cores for `cpu` and base units otherwise, or 0 if it is not listed."""
+    return resources[resource] / per_unit(resource)
+
+
+def per_unit(resource: str) -> int:
+    """Return the number of stored units per base unit of a resource: 1000 for CPU (millicores), otherwise 1."""
+    return 1000 if resource == CPU else 1
+
+
+def capacity(allocatable: Resources, resource: str) -> float:
+    """Return a node's allocatable amount of a resource, or NaN if it declares none."""
+    declared = amount(allocatable, resource)
+    return declared if declared > 0 else math.nan
+
+
+def capacity_ratio(source: Resources, destination: Resources, resource: str) -> float:
+    """Return the source's capacity divided by the destination's.
+
+    It is 1 for a resource that nodes do not declare, such as memory bandwidth.
+    """
+    ratio = capacity(source, resource) / capacity(destination, resource)
+    return ratio if math.isfinite(ratio) else 1.0

@@ -32,7 +32,7 @@ def placement_tolerances(known: Tolerances, policy: Policy, *, now: float) -> To
     if not policy.protects_services or abs(now - known.at) > _VALID_FOR:
         return NO_TOLERANCES
     suspects = {node: until for node, until in known.suspects.items() if until > now}
-    if not suspects and all(one.tolerates is None for one in known.services.values()):
+    if not suspects and all(service.tolerates is None for service in known.services.values()):
         return NO_TOLERANCES
     return replace(known, suspects=suspects)
 
@@ -47,7 +47,9 @@ class ServiceCosts:
     def __init__(self, known: Tolerances, nodes: Sequence[str], *, model: RiskModel, scenarios: int) -> None:
         self._known = known
         self._model = model
-        limits = {name: known.node_limit([name]) for name, one in known.services.items() if one.tolerates is not None}
+        limits = {
+            name: known.node_limit([name]) for name, service in known.services.items() if service.tolerates is not None
+        }
         # Workloads with the same limit are of one kind. Kind 0 has none.
         self._kind_limits = np.array([math.inf, *{round(limit, 2) for limit in limits.values()}])
         kind_of = {limit: kind for kind, limit in enumerate(self._kind_limits.tolist())}
@@ -75,7 +77,8 @@ class ServiceCosts:
         self._limits[rows] = np.where(pods, self._kind_limits, math.inf).min(axis=1)
         self._tables[rows] = pods @ self._kind_costs
         # Unmeasured nodes are not ranked, but their rows must be valid places in the tables.
-        self._load[rows], self._per_core[rows] = np.fmax(use / capacity[:, None], 0.0), np.fmax(1 / capacity, 0.0)
+        self._load[rows] = np.fmax(use / capacity[:, None], 0.0)
+        self._per_core[rows] = np.fmax(1 / capacity, 0.0)
         self._peak[rows] = self._load[rows].max(axis=1)
         self._usual[rows] = (self._load[rows] @ self._chances + self._peak[rows]) / 2
         self._present[rows] = self._cost(np.arange(*rows.indices(len(self._limits))), self._load[rows])

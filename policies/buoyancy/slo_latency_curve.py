@@ -19,16 +19,15 @@ _STEP: Final = 0.05  # of use; the samples within one step are averaged
 _MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
 _FORGOTTEN: Final = 0.05
 _HALF_LIFE: Final = 12 * 3600.0  # seconds; yesterday's peak is still known today
-# measured for nginx, with honest CPU requests and with far too low ones
-_USUAL_SLOPE = 1.5
-_STEEPEST = 3.0
+_USUAL_SLOPE: Final = 1.5  # measured for nginx with honest CPU requests
+_STEEPEST: Final = 3.0  # measured for nginx with far too low CPU requests
 _WIDE: Final = 0.15  # of use; samples this far apart show a slope
 _FLAT: Final = 0.25  # a slope; from 30 to 70% of use, latency grows by a quarter
 _FULL: Final = 0.97
 _QUIETEST: Final = 0.2  # a service that needs a quieter node is not slowed by its neighbours
-# times the objective; bounds what one sample can say
-_FASTEST = 0.25
-_SLOWEST = 20.0
+# These multiples of the objective bound what one sample can say.
+_FASTEST: Final = 0.25
+_SLOWEST: Final = 20.0
 
 
 def log_ratio(slack: float) -> float:
@@ -94,14 +93,14 @@ def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -
     points = _rising(curve)
     if not points or use > points[-1].use + reach:
         return math.inf
-    uses = [_stretched(one.use) for one in points]
-    within = float(np.interp(_stretched(use), uses, [one.log_ratio for one in points]))
+    uses = [_stretched(point.use) for point in points]
+    within = float(np.interp(_stretched(use), uses, [point.log_ratio for point in points]))
     return within + _slope_beyond(points) * max(0.0, _stretched(use) - uses[-1])
 
 
 def _slope_beyond(points: Sequence[CurvePoint]) -> float:
     """Return the slope to expect above all samples. A flat curve proves nothing, since its knee may be near."""
-    lower = [one for one in points if points[-1].use - one.use >= _WIDE]
+    lower = [point for point in points if points[-1].use - point.use >= _WIDE]
     return min(_STEEPEST, max(_USUAL_SLOPE, _slope(lower[-1], points[-1]))) if lower else _USUAL_SLOPE
 
 
@@ -117,12 +116,12 @@ def _rising(curve: Iterable[CurvePoint]) -> Sequence[CurvePoint]:
     return [pools[0]._replace(use=points[0].use), *pools, pools[-1]._replace(use=points[-1].use)]
 
 
-def _pooled(one: CurvePoint, other: CurvePoint) -> CurvePoint:
-    weight = one.weight + other.weight
+def _pooled(point: CurvePoint, other: CurvePoint) -> CurvePoint:
+    weight = point.weight + other.weight
     share = other.weight / weight
-    return CurvePoint(
-        one.use + share * (other.use - one.use), one.log_ratio + share * (other.log_ratio - one.log_ratio), weight
-    )
+    use = point.use + share * (other.use - point.use)
+    log_ratio = point.log_ratio + share * (other.log_ratio - point.log_ratio)
+    return CurvePoint(use, log_ratio, weight)
 
 
 def _stretched(use: float) -> float:

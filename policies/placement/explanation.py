@@ -76,11 +76,12 @@ def _changed_views(
 
 
 def _rate(names: Collection[str], standing: StandingOf, threshold: float) -> Ratings:
-    rated = {one.node: rate_node(one, filter_below=threshold) for one in filter(None, map(standing, names))}
+    standings = filter(None, map(standing, names))
+    rated = {known.node: rate_node(known, filter_below=threshold) for known in standings}
     return Ratings(
-        below={name: one.below for name, one in rated.items() if one.below is not None},
-        scores={name: one.score for name, one in rated.items() if one.score is not None},
-        capped={name: one.capped for name, one in rated.items() if one.capped is not None},
+        below={name: rating.below for name, rating in rated.items() if rating.below is not None},
+        scores={name: rating.score for name, rating in rated.items() if rating.score is not None},
+        capped={name: rating.capped for name, rating in rated.items() if rating.capped is not None},
     )
 
 
@@ -88,7 +89,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     """Build the extender's view from a snapshot's node scores and eviction records, without a plan or held pods."""
     policy = context.policy
     refs = () if pod is None else owners(pod)
-    records = [one for one in context.records if one.workload in refs or one.controller in refs]
+    records = [record for record in context.records if record.workload in refs or record.controller in refs]
     left_out = context.view.left_out
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
@@ -110,14 +111,14 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
 def _gathering(pod: Pod, context: EvictionContext) -> Gathering | None:
     from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every rail
 
-    others = (one for one in context.cluster.pods.values() if one.uid != pod.uid)
+    others = (other for other in context.cluster.pods.values() if other.uid != pod.uid)
     return PinnedNodes(context.policy, context.own_namespace, context.cluster.nodes.values(), others).gathering(pod)
 
 
 def _packing(pod: Pod, context: EvictionContext) -> Packing:
     from policies.placement.requested_shares import RequestedShares  # noqa: PLC0415  # few policies need it
 
-    others = (one for one in context.cluster.pods.values() if one.uid != pod.uid)
+    others = (other for other in context.cluster.pods.values() if other.uid != pod.uid)
     return RequestedShares(context.policy, context.cluster.nodes.values(), others).packing(pod)
 
 

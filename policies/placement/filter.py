@@ -1,8 +1,14 @@
 """The filter decision: which of the requested nodes a pod may use, and why the others are refused.
 
-Exempt pods pass everywhere. A pod that the active plan places gets its planned node regardless of other checks, if
-kube-scheduler offers it. For an unplanned pod, its nominated node always passes. The other nodes go through `CHECKS` in
-order, and each check sees only the nodes that have passed so far.
+`decide_filter` takes these steps:
+
+1. A pod that is exempt from Bayplan passes everywhere.
+2. If the active plan places the pod and kube-scheduler offers its planned node, the pod gets only that node.
+3. If no plan places the pod, its nominated node passes in any case.
+4. The other nodes go through the checks. Each check sees only the nodes that have passed so far.
+
+`CHECKS`, at the end of this file, gives the order of the checks and the reasons for it. A node is called congested if
+its buoyancy is below `filterBelow`. A replacement is the pod that a controller creates for one that Bayplan evicted.
 """
 
 import math
@@ -24,7 +30,7 @@ from policies.scope import PodScope
 from policies.values.cluster import Node
 from policies.values.pods import NOT_IN_SAMPLE, Pod
 
-# 0.29 * 100 is 28.999999999999996.
+# In floating point, 0.29 * 100 is 28.999999999999996. Without a tolerance, 29% of 100 nodes would round down to 28.
 TOLERANCE: Final = 1e-9
 EVERY: Final = 1 - TOLERANCE
 
@@ -78,42 +84,45 @@ Names: TypeAlias = Mapping[str, None]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlacementView:
-    """The state that the extender uses to answer one request.
-
-    `steered` holds the nodes that the pod's workload was recently evicted from, each with the time of the latest
-    eviction. `hold_over` means that `maxHold` has expired for this pod. `emptied` means that its last filter call
-    refused every node, at least partly for low buoyancy.
-
-    `plan` says how the active plan, if any, affects the pod. `plan_first` means that the pod must not preempt yet,
-    because a plan may place it. `passing` means that the filter has just refused every node for a temporary reason: a
-    plan, a hold or other pods' claims. `replaces_last` means that the pod's workload has no other replica that stays.
-    `may_wait_for_load` is False if the pod could not be woken after a veto, so that overload must not cause one.
-
-    `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
-    `preemption` is set if the pod is a replacement that is expected to preempt placeholder pods. `confined_to` are the
-    nodes where the replacement of a surge keeps its topology spread once the old pod is gone. `reserved` holds the
-    destinations that wait for the replacements of single moves. `gathering` is set for a pod that can never move,
-    while consolidation is enforced, and `packing` while new pods are packed.
-    """
+    """The state that the extender uses to answer one request about one pod."""
 
     scope: PodScope
     buoyancy: Buoyancy
+    # The nodes' scores. `ratings.below` holds the congested nodes.
     ratings: Ratings = field(default_factory=Ratings)
+    # The nodes that the pod's workload was recently evicted from, each with the time of the latest eviction.
     steered: Mapping[str, float] = field(default_factory=dict)
+    # The pod has waited for `maxHold`.
     hold_over: bool = False
+    # The pod's last filter call refused every node, at least partly for low buoyancy.
     emptied: bool = False
+    # How the active plan, if there is one, affects the pod.
     plan: PodPlanView | None = None
+
+    # The next four fields matter only for preemption.
+    # The pod must not preempt yet, because a plan may place it.
     plan_first: bool = False
+    # The filter has just refused every node for a temporary reason: a plan, a hold or other pods' claims.
     passing: bool = False
+    # The pod's workload has no other replica that stays.
     replaces_last: bool = False
+    # If the pod could not be woken after a veto, this is False, and overload must not cause a veto.
     may_wait_for_load: bool = True
+
+    # The nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
     kept_room: Sequence[str] = ()
+    # This is set if the pod is a replacement that is expected to preempt placeholder pods.
     preemption: ExpectedPreemption | None = None
+    # The nodes where the replacement of a surge keeps its topology spread once the old pod is gone.
     confined_to: frozenset[str] = frozenset()
+    # The destinations that wait for the replacements of single moves.
     reserved: ReservedNodes = NOTHING_RESERVED
+    # This is set for a pod that can never move, while consolidation is enforced.
     gathering: Gathering | None = None
+    # This is set while new pods are packed.
     packing: Packing | None = None
-    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False  # with the pod's expected load
+    # Whether the pod's expected load would congest a node.
+    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     nodes: Mapping[str, Node] = field(default_factory=dict)
     siblings_of: SiblingsOf = no_siblings
 
@@ -139,211 +148,6 @@ class CandidateNodes:
 Check: TypeAlias = Callable[[Pod, CandidateNodes, PlacementView], tuple[Reason, Sequence[str]]]
 
 
-def most_refusals(asked: int, *, share: float) -> int:
-    """Return how many of the requested nodes `maxRefusedNodes` allows refusing, rounded down."""
-    return math.floor(asked * share + TOLERANCE)
-
-
-def may_empty(*, share: float, hold_over: bool) -> bool:
-    """Return whether the filter may refuse the last remaining node for congestion.
-
-    This requires `maxRefusedNodes: 100%`, and lasts only until the pod has waited for `maxHold`.
-    """
-    return share >= EVERY and not hold_over
-
-
-def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: float | None) -> float:
-    """Return the seconds until a pod has waited for `maxHold`, or 0 if it already has.
-
-    `held_for` is the time since the extender first refused every node, and `unschedulable_for` the time since
-    kube-scheduler first failed to place the pod. Each is None if that has not happened. The longer one counts.
-    """
-    longest = max(held_for or 0.0, unschedulable_for or 0.0)
-    return max(0.0, max_hold - longest)
-
-
-def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse every node except the one that the plan chose for the pod.
-
-    If that node is not offered, the pod need not wait for it, unless kube-scheduler's sampling has merely skipped it.
-    A replacement still stays off the nodes where it would undo its move and, until `maxHold`, those it would congest.
-    """
-    plan = view.plan
-    if plan is None or not plan.planned:
-        return Reason.PLANNED, []
-    destination = plan.destination(nodes.left)
-    if destination is None and (plan.spare or view.hold_over or plan.left_out(len(nodes.left)) is None):
-        back = set(plan.no_way_back(nodes.left))
-        weighed = plan.is_replacement and not view.hold_over
-        return Reason.PLANNED, [name for name in nodes.left if name in back or (weighed and view.congests(pod, name))]
-    return Reason.PLANNED, [name for name in nodes.left if name != destination]
-
-
-def check_hold(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse every node to a pod that is held until the plan has been computed or carried out."""
-    held = view.plan is not None and view.plan.held
-    return Reason.HELD, [*nodes.left] if held else []
-
-
-def check_reservations(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes where the pod would use capacity reserved for other pods."""
-    return Reason.RESERVED, [] if view.plan is None else view.plan.closed(nodes.left)
-
-
-def check_plan_anti_affinity(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes where the pod would block a planned pod through required anti-affinity."""
-    return Reason.SHUTS_OUT, [] if view.plan is None else view.plan.barred(nodes.left)
-
-
-def check_placeholders(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Restrict a pod that should preempt placeholders to the destinations in its eviction record.
-
-    This check may refuse every node in the request.
-    """
-    expected = view.preemption
-    return Reason.PLACEHOLDERS, [] if expected is None else [name for name in nodes.left if name not in expected.nodes]
-
-
-def check_congestion(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`."""
-    # Iterate over the smaller of the two; copy the congested nodes, as other threads change the mapping.
-    below = view.ratings.below
-    few, many = (nodes.left, below) if len(nodes.left) < len(below) else (tuple(below), nodes.left)
-    low = [*filter(many.__contains__, few)]
-    most = _refusal_limit(nodes, view)
-    if len(low) <= most:
-        return Reason.BUOYANCY, low
-    # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
-    return Reason.BUOYANCY, sorted(sorted(low), key=lambda name: below.get(name, 0.0))[:most]
-
-
-def _refusal_limit(nodes: CandidateNodes, view: PlacementView) -> int:
-    if view.plan is not None and view.plan.is_replacement and not view.hold_over:
-        return len(nodes.left)  # its planned node is about to have room
-    share = view.buoyancy.max_refused_nodes
-    most = most_refusals(nodes.asked, share=share)
-    if nodes.safe or may_empty(share=share, hold_over=view.hold_over):
-        return most
-    return max(0, min(most, len(nodes.left) - 1))
-
-
-def _check_platform(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Keep a replacement that misses its destination to the platforms checked for it, if such a node is left."""
-    own = view.reserved.own
-    if own is None or (own.node in nodes.left and own.node not in view.ratings.below):
-        return Reason.PLATFORM, []
-    others = other_platforms(nodes.left, view.nodes, checked=(own.record.node, own.node, *own.record.alternatives))
-    return Reason.PLATFORM, others if len(others) < len(nodes.left) else []
-
-
-def check_steering(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that the workload was evicted from, but never the last remaining node.
-
-    If it was evicted from all of them, the node with the oldest eviction passes.
-    """
-    refused = [name for name in view.steered if name in nodes.left]
-    if len(refused) == len(nodes.left) and refused and not nodes.safe:
-        refused.remove(min(refused, key=lambda name: (view.steered[name], name)))
-    return Reason.STEERING, refused
-
-
-def check_surge(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Restrict a surge's replacement to the nodes that keep its topology spread, if any of them is left.
-
-    kube-scheduler cannot check this itself, because it still counts the old pod.
-    """
-    inside = view.confined_to
-    if not inside or not any(name in nodes.left for name in inside):
-        return Reason.SURGE, []
-    return Reason.SURGE, [name for name in nodes.left if name not in inside]
-
-
-def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
-    left_out = view.ratings.left_out
-    below = view.ratings.below
-    if not (view.steered and left_out) or all(name in left_out or name in below for name in nodes.left):
-        return Reason.LEFT_OUT, []
-    return Reason.LEFT_OUT, [name for name in nodes.left if name in left_out]
-
-
-def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
-    sick = view.ratings.sick
-    below = view.ratings.below
-    if not sick or all(name in sick or name in below for name in nodes.left):
-        return Reason.CONDITION, []
-    return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
-
-
-def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
-
-    If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
-    not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
-    may be rejecting the remaining nodes. One also passes for a move that has ruled out all nodes without kept room.
-    """
-    refused = [name for name in view.kept_room if name in nodes.left]
-    if not refused or (view.hold_over and pod.unschedulable_since is not None):
-        return Reason.KEPT_ROOM, []
-    below = view.ratings.below
-    kept = set(refused)
-    checked = view.reserved.choices() if view.reserved.own and view.reserved.own.record.takes_kept_room else ()
-    if granted := next((name for name in reversed(refused) if name in checked and name not in below), None):
-        refused.remove(granted)
-    elif not nodes.safe and all(name in kept or name in below for name in nodes.left):
-        refused.remove(next((name for name in reversed(refused) if name not in below), refused[-1]))
-    return Reason.KEPT_ROOM, refused
-
-
-def check_checked_node(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Send a single move's replacement to its destination or, failing that, to the next node that was checked for it.
-
-    Nothing is refused if none of these nodes is left and uncongested, so the pod never waits for its reservation.
-    """
-    if view.reserved.own is None or nodes.safe:
-        return Reason.DESTINATION, []
-    usable = (name for name in view.reserved.choices() if name in nodes.left and name not in view.ratings.below)
-    chosen = next(usable, None)
-    return Reason.DESTINATION, [] if chosen is None else [name for name in nodes.left if name != chosen]
-
-
-def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
-
-    The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
-    been unschedulable may go there.
-    """
-    awaiting = view.reserved.others
-    below = view.ratings.below
-    if not awaiting or pod.unschedulable_since is not None:
-        return Reason.AWAITING, []
-    if all(name in awaiting or name in below for name in nodes.left):
-        return Reason.AWAITING, []
-    return Reason.AWAITING, [name for name in sorted(awaiting) if name in nodes.left]
-
-
-# Order matters: a pod that is offered its planned node gets only the first check. `special_nodes` must cover them all.
-CHECKS: Final[tuple[Check, ...]] = (
-    check_destination,
-    check_hold,
-    check_reservations,
-    check_plan_anti_affinity,
-    check_placeholders,
-    _check_platform,
-    check_steering,
-    check_surge,
-    check_left_out,
-    check_conditions,
-    check_congestion,
-    check_kept_room,
-    check_checked_node,
-    check_awaiting,
-)
-_USUAL_CHECKS: Final = tuple(one for one in CHECKS[:-2] if one is not _check_platform)  # while nothing is reserved
-_PLANNED_POD_CHECKS: Final = CHECKS[:1]
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FilterDecision:
     """The result of a filter call.
@@ -367,11 +171,61 @@ class FilterDecision:
         return not self.passed and Reason.BUOYANCY in self.refused
 
 
+def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
+    """Filter the nodes of one request; `names` must have no duplicates.
+
+    To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
+    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node. The caller must then
+    refuse the omitted nodes that are congested, and pass the other omitted nodes.
+    """
+    exempt = view.scope.exemption(pod)
+    if exempt is not None:
+        return FilterDecision(passed=[*names], exempt=exempt)
+    # Copying a dict is ten times faster than building one.
+    left = names.copy() if isinstance(names, dict) else dict.fromkeys(names)
+    # A plan may have chosen another node since the pod was nominated. The plan then wins.
+    nominated_passes = not view.planned and _set_aside(pod.nominated_node, left)
+    refused: dict[Reason, Sequence[str]] = {}
+    candidates = CandidateNodes(asked or len(names), left, nominated_passes)  # `left` shrinks from check to check
+    for check in _checks_for(view, left):
+        reason, newly_refused = check(pod, candidates, view)
+        if newly_refused:
+            refused[reason] = newly_refused
+            for name in newly_refused:
+                del left[name]
+    if not nominated_passes:
+        return FilterDecision(passed=[*left], refused=refused)
+    passed = [name for name in names if name in left or name == pod.nominated_node]
+    return FilterDecision(passed=passed, refused=refused)
+
+
+def _checks_for(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
+    """Return the checks that apply to the pod, in order."""
+    if view.plan is not None and view.plan.planned and view.plan.destination(offered) is not None:
+        return _CHECKS_OF_PLANNED_POD
+    if view.reserved is NOTHING_RESERVED:
+        return _CHECKS_WITHOUT_RESERVED_NODES
+    return CHECKS
+
+
+def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
+    """Remove the nominated node from the nodes that may be refused, and return whether it was among them.
+
+    kube-scheduler has usually preempted pods there already. If we refused the node, it would preempt more elsewhere.
+    """
+    if nominated is None or nominated not in left:
+        return False
+    del left[nominated]
+    return True
+
+
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
+    # These pods are confined to a few nodes, so any other node may be refused.
     if view.preemption or view.confined_to or view.reserved.own or (view.steered and view.ratings.left_out):
         return None
+    # The plan may refuse any node to a pod that it places or holds, or through anti-affinity.
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None
     planned = () if plan is None else (*plan.force.promised, *plan.force.nodes)
@@ -385,45 +239,257 @@ def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     ]
 
 
-def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
-    """Filter the nodes of one request; `names` must have no duplicates.
+# The active plan.
 
-    To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
-    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node. The caller must then
-    refuse the omitted nodes that are congested, and pass the other omitted nodes.
+
+def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse every node except the one that the plan chose for the pod.
+
+    If that node is not offered, the pod need not wait for it, unless kube-scheduler's sampling has merely skipped it.
+    A replacement still stays off the nodes where it would undo its move and, until `maxHold`, those it would congest.
     """
-    exempt = view.scope.exemption(pod)
-    if exempt is not None:
-        return FilterDecision(passed=[*names], exempt=exempt)
-    left = (
-        names.copy() if isinstance(names, dict) else dict.fromkeys(names)
-    )  # copying is ten times faster than rebuilding
-    # A plan may have put the pod elsewhere since it was nominated.
-    safe = not view.planned and _set_aside(pod.nominated_node, left)
-    refused: dict[Reason, Sequence[str]] = {}
-    candidates = CandidateNodes(asked or len(names), left, safe)  # `left` shrinks from check to check
-    for check in _checks(view, left):
-        reason, newly_refused = check(pod, candidates, view)
-        if newly_refused:
-            refused[reason] = newly_refused
-            for name in newly_refused:
-                del left[name]
-    passed = [name for name in names if name in left or name == pod.nominated_node] if safe else [*left]
-    return FilterDecision(passed=passed, refused=refused)
+    plan = view.plan
+    if plan is None or not plan.planned:
+        return Reason.PLANNED, []
+    destination = plan.destination(nodes.left)
+    may_go_elsewhere = destination is None and (plan.spare or view.hold_over or plan.left_out(len(nodes.left)) is None)
+    if not may_go_elsewhere:
+        return Reason.PLANNED, [name for name in nodes.left if name != destination]
+    undoes_move = set(plan.no_way_back(nodes.left))
+    minds_load = plan.is_replacement and not view.hold_over
+    refused = [name for name in nodes.left if name in undoes_move or (minds_load and view.congests(pod, name))]
+    return Reason.PLANNED, refused
 
 
-def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
-    if view.plan is not None and view.plan.planned and view.plan.destination(offered) is not None:
-        return _PLANNED_POD_CHECKS
-    return _USUAL_CHECKS if view.reserved is NOTHING_RESERVED else CHECKS
+def check_hold(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse every node to a pod that is held until the plan has been computed or carried out."""
+    held = view.plan is not None and view.plan.held
+    return Reason.HELD, [*nodes.left] if held else []
 
 
-def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
-    """Remove the nominated node from the nodes that may be refused, and return whether it was among them.
+def check_reservations(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes where the pod would use capacity reserved for other pods."""
+    return Reason.RESERVED, [] if view.plan is None else view.plan.closed(nodes.left)
 
-    Refusing it would trigger another preemption. In one observed case, that deleted six pods needlessly.
+
+def check_plan_anti_affinity(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes where the pod would block a planned pod through required anti-affinity."""
+    return Reason.SHUTS_OUT, [] if view.plan is None else view.plan.barred(nodes.left)
+
+
+# The replacement of an evicted pod.
+
+
+def check_placeholders(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Restrict a pod that should preempt placeholders to the destinations in its eviction record.
+
+    This check may refuse every node in the request.
     """
-    if nominated is None or nominated not in left:
-        return False
-    del left[nominated]
-    return True
+    expected = view.preemption
+    if expected is None:
+        return Reason.PLACEHOLDERS, []
+    return Reason.PLACEHOLDERS, [name for name in nodes.left if name not in expected.nodes]
+
+
+def _check_platform(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Keep a replacement that misses its destination to the platforms checked for it, if such a node is left."""
+    own = view.reserved.own
+    if own is None or (own.node in nodes.left and own.node not in view.ratings.below):
+        return Reason.PLATFORM, []
+    checked = (own.record.node, own.node, *own.record.alternatives)
+    others = other_platforms(nodes.left, view.nodes, checked=checked)
+    return Reason.PLATFORM, others if len(others) < len(nodes.left) else []
+
+
+def check_steering(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that the workload was evicted from, but never the last remaining node.
+
+    If it was evicted from all of them, the node with the oldest eviction passes.
+    """
+    refused = [name for name in view.steered if name in nodes.left]
+    if len(refused) == len(nodes.left) and refused and not nodes.safe:
+        longest_ago = min(refused, key=lambda name: (view.steered[name], name))
+        refused.remove(longest_ago)
+    return Reason.STEERING, refused
+
+
+def check_surge(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Restrict a surge's replacement to the nodes that keep its topology spread, if any of them is left.
+
+    kube-scheduler cannot check this itself, because it still counts the old pod.
+    """
+    inside = view.confined_to
+    if not inside or not any(name in nodes.left for name in inside):
+        return Reason.SURGE, []
+    return Reason.SURGE, [name for name in nodes.left if name not in inside]
+
+
+def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
+    left_out = view.ratings.left_out
+    below = view.ratings.below
+    if not (view.steered and left_out) or all(name in left_out or name in below for name in nodes.left):
+        return Reason.LEFT_OUT, []
+    return Reason.LEFT_OUT, [name for name in nodes.left if name in left_out]
+
+
+# The nodes' health and load.
+
+
+def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
+    sick = view.ratings.sick
+    below = view.ratings.below
+    if not sick or all(name in sick or name in below for name in nodes.left):
+        return Reason.CONDITION, []
+    return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
+
+
+def check_congestion(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`."""
+    below = view.ratings.below
+    # Either collection may hold thousands of nodes, so we walk through the smaller one.
+    if len(nodes.left) < len(below):
+        congested = [*filter(below.__contains__, nodes.left)]
+    else:
+        congested = [*filter(nodes.left.__contains__, tuple(below))]  # a copy, because other threads change `below`
+    limit = _refusal_limit(nodes, view)
+    if len(congested) <= limit:
+        return Reason.BUOYANCY, congested
+    # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
+    lowest_first = sorted(sorted(congested), key=lambda name: below.get(name, 0.0))
+    return Reason.BUOYANCY, lowest_first[:limit]
+
+
+def _refusal_limit(nodes: CandidateNodes, view: PlacementView) -> int:
+    """Return how many nodes may be refused for congestion."""
+    if view.plan is not None and view.plan.is_replacement and not view.hold_over:
+        return len(nodes.left)  # the pod can wait, because its planned node is about to have room
+    share = view.buoyancy.max_refused_nodes
+    most = most_refusals(nodes.asked, share=share)
+    if nodes.safe or may_empty(share=share, hold_over=view.hold_over):
+        return most
+    all_but_one = len(nodes.left) - 1
+    return max(0, min(most, all_but_one))
+
+
+def most_refusals(asked: int, *, share: float) -> int:
+    """Return how many of the requested nodes `maxRefusedNodes` allows refusing, rounded down."""
+    return math.floor(asked * share + TOLERANCE)
+
+
+def may_empty(*, share: float, hold_over: bool) -> bool:
+    """Return whether the filter may refuse the last remaining node for congestion.
+
+    This requires `maxRefusedNodes: 100%`, and lasts only until the pod has waited for `maxHold`.
+    """
+    return share >= EVERY and not hold_over
+
+
+def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: float | None) -> float:
+    """Return the seconds until a pod has waited for `maxHold`, or 0 if it already has.
+
+    `held_for` is the time since the extender first refused every node, and `unschedulable_for` the time since
+    kube-scheduler first failed to place the pod. Each is None if that has not happened. The longer one counts.
+    """
+    longest = max(held_for or 0.0, unschedulable_for or 0.0)
+    return max(0.0, max_hold - longest)
+
+
+# Room that is set aside for certain pods.
+
+
+def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
+
+    If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
+    not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
+    may be rejecting the remaining nodes. One also passes for a move that has ruled out all nodes without kept room.
+    """
+    refused = [name for name in view.kept_room if name in nodes.left]
+    if not refused or (view.hold_over and pod.unschedulable_since is not None):
+        return Reason.KEPT_ROOM, []
+    below = view.ratings.below
+    kept = set(refused)
+    own = view.reserved.own
+    granted_to_move = view.reserved.choices() if own and own.record.takes_kept_room else ()
+    # The most important node comes first in `refused`, so the search for one to give up starts at the end.
+    if granted := next((name for name in reversed(refused) if name in granted_to_move and name not in below), None):
+        refused.remove(granted)
+    elif not nodes.safe and all(name in kept or name in below for name in nodes.left):
+        least_important = next((name for name in reversed(refused) if name not in below), refused[-1])
+        refused.remove(least_important)
+    return Reason.KEPT_ROOM, refused
+
+
+def check_checked_node(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Send a single move's replacement to its destination or, failing that, to the next node that was checked for it.
+
+    Nothing is refused if none of these nodes is left and uncongested, so the pod never waits for its reservation.
+    """
+    if view.reserved.own is None or nodes.safe:
+        return Reason.DESTINATION, []
+    usable = (name for name in view.reserved.choices() if name in nodes.left and name not in view.ratings.below)
+    chosen = next(usable, None)
+    if chosen is None:
+        return Reason.DESTINATION, []
+    return Reason.DESTINATION, [name for name in nodes.left if name != chosen]
+
+
+def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
+
+    The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
+    been unschedulable may go there.
+    """
+    awaiting = view.reserved.others
+    below = view.ratings.below
+    if not awaiting or pod.unschedulable_since is not None:
+        return Reason.AWAITING, []
+    if all(name in awaiting or name in below for name in nodes.left):
+        return Reason.AWAITING, []
+    return Reason.AWAITING, [name for name in sorted(awaiting) if name in nodes.left]
+
+
+# The order of the checks.
+#
+# Most checks give way if they would leave the pod no node. So an earlier check wins over a later one, and the checks
+# that never give way come first. If you add a check, `special_nodes` must return every node that it may refuse.
+
+# A plan has been verified as a whole, and fails if a pod takes another's room. So these may refuse every node. The two
+# about the pod's own part in the plan come first, so that the pod's events name that as the reason.
+_PLAN_CHECKS: Final = (check_destination, check_hold, check_reservations, check_plan_anti_affinity)
+# kube-scheduler preempts only if no node passes. So this check never gives way either, and precedes those that do.
+_PLACEHOLDER_CHECKS: Final = (check_placeholders,)
+# A replacement may not start on another architecture. Going back to its old node is better, so this precedes steering.
+_PLATFORM_CHECKS: Final = (_check_platform,)
+# A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology spread
+# is its owner's rule, and so wins over our wish for a measured node. All three precede the load, which may soon change.
+_STEERING_CHECKS: Final = (check_steering, check_surge, check_left_out)
+# Only `maxRefusedNodes` may be refused for congestion. Nodes with a bad condition go first, and use up none of those.
+_LOAD_CHECKS: Final = (check_conditions, check_congestion)
+# Room is kept for pods that may never come. That must not push a pod onto a congested node, so this follows the load.
+_KEPT_ROOM_CHECKS: Final = (check_kept_room,)
+# The first of these leaves a single node, so it must choose among those that all checks above accept. The second comes
+# last, so that a replacement gets its own destination even if another replacement is expected there too.
+_RESERVED_NODE_CHECKS: Final = (check_checked_node, check_awaiting)
+
+CHECKS: Final[tuple[Check, ...]] = (
+    *_PLAN_CHECKS,
+    *_PLACEHOLDER_CHECKS,
+    *_PLATFORM_CHECKS,
+    *_STEERING_CHECKS,
+    *_LOAD_CHECKS,
+    *_KEPT_ROOM_CHECKS,
+    *_RESERVED_NODE_CHECKS,
+)
+# Usually no node is reserved for a replacement. Two of the groups can then refuse nothing, and are skipped for speed.
+_CHECKS_WITHOUT_RESERVED_NODES: Final[tuple[Check, ...]] = (
+    *_PLAN_CHECKS,
+    *_PLACEHOLDER_CHECKS,
+    *_STEERING_CHECKS,
+    *_LOAD_CHECKS,
+    *_KEPT_ROOM_CHECKS,
+)
+# A pod that is offered its planned node gets that node, whatever the other checks would say.
+_CHECKS_OF_PLANNED_POD: Final[tuple[Check, ...]] = (check_destination,)

@@ -133,18 +133,20 @@ class NodeColumns:
     def meeting(self, term: NodeSelectorTerm) -> Mask:
         """Return the mask of the nodes that meet a term."""
         mask = np.full(len(self.nodes), bool(term.expressions or term.fields))
-        for key, one in (*((one.key, one) for one in term.expressions), *zip(repeat(_NAME), term.fields)):
-            mask &= self._meeting(key, one)
+        for requirement in term.expressions:
+            mask &= self._meeting(requirement.key, requirement)
+        for requirement in term.fields:
+            mask &= self._meeting(_NAME, requirement)
         return mask
 
-    def _meeting(self, key: str, one: Requirement) -> Mask:
-        if one.operator not in {Operator.IN, Operator.NOT_IN}:
-            return self.column(one, lambda node: one.matches(node.labels)) > 0
+    def _meeting(self, key: str, requirement: Requirement) -> Mask:
+        if requirement.operator not in {Operator.IN, Operator.NOT_IN}:
+            return self.column(requirement, lambda node: requirement.matches(node.labels)) > 0
         domains = self.domains(key)
         values = self._values[key]
         listed = np.zeros(len(values), np.bool_)
-        listed[[values[value] for value in one.values if value in values]] = True
-        return listed[domains] if one.operator is Operator.IN else ~listed[domains]
+        listed[[values[value] for value in requirement.values if value in values]] = True
+        return listed[domains] if requirement.operator is Operator.IN else ~listed[domains]
 
     def matching(self, term: PodTerm) -> list[Counter[int]]:
         """Return counts by row of the pods that a term matches, or none if the search would be slow.
@@ -155,13 +157,17 @@ class NodeColumns:
             return []
         anywhere = term.namespace_selector is not None
         ways: list[Iterable[Hashable]] = [[None] if anywhere else term.namespaces]
-        ways += (zip(repeat(one.key), {*one.values}) for one in selector.requirements if one.operator is Operator.IN)
+        ways += (
+            zip(repeat(requirement.key), {*requirement.values})
+            for requirement in selector.requirements
+            if requirement.operator is Operator.IN
+        )
         found = ([self._tagged.get(tag, ()) for tag in tags] for tags in ways)
         shortest = min(found, key=lambda sets: sum(map(len, sets)))
         if sum(map(len, shortest)) > _MOST_GROUPS:
             return []
-        groups = (one for one in chain.from_iterable(shortest) if anywhere or one.namespace in term.namespaces)
-        return [one.rows for one in groups if selector.matches(one.labels)]
+        groups = (group for group in chain.from_iterable(shortest) if anywhere or group.namespace in term.namespaces)
+        return [group.rows for group in groups if selector.matches(group.labels)]
 
     def in_domain(self, term: PodTerm, *, on: Mask | bool = True) -> Counts:
         """Count the pods that a term matches in each node's domain, if they are `on` these nodes."""
@@ -177,5 +183,5 @@ class NodeColumns:
 
     def _total(self, counts: list[Counter[int]]) -> Counts:
         rows = np.fromiter(chain.from_iterable(counts), np.intp)
-        pods = np.fromiter(chain.from_iterable(one.values() for one in counts), np.float64)
+        pods = np.fromiter(chain.from_iterable(count.values() for count in counts), np.float64)
         return np.bincount(rows, pods, len(self.nodes)).astype(np.int64)

@@ -38,7 +38,7 @@ class FullestFirst:
     def of(self, packing: "Packing", ranking: RiskRanking) -> _Order:
         """Return the order, sorting anew if the ranking has other rows."""
         if (known := self._known) is None or known.row is not ranking.row:
-            # another thread changes them
+            # Another thread changes these two mappings, so work on copies.
             requested = dict(packing.requested)
             zone_of = dict(packing.zones)
             names = sorted(sorted(requested), key=requested.__getitem__, reverse=True)

@@ -105,14 +105,14 @@ def averts_outage(
     One that Bayplan itself has `evicted` (by UID) counts as staying: its room is about to be free, without a victim.
     """
     serves = twin_fails = False
-    for one in replicas:
-        serves |= one.ready
-        node = nodes.get(one.node or "")
-        if (one.terminating and one.uid not in evicted) or node is None or not node.ready or is_draining(node):
+    for replica in replicas:
+        serves |= replica.ready
+        node = nodes.get(replica.node or "")
+        if (replica.terminating and replica.uid not in evicted) or node is None or not node.ready or is_draining(node):
             continue
-        if one.terminating or one.ready or now < (one.bound_at or one.created_at) + _STARTS_WITHIN:
+        if replica.terminating or replica.ready or now < (replica.bound_at or replica.created_at) + _STARTS_WITHIN:
             return False
-        twin_fails |= one.owner == pod.owner and not traits_of(pod.owner).ordered
+        twin_fails |= replica.owner == pod.owner and not traits_of(pod.owner).ordered
     return serves or not twin_fails  # or a workload that cannot start would preempt once a minute
 
 
@@ -129,12 +129,14 @@ def _unexpected(options: Sequence[PreemptionOption], view: PlacementView) -> dic
     expected = view.preemption
     if expected is None:
         return {}
-    others = (one for one in options if one.node not in expected.nodes or not _only_up_to(one, expected.up_to))
-    return dict.fromkeys((one.node for one in others), UNEXPECTED)
+    others = (
+        option for option in options if option.node not in expected.nodes or not _only_up_to(option, expected.up_to)
+    )
+    return dict.fromkeys((option.node for option in others), UNEXPECTED)
 
 
 def _only_up_to(option: PreemptionOption, priority: int) -> bool:
-    known = all(each is not None and each <= priority for each in option.priorities)
+    known = all(victim_priority is not None and victim_priority <= priority for victim_priority in option.priorities)
     return known and bool(option.priorities) and not option.violations
 
 
@@ -161,7 +163,7 @@ def _promised(options: Sequence[PreemptionOption], view: PlacementView) -> dict[
         return {}
     barred = plan.barred([option.node for option in options])
     near = (option for option in options if option.node in plan.force.promised)
-    closed = (one.node for one in near if plan.closes(one.node, victims=[pod for pod, _ in one.victims]))
+    closed = (option.node for option in near if plan.closes(option.node, victims=[pod for pod, _ in option.victims]))
     return dict.fromkeys((*barred, *closed), PROMISED)
 
 

@@ -38,7 +38,9 @@ def preferred_node(
         return None
     offered = columns.named(sample)
     selected = _selected(pod, columns)
-    shunned = columns.named([*skip, *view.reserved.others, *(name for one in last_resorts(view) for name in [*one])])
+    shunned = columns.named(
+        [*skip, *view.reserved.others, *(name for nodes in last_resorts(view) for name in [*nodes])]
+    )
     fullness = _fullness(pod, columns)
     usable = (offered | (_allowed(pod, columns, selected) & (fullness <= 1))) & ~shunned
     usable[0] = False
@@ -65,7 +67,7 @@ def _is_plainly_met(pod: Pod, sample: Collection[str], view: PlacementView, colu
     """
     own = pod.constraints
     wishes = preferences_of(pod)
-    terms = [*wishes.pods, *((-1, spread_term(one, pod.namespace)) for one in wishes.spread)]
+    terms = [*wishes.pods, *((-1, spread_term(constraint, pod.namespace)) for constraint in wishes.spread)]
     key, *more = {term.topology_key for weight, term in terms if weight > 0 or term.topology_key != _HOSTNAME} or {""}
     domains = columns.count_domains(key) if key else 0
     if more or domains > _FIRST_FEW:
@@ -91,7 +93,7 @@ def _is_plainly_met(pod: Pod, sample: Collection[str], view: PlacementView, colu
 
 def _avoided_taints(pod: Pod, columns: NodeColumns) -> Counts:
     own = pod.constraints
-    return columns.by_taints(("soft", own.tolerations), lambda taints: sum(avoids(own, one) for one in taints))
+    return columns.by_taints(("soft", own.tolerations), lambda taints: sum(avoids(own, taint) for taint in taints))
 
 
 def _selected(pod: Pod, columns: NodeColumns) -> Mask:
@@ -123,8 +125,8 @@ def _allowed(pod: Pod, columns: NodeColumns, selected: Mask) -> Mask:
     for term in own.affinity:
         if (counts := columns.in_domain(term)).any():  # the first pod of a group may go anywhere
             mask &= counts > 0
-    for one in own.spread:
-        mask &= _excess_skew(pod, one, columns, selected=selected, among=selected) == 0
+    for constraint in own.spread:
+        mask &= _excess_skew(pod, constraint, columns, selected=selected, among=selected) == 0
     if own.host_ports:
         mask &= columns.siblings(pod) == 0
     return mask
@@ -159,7 +161,7 @@ def _costs(pod: Pod, columns: NodeColumns, *, usable: Mask, selected: Mask) -> _
 
     taints = _avoided_taints(pod, columns)
     near = ((weight, columns.in_domain(term)) for weight, term in wishes.pods)
-    skews = (_excess_skew(pod, one, columns, selected=selected, among=usable) for one in wishes.spread)
+    skews = (_excess_skew(pod, constraint, columns, selected=selected, among=usable) for constraint in wishes.spread)
     return (
         _TAINT_WEIGHT * missed([(1, taints / max(1, int(taints[usable].max())))])
         + missed((weight, ~columns.meeting(term)) for weight, term in wishes.nodes)

@@ -1,12 +1,12 @@
 """The prioritize decision: a score for each node that has passed the filter.
 
-If the policy ranks nodes by risk, as `recommended-v2` and `recommended` do, only nodes at risk lose points.
+The first of these cases that applies gives the scores:
 
-Under other policies a node gets its buoyancy score, as in the paper. An unmeasured node then gets the median score of
-the fully measured nodes in the request, so that missing metrics neither favour nor penalise it.
-
-While consolidation is enforced, a pod that can never move gets the best score on a node that is pinned anyway. With
-`plan.consolidation.pack`, other pods get it on the fullest node that their peak allows.
+1. A pod that is exempt from Bayplan gets 0 on every node.
+2. While consolidation is enforced, a pod that can never move gets the best score on a node that is pinned anyway.
+3. With `plan.consolidation.pack`, a pod gets the best score on the fullest node that its peak allows.
+4. If the policy ranks nodes by risk, as `recommended-v2` and `recommended` do, only nodes at risk lose points.
+5. Otherwise a node gets its buoyancy score, as in the paper.
 """
 
 from collections import Counter
@@ -30,10 +30,14 @@ def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> 
     """Return a score for each node, in request order: from 0 to 4, or 5 for a node that consolidation chooses."""
     if view.scope.exemption(pod) is not None:
         return [NOTHING] * len(names)
-    if (chosen := pinned_node_for(pod, names, view) or fullest_node_for(pod, names, view)) is not None:
-        ratings = view.ratings
-        return [CHOSEN_SCORE if name == chosen else int(name not in ratings.below) for name in names]
-    return _scores_by_load(pod, names, view)
+    chosen = pinned_node_for(pod, names, view) or fullest_node_for(pod, names, view)
+    if chosen is not None:
+        return _scores_favouring(chosen, names, view.ratings)
+    ranking = view.ratings.ranking
+    if ranking is None:
+        return _buoyancy_scores(names, view.ratings)
+    scores = ranked_scores(pod, ranking.rows_of(names), ranking, ratings=view.ratings, siblings_of=view.siblings_of)
+    return list(scores.tolist())
 
 
 def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> str | None:
@@ -45,7 +49,9 @@ def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> st
     if view.gathering is None or view.scope.exemption(pod) is not None or pod.nominated_node or view.steered:
         return None
     claimed = special_nodes(pod, view)
-    return None if claimed is None else choose_pinned_node(pod, names, view.gathering, view.ratings, avoid=claimed)
+    if claimed is None:  # any node may have a claim on it
+        return None
+    return choose_pinned_node(pod, names, view.gathering, view.ratings, avoid=claimed)
 
 
 def fullest_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> str | None:
@@ -53,7 +59,9 @@ def fullest_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> s
     if view.packing is None or view.scope.exemption(pod) is not None or pod.nominated_node:
         return None
     claimed = special_nodes(pod, view)
-    return None if claimed is None else choose_fullest_node(pod, names, view.packing, view.ratings, avoid=claimed)
+    if claimed is None:  # any node may have a claim on it
+        return None
+    return choose_fullest_node(pod, names, view.packing, view.ratings, avoid=claimed)
 
 
 def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Ratings, siblings_of: SiblingsOf) -> Scores:
@@ -65,22 +73,23 @@ def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Rati
     return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=bool(ratings.below))
 
 
-def _scores_by_load(pod: Pod, names: Collection[str], view: PlacementView) -> list[int]:
-    ranking = view.ratings.ranking
-    if ranking is None:
-        return _buoyancy_scores(names, view.ratings)
-    scores = ranked_scores(pod, ranking.rows_of(names), ranking, ratings=view.ratings, siblings_of=view.siblings_of)
-    return list(scores.tolist())
+def _scores_favouring(chosen: str, names: Collection[str], ratings: Ratings) -> list[int]:
+    """Give the chosen node the best score."""
+    # kube-scheduler may still prefer another node. The others get 1, or 0 if congested, so that it avoids those.
+    return [CHOSEN_SCORE if name == chosen else int(name not in ratings.below) for name in names]
 
 
 def _buoyancy_scores(names: Collection[str], ratings: Ratings) -> list[int]:
-    found = [*map(ratings.scores.get, names)]
-    if None not in found:
-        return found  # type: ignore[return-value]  # no None is left; a copy would double the cost
-    middle = neutral(found)
+    """Return each node's buoyancy score."""
+    scores = [*map(ratings.scores.get, names)]
+    if None not in scores:
+        return scores  # type: ignore[return-value]  # no None is left; a copy would double the cost
+    # Some nodes are not fully measured. Missing metrics must neither favour nor penalise a node, so these get the
+    # median score of the other nodes in the request.
+    median = neutral(scores)
     return [
-        unrated_score(name, middle, ratings) if score is None else score
-        for name, score in zip(names, found, strict=True)
+        unrated_score(name, median, ratings) if score is None else score
+        for name, score in zip(names, scores, strict=True)
     ]
 
 

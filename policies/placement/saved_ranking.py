@@ -83,21 +83,24 @@ def _saturation(standings: Sequence[NodeStanding], policy: Policy, *, now: float
     """Return saved scores as a single evaluation."""
     resources = sorted(policy.signals.resources)
     shape = len(resources), len(standings), 1
-    scores = np.array([[one.scores.get(name, np.nan) for one in standings] for name in resources]).reshape(shape)
-    whole = np.array([[name not in one.absent for one in standings] for name in resources], np.bool_).reshape(shape)
+    score_rows = [[standing.scores.get(name, np.nan) for standing in standings] for name in resources]
+    whole_rows = [[name not in standing.absent for standing in standings] for name in resources]
+    pressure_rows = [[standing.pressure.get(name, 0.0) for standing in standings] for name in resources]
+    scores = np.array(score_rows).reshape(shape)
+    whole = np.array(whole_rows, np.bool_).reshape(shape)
     optional = [policy.signals.source == "kubelet" and name == IO for name in resources]  # for lack of PSI
     whole &= np.isfinite(scores) | np.array(optional, np.bool_)[:, None, None]
     return Saturation(
         times=np.array([now]),
         step=1.0,
-        nodes=tuple(one.node for one in standings),
-        row={one.node: row for row, one in enumerate(standings)},
+        nodes=tuple(standing.node for standing in standings),
+        row={standing.node: row for row, standing in enumerate(standings)},
         resources=tuple(resources),
         scores=scores,
         states=np.where(whole, Freshness.FRESH, Freshness.MISSING).astype(np.uint8),
         whole=whole,
         verified=np.ones(len(resources), np.bool_),
         newest_sample=np.full(shape[:2], now),
-        pressure=np.array([[one.pressure.get(name, 0.0) for one in standings] for name in resources]).reshape(shape),
+        pressure=np.array(pressure_rows).reshape(shape),
         gates=np.full(len(resources), np.nan),
     )

@@ -17,9 +17,13 @@ _NO_PREEMPTION: Final = ("preemption: 0/", "preemptionPolicy=Never")
 
 def awaiting(pod: Pod, reservations: Collection[Reservation]) -> list[Reservation]:
     """Return the reservations that a new pod may fill, oldest first."""
-    found = (one for one in reservations if pod.node is None and one.accepts(pod))
-    going_on = (one for one in found if one.record.surge is None or one.record.surge.phase in _AWAITING)
-    return sorted(going_on, key=lambda one: (one.record.at, one.record.name))
+    found = (reservation for reservation in reservations if pod.node is None and reservation.accepts(pod))
+    going_on = (
+        reservation
+        for reservation in found
+        if reservation.record.surge is None or reservation.record.surge.phase in _AWAITING
+    )
+    return sorted(going_on, key=lambda reservation: (reservation.record.at, reservation.record.name))
 
 
 def preference_for(
@@ -42,7 +46,9 @@ def preference_for(
 
 def node_to_nominate(pod: Pod, reservations: Collection[Reservation]) -> str | None:
     """Return a gated pod's checked node. Anyone can write the annotation, so an open move must confirm it."""
-    return next((one.node for one in awaiting(pod, reservations) if one.node == pod.annotations.get(STEERED_TO)), None)
+    steered_to = pod.annotations.get(STEERED_TO)
+    nodes = (reservation.node for reservation in awaiting(pod, reservations))
+    return next((node for node in nodes if node == steered_to), None)
 
 
 def is_nominated_in_vain(pod: Pod) -> bool:

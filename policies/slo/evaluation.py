@@ -166,7 +166,9 @@ class Objective:
         """Return the readings of each workload or bare pod that is currently in breach, keyed and sorted by name."""
         owners = {self.subjects[at].owner for at in np.flatnonzero(self.verdicts.breaching)}
         groups: dict[str, list[SloReading]] = {owner: [] for owner in sorted(owners)}
-        for at, subject in enumerate(self.subjects) if groups else ():
+        if not groups:
+            return groups
+        for at, subject in enumerate(self.subjects):
             if subject.owner in groups:
                 groups[subject.owner].append(self._reading(at))
         return groups
@@ -220,11 +222,12 @@ def _subjects_by_goal(
     goals: Goals, history: SignalHistory, bound_pods: LiveBoundPods
 ) -> dict[LatencyGoal, list[SloSubject]]:
     found: dict[LatencyGoal, list[SloSubject]] = {}
-    for one in goals.values():
-        if one.goal is not None and not one.problem and (grid := history.slos.get(one.goal.indicator)) is not None:
-            for name, pod in one.pods.items():
+    for workload in goals.values():
+        goal = workload.goal
+        if goal is not None and not workload.problem and (grid := history.slos.get(goal.indicator)) is not None:
+            for name, pod in workload.pods.items():
                 if name in grid.row:
-                    found.setdefault(one.goal, []).append(SloSubject(grid.row[name], (pod,), bound_pods.workload(pod)))
+                    found.setdefault(goal, []).append(SloSubject(grid.row[name], (pod,), bound_pods.workload(pod)))
     return found
 
 
@@ -289,7 +292,7 @@ def _objective(
 ) -> Objective:
     grid = _grid(slo, history)
     samples = _samples(grid, subjects, history, slo=slo, evictions=evictions)
-    samples = replace(samples, ranges=_ranges(slo, [one.row for one in subjects], history, policy))
+    samples = replace(samples, ranges=_ranges(slo, [subject.row for subject in subjects], history, policy))
     limit = soft_limit(slo, consecutive=policy.eviction.consecutive)
     needed = samples_wanted(limit.window, history.step) + limit.trigger.needed - 1
     return Objective(

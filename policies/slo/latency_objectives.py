@@ -110,7 +110,11 @@ def _workload_if_stray(pod: Pod) -> str | None:
 
 def _find_claims(cluster: Cluster, of_policy: Mapping[str, str]) -> dict[str, dict[str, _Claim]]:
     """Return the line of each workload that has one, by `namespace/name` and kind."""
-    annotated = {ref: one.annotations[LATENCY] for ref, one in cluster.workloads.items() if LATENCY in one.annotations}
+    annotated = {
+        ref: workload.annotations[LATENCY]
+        for ref, workload in cluster.workloads.items()
+        if LATENCY in workload.annotations
+    }
     named = {*map(_name_of, annotated), *of_policy}
     running = summarise(cluster.pods, live_workload, _members_by_kind, only=_may_have_line(cluster, named))
     meant = _kinds_meant_by(of_policy, running, cluster)
@@ -189,7 +193,7 @@ def _may_have_line(cluster: Cluster, named: Collection[str]) -> Collection[str]:
     if len(named) * _FEW > len(every := index_by(cluster.pods, live_workload)):
         return every
     refs = ClusterIndex(cluster, ()).refs_by_name if named else {}
-    uids = (uid for name in {one.partition("/")[2] for one in named} for uid in refs.get(name, ()))
+    uids = (uid for name in {workload.partition("/")[2] for workload in named} for uid in refs.get(name, ()))
     pods = {(pod.namespace, id(pod.owner), id(pod.labels)): pod for pod in map(cluster.pods.get, uids) if pod}
     return {*named, *map(workload_of, pods.values()), *index_by(cluster.pods, _workload_if_annotated)}
 

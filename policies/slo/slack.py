@@ -1,10 +1,19 @@
-"""SLO slack, its moving average, and soft limits on that average.
+"""SLO slack, which says how far a pod is from missing its objective.
 
-Slack is a sample's margin to its objective, as a fraction of the objective, so one `evictBelow` suits any unit. For the
-origin of the idea and for Bayplan's formulas, see docs/design/buoyancy.md, section 1.
+    slack = (objective - measured) / objective    if lower is better, as for latency
+    slack = (measured - objective) / objective    if higher is better, as for throughput
 
-An average takes `w = max(1, round(window / step))` usable samples, none older than twice the window; with fewer it is
-unknown. A small breach is therefore tolerated for a while, whereas a large one shows at once.
+For example, a latency of 200 ms against an objective of 250 ms has a slack of 0.2. At 300 ms, it is -0.2. Slack is a
+fraction of the objective, so one `evictBelow` suits any unit. It is capped at 1.
+
+`evaluate_soft_limit` takes three steps:
+
+1. It computes the slack of each sample.
+2. It averages the last `max(1, round(window / step))` usable samples, none of them older than twice the window. With
+   fewer samples, the average is unknown. So a small breach is tolerated for a while, and a large one shows at once.
+3. It finds the rows whose average has been too low for long enough.
+
+Section 1 of docs/design/buoyancy.md gives the origin of the idea.
 """
 
 import math
@@ -38,52 +47,6 @@ def _slack(measured: Floats, objective: float, *, sign: float) -> Floats:
     with np.errstate(over="ignore"):  # enormous values may overflow to infinity, which the next line blanks
         slack = sign * (measured - objective) / objective
     return np.where(np.isfinite(slack), np.minimum(1.0, slack), np.nan)
-
-
-def samples_kept(window: float, step: float) -> int:
-    """Return how many samples, including the current one, lie within twice the averaging window."""
-    return max(samples_wanted(window, step), math.floor(2 * window / step + TOLERANCE) + 1)
-
-
-def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
-    """Return the average slack at each evaluation: the mean of the last `wanted` usable samples within `kept` columns.
-
-    `slack` is N x T, with NaN for unusable samples. The result has the same shape, with NaN for unknown averages.
-    """
-    averages = np.full(slack.shape, np.nan)
-    if slack.size == 0 or kept < wanted:
-        return averages
-    usable = np.isfinite(slack)
-    gaps = (usable[:, :-1] & ~usable[:, 1:]).any(axis=1)  # a row that merely begins late has none
-    if slack.shape[1] >= wanted:  # the usual case, and several times as fast
-        averages[:, wanted - 1 :] = _means(slack, wanted)
-    if gaps.any():
-        averages[gaps] = _over_gaps(slack[gaps], usable[gaps], wanted=wanted, kept=kept)
-    return np.where(np.isfinite(averages), averages, np.nan)
-
-
-def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Floats:
-    """Return the moving averages of rows with gaps, using older samples in place of missing ones."""
-    rank = np.cumsum(usable, axis=1)  # how many usable samples there are up to each column
-    order = np.argsort(~usable, axis=1, kind="stable")  # columns of the usable samples first, oldest first
-    packed = np.take_along_axis(np.where(usable, slack, 0.0), order, axis=1)
-    first = np.maximum(rank - wanted, 0)  # index in `packed` of the average's oldest sample
-    oldest = np.take_along_axis(order, first, axis=1)
-    in_reach = np.arange(slack.shape[1]) - oldest < kept
-    means = _means(packed, wanted)
-    mean = np.take_along_axis(means, np.minimum(first, means.shape[1] - 1), axis=1)
-    return np.where((rank >= wanted) & in_reach, mean, np.nan)
-
-
-def _means(packed: Floats, wanted: int) -> Floats:
-    """Return the mean of every `wanted` consecutive columns, or of all columns if there are fewer."""
-    width = min(wanted, packed.shape[1])
-    runs = packed.shape[1] - width + 1
-    sums = packed[:, :runs].copy()
-    with np.errstate(over="ignore", invalid="ignore"):
-        for first in range(1, width):
-            sums += packed[:, first : first + runs]
-    return np.asarray(sums / width, dtype=np.float64)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -142,18 +105,20 @@ def evaluate_soft_limit(samples: IndicatorSamples, limit: SoftLimit) -> SoftLimi
     if not columns:
         nothing = np.zeros(rows, dtype=np.bool_)
         return SoftLimitResults(average=np.full(rows, np.nan), trouble=nothing, breaching=nothing)
-    usable = samples.times >= samples.since[:, None]
-    slack = np.where(usable, slacks_of(samples.values, limit), np.nan)
+    was_ready = samples.times >= samples.since[:, None]
+    slack = np.where(was_ready, slacks_of(samples.values, limit), np.nan)
+
     wanted = samples_wanted(limit.window, samples.step)
     kept = samples_kept(limit.window, samples.step)
     average = average_slack(slack, wanted=wanted, kept=kept)
+
+    # An eviction changes the load. A breach from before it must not be the reason for another one.
     judged = np.where(samples.times >= samples.judged_from[:, None], average, np.nan)
     trouble = in_trouble(judged, limit.trigger)
+    # A value covers a range of time, so one short spike shows in several values in a row. That would look like a
+    # sustained breach. So the objective must also be missed in two values whose ranges do not overlap.
     if samples.ranges is not None and trouble.any():
-        # The samples that the last healthy average still took in may be the first of this breach.
-        cleared = np.where(ends_trouble(judged, limit.trigger), samples.times, -np.inf).max(axis=1)
-        since = np.maximum(samples.judged_from, cleared - (wanted - 1) * samples.step)
-        missed = below(slack, limit.trigger.below) & (samples.times >= since[:, None])
+        missed = _misses_in_this_breach(slack, judged, samples, limit.trigger, wanted=wanted)
         trouble &= _missed_twice(missed, np.broadcast_to(samples.ranges, missed.shape), step=samples.step)
     return SoftLimitResults(
         average=average[:, -1],
@@ -162,9 +127,72 @@ def evaluate_soft_limit(samples: IndicatorSamples, limit: SoftLimit) -> SoftLimi
     )
 
 
+def _misses_in_this_breach(
+    slack: Floats, averages: Floats, samples: IndicatorSamples, trigger: Trigger, *, wanted: int
+) -> Flags:
+    """Return a mask of the samples whose slack was too low since the average was last healthy."""
+    last_healthy_at = np.where(ends_trouble(averages, trigger), samples.times, -np.inf).max(axis=1)
+    # The samples that the last healthy average still took in may be the first of this breach.
+    since = np.maximum(samples.judged_from, last_healthy_at - (wanted - 1) * samples.step)
+    missed: Flags = below(slack, trigger.below) & (samples.times >= since[:, None])
+    return missed
+
+
 def _missed_twice(missed: Flags, ranges: Floats, *, step: float) -> Flags:
     """Return for each row whether its newest miss follows another, whose window ended shortly before its own began."""
     columns = np.arange(missed.shape[1])
     newest = np.where(missed, columns, 0).max(axis=1, keepdims=True)
-    apart = np.ceil(np.take_along_axis(ranges, newest, axis=1) / step - TOLERANCE)
-    return np.asarray((missed & (columns <= newest - apart) & (columns >= newest - 2 * apart)).any(axis=1))
+    range_in_steps = np.ceil(np.take_along_axis(ranges, newest, axis=1) / step - TOLERANCE)
+    no_overlap = columns <= newest - range_in_steps
+    shortly_before = columns >= newest - 2 * range_in_steps
+    return np.asarray((missed & no_overlap & shortly_before).any(axis=1))
+
+
+def samples_kept(window: float, step: float) -> int:
+    """Return how many samples, including the current one, lie within twice the averaging window."""
+    return max(samples_wanted(window, step), math.floor(2 * window / step + TOLERANCE) + 1)
+
+
+def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
+    """Return the average slack at each evaluation: the mean of the last `wanted` usable samples within `kept` columns.
+
+    `slack` is N x T, with NaN for unusable samples. The result has the same shape, with NaN for unknown averages.
+    """
+    averages = np.full(slack.shape, np.nan)
+    if slack.size == 0 or kept < wanted:
+        return averages
+    usable = np.isfinite(slack)
+    # A row has a gap if an unusable sample follows a usable one. A row that merely begins late has none.
+    gaps = (usable[:, :-1] & ~usable[:, 1:]).any(axis=1)
+    # Most rows have no gap, and a plain moving average is several times as fast. The others are then redone.
+    if slack.shape[1] >= wanted:
+        averages[:, wanted - 1 :] = _means(slack, wanted)
+    if gaps.any():
+        averages[gaps] = _over_gaps(slack[gaps], usable[gaps], wanted=wanted, kept=kept)
+    return np.where(np.isfinite(averages), averages, np.nan)
+
+
+def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Floats:
+    """Return the moving averages of rows with gaps, using older samples in place of missing ones."""
+    usable_so_far = np.cumsum(usable, axis=1)
+    # Close the gaps: move each row's usable samples to its front, oldest first, and remember where they came from.
+    original_columns = np.argsort(~usable, axis=1, kind="stable")
+    packed = np.take_along_axis(np.where(usable, slack, 0.0), original_columns, axis=1)
+    # For each evaluation, find the oldest sample of its average. That sample must not be too old.
+    first_in_packed = np.maximum(usable_so_far - wanted, 0)
+    oldest_column = np.take_along_axis(original_columns, first_in_packed, axis=1)
+    in_reach = np.arange(slack.shape[1]) - oldest_column < kept
+    means = _means(packed, wanted)
+    averages = np.take_along_axis(means, np.minimum(first_in_packed, means.shape[1] - 1), axis=1)
+    return np.where((usable_so_far >= wanted) & in_reach, averages, np.nan)
+
+
+def _means(packed: Floats, wanted: int) -> Floats:
+    """Return the mean of every `wanted` consecutive columns, or of all columns if there are fewer."""
+    width = min(wanted, packed.shape[1])
+    runs = packed.shape[1] - width + 1
+    sums = packed[:, :runs].copy()
+    with np.errstate(over="ignore", invalid="ignore"):
+        for first in range(1, width):
+            sums += packed[:, first : first + runs]
+    return np.asarray(sums / width, dtype=np.float64)

@@ -6,7 +6,8 @@ from typing import Any
 import pytest
 
 from extender.caches import CompiledPolicy, PodAndNodeCache
-from extender.handler import ExtenderHandler, HandlerState, explain
+from extender.explanation import explain
+from extender.handler import ExtenderHandler, HandlerState
 from extender.http.codec import Victims
 from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings

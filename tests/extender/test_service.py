@@ -278,7 +278,7 @@ def test_an_idle_replica_acknowledges_a_plan_without_waiting_for_its_next_look(r
     monkeypatch.setattr("extender.idling._LONGEST_SLEEP", 600)
     monkeypatch.setattr("sources.kube.heartbeats._IDLE_EVERY", 600)
     eventually(lambda: replica.service._lease.idle)
-    replica.service._stir()
+    replica.service._background.stir()
     clock.advance(3)
     time.sleep(0.1)  # for the loops to fall asleep
 

@@ -9,7 +9,8 @@ from dataclasses import replace
 import pytest
 
 from extender.caches import CompiledPolicy
-from extender.handler import ExtenderHandler, HandlerState, explain
+from extender.explanation import explain
+from extender.handler import ExtenderHandler, HandlerState
 from extender.http.codec import Victims
 from extender.replica_state import ReplicaState, WatchDispatcher
 from extender.scores.cache import Readings

@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
+from policies.buoyancy.aging import with_last_known
 from policies.buoyancy.expected_use import HISTORY_POINTS, HISTORY_STEP, history_times
-from policies.buoyancy.node_scores import with_last_known
 from policies.values.cluster import Node
 from simulator.clock import ManualClock
 from simulator.prometheus import SequentialQueries

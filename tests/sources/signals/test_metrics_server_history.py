@@ -6,8 +6,8 @@ import numpy as np
 import orjson
 import pytest
 
+from policies.buoyancy.aging import aged
 from policies.buoyancy.assumed_load import estimate_use
-from policies.buoyancy.node_scores import aged
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
 from policies.model.policy import with_rate_windows

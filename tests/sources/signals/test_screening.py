@@ -8,7 +8,7 @@ from itertools import accumulate
 import numpy as np
 import pytest
 
-from policies.buoyancy.node_scores import aged, next_expiry
+from policies.buoyancy.aging import aged, next_expiry
 from policies.buoyancy.saturation import compute_saturation
 from policies.rules.analysis import analyse_signals, undecided
 from sources.prometheus.responses import QueryRefused

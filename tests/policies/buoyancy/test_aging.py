@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from policies.buoyancy.node_scores import aged, next_expiry, with_last_known
+from policies.buoyancy.aging import aged, next_expiry, with_last_known
 from policies.values.signals import Freshness, ResourceReadings, SignalHistory
 from tests.builders import NOW
 from tests.policies.placement.measured import make_grid, make_history
