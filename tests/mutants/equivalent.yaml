@@ -9,10 +9,10 @@ policies/drains/holds.py::_failures:
   "new, workload = [-(context.cluster.pods.get(hold.replacement_uid or ''),-]{+(context.cluster.pods.get(hold.replacement_uid),+} _workload(hold, context)) if":
     No pod has either UID.
 policies/drains/holds.py::why_waiting:
-  "if one.detached is [-None and one is not pod)-]{+None)+} if sum(map(is_steady, attached))":
+  "if sibling.detached is [-None and sibling is not pod)-]{+None)+} if sum(map(is_steady, attached))":
     It is called only for a detached pod, which the first condition leaves out.
 policies/surge/state_machine.py::_stands_by:
-  "and (one.since or [-0.0)-]{+1.0)+} <= first_status for":
+  "and (condition.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.
 policies/eviction/rails/history.py::cool_down_seconds:
   "if rest >= [-cool_down.max or cool_down.factor == 1:-]{+cool_down.max:+} break rest *=":
