@@ -6,7 +6,7 @@ policies/drains/holds.py::_after_leaving:
   "min(context.now, *(pod.ready_since or [-0.0-]{+1.0+} for pod in":
     Both times are in 1970, before any hold.
 policies/drains/holds.py::_failures:
-  "new, workload = [-(context.cluster.pods.get(hold.replacement_uid or ''),-]{+(context.cluster.pods.get(hold.replacement_uid),+} _workload(hold, context)) if":
+  "state.context new = [-context.cluster.pods.get(hold.replacement_uid or '')-]{+context.cluster.pods.get(hold.replacement_uid)+} workload = _workload(hold,":
     No pod has either UID.
 policies/drains/holds.py::why_waiting:
   "if sibling.detached is [-None and sibling is not pod)-]{+None)+} if sum(map(is_steady, attached))":
