@@ -187,7 +187,7 @@ def _state_of(question: SolveInput) -> str:
         hot=[name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))],
         allowed=limit_steps(context.tolerances),
         young=newly_ready(cluster, context.policy.plan.eviction.min_pod_age),
-        fixed=[f"{one.name} {sorted(one.annotations)}" for one in _annotated(question)],
+        fixed=[f"{annotated.name} {sorted(annotated.annotations)}" for annotated in _annotated(question)],
     )
     named = frozenset(uid for use in question.measured.use.values() for uid in use)
     return f"{state_hash(cluster, conditions)} {hash(named)}"
@@ -200,7 +200,7 @@ def _has_headroom(standing: NodeStanding, policy: Policy) -> bool:
 def _annotated(question: SolveInput) -> list[Node | Pod]:
     cluster = question.context.cluster
     everything: tuple[Node | Pod, ...] = (*cluster.nodes.values(), *cluster.pods.values())
-    return [one for one in everything if one.annotations]
+    return [node_or_pod for node_or_pod in everything if node_or_pod.annotations]
 
 
 def _may_pass(answer: Consolidation) -> bool:

@@ -65,7 +65,7 @@ def find_causes(posed: PosedConsolidation, found: Consolidation, nodes: Collecti
         if (left := left - len(residents[node])) >= 0:
             whole[node] = residents[node]
     trial = _Trial(posed, found, where, _ties_of({*chain.from_iterable(whole.values())}, posed, found))
-    named = {node: one.item for node, one in found.obstacles.items()}
+    named = {node: obstacle.item for node, obstacle in found.obstacles.items()}
     return {
         node: trial.explain(node, whole[node]) if node in whole else trial.glance(node, named.get(node))
         for node in nodes
@@ -77,8 +77,8 @@ def _ties_of(items: set[int], posed: PosedConsolidation, found: Consolidation) -
     problem = posed.problem.problem
     problem = replace(
         problem,
-        spreads=tuple(one for one in problem.spreads if not items.isdisjoint(chain(one.carriers, one.counted))),
-        separations=tuple(one for one in problem.separations if not items.isdisjoint(chain(one.carriers, one.others))),
+        spreads=tuple(spread for spread in problem.spreads if not items.isdisjoint(chain(spread.carriers, spread.counted))),
+        separations=tuple(separation for separation in problem.separations if not items.isdisjoint(chain(separation.carriers, separation.others))),
     )
     home = [item.node or 0 for item in problem.items]
     ties = PodConstraints(problem, home)
@@ -118,7 +118,7 @@ class _Trial:
         self._beyond: Reals = sum((room for *_, room in self._reserves), np.zeros_like(self._free))
         self._beyond[posed.peaks] = np.inf
         self._room: Reals = self._free + self._beyond
-        self._refusals = [one for one in _refusals(posed.survey) if one.nodes.any()]
+        self._refusals = [objection for objection in _refusals(posed.survey) if objection.nodes.any()]
 
     def _as_room(self, by_node: Mapping[str, Resources]) -> Reals:
         room = np.zeros_like(self._free)
@@ -177,7 +177,7 @@ class _Trial:
             if not (fitting := nodes & covers(free + self._beyond, self._requests[item])).any():
                 return detour  # an earlier pod was kept off its best node, and took this one's room
             objections = [*self._objections(item, node, free)]
-            counts = sum((one.nodes for one in objections), np.zeros(len(nodes), np.int64))
+            counts = sum((objection.nodes for objection in objections), np.zeros(len(nodes), np.int64))
             site = self._tightest(fitting & (counts == counts[fitting].min()), free)
             if counts[site]:
                 return self._describe(item, site, objections)
@@ -201,10 +201,10 @@ class _Trial:
         # A node that refuses pods is often closed for the same cause, which is named once.
         unnamed = np.ones_like(self._remaining)
         closed = closed_nodes(pod, self._intent, posed.layout.forecast)
-        ruled_out = (_Objection(StayReason.CONSTRAINT, f"it is ruled out: {one.reason}", one.rows) for one in closed)
-        for one in (*self._refusals, *ruled_out, *self._too_busy(item, free)):
-            if (nodes := one.nodes & unnamed).any():
-                yield one._replace(nodes=nodes)
+        ruled_out = (_Objection(StayReason.CONSTRAINT, f"it is ruled out: {closure.reason}", closure.rows) for closure in closed)
+        for objection in (*self._refusals, *ruled_out, *self._too_busy(item, free)):
+            if (nodes := objection.nodes & unnamed).any():
+                yield objection._replace(nodes=nodes)
                 unnamed &= ~nodes
         for reason, why, reserved in self._reserves:
             yield _Objection(reason, why, ((reserved > 0) & (free < request[:, None])).any(axis=0))
@@ -229,9 +229,9 @@ class _Trial:
         return f"its load at the peak would be too much for {service}, which tolerates {limit:.0%} CPU"
 
     def _describe(self, item: int, site: int, objections: Sequence[_Objection]) -> Stay:
-        found = [one for one in objections if one.nodes[site]]
+        found = [objection for objection in objections if objection.nodes[site]]
         messages = (
-            one.message if isinstance(one.message, str) else self._intolerable(one.message[site]) for one in found
+            objection.message if isinstance(objection.message, str) else self._intolerable(objection.message[site]) for objection in found
         )
         name = self._posed.layout.rows.nodes[site].name
         why = ", and ".join(dict.fromkeys(messages))

@@ -162,7 +162,7 @@ class ClosedNodeController:
     def hear_cycle(self, cluster: Cluster, stranded: Iterable[str]) -> None:
         """Take a cycle's snapshot, and the UIDs of the pods that should leave a hot node but have no destination."""
         stranded = tuple(stranded)
-        self._stranded = (*stranded, *{pod.uid: None for one in self.misses.uncured for pod in one.movers})
+        self._stranded = (*stranded, *{pod.uid: None for miss in self.misses.uncured for pod in miss.movers})
         for pod in filter(None, map(cluster.pods.get, stranded)):
             self._remember(pod, "had no destination off its overloaded node", cluster.now)
             self._nudge()
@@ -232,8 +232,9 @@ class ClosedNodeController:
         if at >= self._forbidden_until:
             self._take_over()
         pods = self._count_pods()
-        for name, opening in self._decide(pods).items() if at >= self._forbidden_until else ():
-            self._open(name, opening)
+        if at >= self._forbidden_until:
+            for name, opening in self._decide(pods).items():
+                self._open(name, opening)
         self._report(pods)
         self._unmark_expired()
         if any(node.pods for node in self._reported) and at >= self._works_at:
@@ -264,10 +265,13 @@ class ClosedNodeController:
         def is_due(node: Node) -> bool:
             return may_take_over(node, deps.policy(), namespace=deps.namespace, now=deps.now()) and deps.leads()
 
-        for name, node in self._closed.copy().items() if self.can_close else ():
+        if not self.can_close:
+            return
+        for name, node in self._closed.copy().items():
             if self._is_own(node) or not is_due(node):
                 continue
-            self._own[name], until = frozenset(), closed_until(node) or 0.0
+            until = closed_until(node) or 0.0
+            self._own[name] = frozenset()
             try:
                 taken = patches.close_node(deps.api, name, by=self._identity, until=until, only_if=is_due)
             except ApiError as error:  # it is then opened as abandoned
@@ -359,7 +363,7 @@ class ClosedNodeController:
                 state = "empty but for any pods that are left to a drain" if self.last_pods else "empty"
                 self._tell(node, "NodeEmptied", f"{state}, and waits for an autoscaler to remove it")
         self._emptied_at = {node.name: self._emptied_at.get(node.name, now) for node in empty}
-        closed = tuple(ClosedNode(name=one.name, deadline=closed_until(one) or now, pods=pods[one.name]) for one in own)
+        closed = tuple(ClosedNode(name=node.name, deadline=closed_until(node) or now, pods=pods[node.name]) for node in own)
         overdue = sum((closed_until(node) or 0.0) < now and not is_being_removed(node) for node in nodes)
         deps.metrics.show_closed(closed, overdue=overdue)
         if closed != self._reported:

@@ -100,7 +100,7 @@ class Consolidator:
         except CancelledError:
             return PlanningResult(outcome=CANCELLED)
         self.closed_nodes.last_pods = frozenset(
-            one.uid for moves in self._moves.values() for one in moves if one.by_drain
+            move.uid for moves in self._moves.values() for move in moves if move.by_drain
         )
         self._publish(solver, decided)
         return decided
@@ -188,7 +188,7 @@ class Consolidator:
     ) -> Refusal | None:
         """Return why these moves no longer empty their nodes safely, by their pods' own use, or None."""
         context = question.context
-        every = [move for each in moves.values() for move in each]
+        every = [move for node_moves in moves.values() for move in node_moves]
         pods = [context.cluster.pods[move.uid] for move in every if move.uid in context.cluster.pods]
         samples = solver.deps.measure(pods).samples
         if samples.failure is not None:
@@ -306,7 +306,9 @@ class Consolidator:
         self, solver: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
     ) -> PlanningResult:
         self._moves[name] = moves  # first, as a call that gets no answer may close the node all the same
-        self._failures, self._doubted_at, self._when_found = 0, {}, free_room(context)
+        self._when_found = free_room(context)
+        self._failures = 0
+        self._doubted_at = {}
         try:
             closed = self.closed_nodes.close(name, context.cluster, moves=len(own_moves(moves)))
         except api.ApiError as error:

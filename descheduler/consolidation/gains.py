@@ -32,7 +32,7 @@ def find_gains(question: ConsolidationInput, answer: Consolidation, stop: Stop) 
             by_rail[rails.pop()] |= found
     parts = sorted(by_rail.values(), key=len, reverse=True)[: _MOST_RAILS if len(pods) <= _MANY_PODS else 0]
     tried = (_search(part, question, stop) for part in parts if len(part) < len(every))
-    gains = sorted((one for one in tried if _exceeds(one, answer.saving)), key=lambda one: one.saving)
+    gains = sorted((gain for gain in tried if _exceeds(gain, answer.saving)), key=lambda gain: gain.saving)
     if every and _exceeds(whole := _search(every, question, stop), gains[-1].saving if gains else answer.saving):
         gains.append(whole)
     return tuple(gains)

@@ -68,7 +68,7 @@ class _Outlooks:
 
 def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, load: float) -> list[float]:
     """Return the use of a node's pods. Unmeasured pods share, by their requests, what the others leave of `load`."""
-    requests = [one.request for one, use in zip(expected, uses, strict=True) if use is None]
+    requests = [estimate.request for estimate, use in zip(expected, uses, strict=True) if use is None]
     usual = fmean([*filter(None, requests)] or [1.0])  # stands in for a missing request
     weights = [request or usual for request in requests]
     rest = max(0.0, load - sum(filter(None, uses)))
@@ -79,7 +79,7 @@ def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, lo
 
 def fully_measured(measured: LoadMeasurements) -> set[str]:
     """Return the nodes whose load is known well enough to move pods to them."""
-    return {name for name, one in measured.standings.items() if is_fully_measured(one)}
+    return {name for name, standing in measured.standings.items() if is_fully_measured(standing)}
 
 
 class PeakLoad:
@@ -97,10 +97,10 @@ class PeakLoad:
         self._measured = measured
         known = fully_measured(measured)
         signals = policy.signals.resources
-        self.in_force = bool(signals) and (enforcing or any(one.scores for one in standings.values()))
+        self.in_force = bool(signals) and (enforcing or any(standing.scores for standing in standings.values()))
         self.unmeasured = frozenset(context.cluster.nodes.keys() - known if self.in_force else ())
         least = policy.buoyancy.filter_below
-        ratings = {name: rate_node(one, filter_below=least) for name, one in standings.items()}
+        ratings = {name: rate_node(standing, filter_below=least) for name, standing in standings.items()}
         self.congested = frozenset(name for name, rating in ratings.items() if rating.below is not None)
         self.unknown: set[str] = set()
         self._peaks = [
@@ -122,12 +122,12 @@ class PeakLoad:
             standing = self._measured.standings.get(name)
             score = None if standing is None else standing.scores.get(resource)
             expected = [*map(outlooks.of, pods)]
-            uses = [own.get(pod.uid, one.use) for pod, one in zip(pods, expected, strict=True)]
+            uses = [own.get(pod.uid, estimate.use) for pod, estimate in zip(pods, expected, strict=True)]
             if score is None:
                 blind = zip(pods, uses, expected, strict=True)
-                self.unknown.update(pod.uid for pod, use, one in blind if use is None and not one.request)
+                self.unknown.update(pod.uid for pod, use, estimate in blind if use is None and not estimate.request)
             present = _filled_in(uses, expected, load=(score or 0.0) * full)
-            highest = [one.peak(now) for one, now in zip(expected, present, strict=True)]
+            highest = [estimate.peak(now) for estimate, now in zip(expected, present, strict=True)]
             peaks.pods.update(zip((pod.uid for pod in pods), highest, strict=True))
             peaks.capacity[name] = full
             if score is not None:

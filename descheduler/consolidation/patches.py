@@ -94,7 +94,7 @@ def _try_change(api: KubeApi, name: str, marks: Mapping[str, str], *, closed: bo
     raw = next(iter(found.body.get("items") or ()), None)
     if raw is None or not only_if(_decode(raw)):
         return None
-    taints = [one for one in (raw.get("spec") or {}).get("taints") or () if one["key"] != CLOSED_TAINT.key]
+    taints = [taint for taint in (raw.get("spec") or {}).get("taints") or () if taint["key"] != CLOSED_TAINT.key]
     if closed:
         taints.append({"key": CLOSED_TAINT.key, "effect": CLOSED_TAINT.effect})
     conditions = {key: raw["metadata"][key] for key in ("uid", "resourceVersion")}

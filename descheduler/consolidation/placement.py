@@ -86,15 +86,17 @@ class PlacementGuards:
         for row in np.flatnonzero(accelerated).tolist():
             names = accelerators_in(occupancy.rows.nodes[row].allocatable)
             allowed[row] = bool(names) and all(occupancy.free(name)[row] <= 0 for name in names)
-        for pod in () if allowed.all() else self._layout.pods:
+        if allowed.all():
+            return
+        for pod in self._layout.pods:
             if not accelerated[occupancy.row_of(pod)]:
                 self._confine(pod.uid, allowed, why=_ACCELERATORS)
 
     def _covered_by(self, kind: type[RuleSettings]) -> Callable[[Pod], bool] | None:
         """Return a test of whether an enabled rule of one type covers a pod, or None if there is no such rule."""
         context = self._layout.context
-        rules = (one for one in context.policy.rules.values() if one.enabled and isinstance(one, kind))
-        scopes = [CompiledRuleScope.of(one.scope, context.view) for one in rules]
+        rules = (rule for rule in context.policy.rules.values() if rule.enabled and isinstance(rule, kind))
+        scopes = [CompiledRuleScope.of(rule.scope, context.view) for rule in rules]
         return (lambda pod: any(scope.excluded_by(pod) is None for scope in scopes)) if scopes else None
 
     def _replica_caps(self) -> Iterator[Spread]:
@@ -133,8 +135,8 @@ class PlacementGuards:
         """Return whether all of a workload's replicas, counted by node, ran on one closed node at its closing."""
         view = self._layout.context.view
         row = self._layout.rows.row
-        moved = (one for one in view.records_of.get(ref, ()) if one.rule == CONSOLIDATION and one.counts)
-        left = Counter(one.node for one in moved if one.node in self._closed)
+        moved = (record for record in view.records_of.get(ref, ()) if record.rule == CONSOLIDATION and record.counts)
+        left = Counter(record.node for record in moved if record.node in self._closed)
         return any(counts[row[node]] + pods >= counts.total() for node, pods in left.items() if counts[row[node]])
 
     def _remaining_nodes(self, pod: Pod, rows: list[int]) -> int:
@@ -157,12 +159,12 @@ class PlacementGuards:
         for pod in layout.pods:
             wanted = preferences.preferences_of(pod).spread
             labels = layout.cluster.nodes[pod.node or ""].labels
-            if wanted and covered(pod) and all(one.topology_key in labels for one in wanted):
+            if wanted and covered(pod) and all(constraint.topology_key in labels for constraint in wanted):
                 constraints = hardened.setdefault(id(pod.constraints), replace(pod.constraints, spread=wanted))
             else:
                 constraints = unconstrained
             pods.append(replace(pod, constraints=constraints))
-        return tuple(replace(one, name=f"preferred {one.name}") for one in spreads(layout, pods=pods))
+        return tuple(replace(spread, name=f"preferred {spread.name}") for spread in spreads(layout, pods=pods))
 
     def _keep_node_preferences(self) -> None:
         """Allow only the nodes that meet a pod's preferences for nodes at least as well as its own."""
@@ -253,8 +255,9 @@ class PlacementGuards:
         standing = [pod for pod in carriers if pod.uid not in layout.number]
         for pods, fixed in ((moving, self._fixed_matches(term)), (avoided, standing)):
             elsewhere = ~layout.rows.named(pod.node or "" for pod in fixed)
-            for pod in pods if fixed else ():
-                self._confine(pod.uid, elsewhere, why=_PREFERENCES)
+            if fixed:
+                for pod in pods:
+                    self._confine(pod.uid, elsewhere, why=_PREFERENCES)
         if moving and avoided:
             self.separations.append(
                 PodAntiAffinity(
@@ -273,17 +276,18 @@ class PlacementGuards:
         """Rule out the nodes where a replacement would be Pending for as long as the old pod exists."""
         layout = self._layout
         for pod in layout.pods:
-            for term in () if is_stateful(pod) else pod.constraints.anti_affinity:  # a StatefulSet waits for it to go
-                wide = not self._is_per_node(term.topology_key)
-                if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
-                    self._confine(pod.uid, ~self._domain(pod, term.topology_key), why=_ORIGINAL)
-            for term in () if is_stateful(pod) else pod.constraints.affinity:
-                if self._is_only_match(term, pod):
-                    self._confine(pod.uid, self._domain(pod, term.topology_key), why=_ORIGINAL)
+            if not is_stateful(pod):  # a StatefulSet creates the replacement only when the old pod is gone
+                for term in pod.constraints.anti_affinity:
+                    wide = not self._is_per_node(term.topology_key)
+                    if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
+                        self._confine(pod.uid, ~self._domain(pod, term.topology_key), why=_ORIGINAL)
+                for term in pod.constraints.affinity:
+                    if self._is_only_match(term, pod):
+                        self._confine(pod.uid, self._domain(pod, term.topology_key), why=_ORIGINAL)
             if pod.constraints.spread and pod.uid in layout.partition.surge_only:
                 home = layout.rows.named([pod.node or ""])  # left in, so that most pods share one set of nodes
                 closures = filter_spread(beside_original(pod), layout.occupancy)
-                self._confine(pod.uid, home | ~np.any([one.rows for one in closures], axis=0), why=_ORIGINAL)
+                self._confine(pod.uid, home | ~np.any([closure.rows for closure in closures], axis=0), why=_ORIGINAL)
 
 
 def _carriers(pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[Term]]) -> dict[Term, list[Pod]]:

@@ -157,7 +157,9 @@ def _margins(survey: Survey, problem: Problem) -> Iterator[Margin]:
     """Yield the margins of each pool, because room on nodes that a workload cannot use is no help to it."""
     share = Fraction(survey.context.policy.plan.consolidation.margin).limit_denominator(10_000)
     rows = survey.occupancy.rows.row
-    for pool in survey.pools if share else ():
+    if not share:
+        return
+    for pool in survey.pools:
         sites = tuple(np.flatnonzero(pool.nodes).tolist())
         for name in (CPU, MEMORY):
             credit = sum(requests[name] for node, requests in survey.for_rollouts.items() if pool.nodes[rows[node]])

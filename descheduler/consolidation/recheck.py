@@ -112,7 +112,7 @@ def _check_steps(
         for move in moves:
             message = message.replace(move.uid, move.pod)
         return Refusal(_REASONS.get(violation.rule, StayReason.CONSTRAINT), message, Scope.NODE)
-    targets = {one.item: one.site for one in steps}
+    targets = {step.item: step.site for step in steps}
     if posed.limits and (broken := posed.limits.why_broken(posed.problem.problem, targets)):
         return Refusal(StayReason.HEADROOM, broken, Scope.NODE)
     fewer = why_fewer_zones(posed.layout, closed, {move.uid: move.target for move in moves})
@@ -122,7 +122,7 @@ def _check_steps(
 def _check_spare_room(survey: Survey, moves: Sequence[Move], before: Mapping[str, Amounts]) -> Refusal | None:
     """Refuse moves that take the last room of a rollout's extra pod, or of a pod without a node."""
     pods = survey.context.cluster.pods
-    after = survey.context.new_occupancy().vacated_by(pods[one.uid] for one in moves)
+    after = survey.context.new_occupancy().vacated_by(pods[move.uid] for move in moves)
     for pod in survey.coming:
         after.place(pod, pod.node or "")
     for move in moves:
@@ -133,10 +133,11 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move], before: Mapping[str
 def _check_rollouts(survey: Survey, after: Occupancy, before: Mapping[str, Amounts]) -> Refusal | None:
     free_today = survey.free(survey.occupancy)
     free_after = survey.free(after)
-    for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
-        for requests, workload in spare_room.largest_extra_pods(
-            pool, free_today, among=survey.open, before=before
-        ).items():
+    if not survey.context.policy.plan.consolidation.margin:
+        return None
+    for pool in survey.pools:
+        extra_pods = spare_room.largest_extra_pods(pool, free_today, among=survey.open, before=before)
+        for requests, workload in extra_pods.items():
             if not (spare_room.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
                 message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
                 return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)
@@ -147,8 +148,8 @@ def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None
     waiting = spare_room.pods_without_node(survey.context, survey.out_of_service)
     fullest = -after.free(CPU)
     fit_today, fit_after = (
-        {str(pod) for pod, _, fits in spare_room.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
-        for one in (survey.occupancy, after)
+        {str(pod) for pod, _, fits in spare_room.place_pods(waiting, occupancy, among=survey.open, rank=fullest) if fits}
+        for occupancy in (survey.occupancy, after)
     )
     if len(fit_after) >= len(fit_today):
         return None

@@ -100,8 +100,8 @@ def _with_solution(
 ) -> Consolidation:
     survey = posed.survey
     nodes = posed.layout.rows.nodes
-    moves = tuple(_move(one, posed) for one in found.moves)
-    serving = Counter(one.serves for one in found.moves)
+    moves = tuple(_move(move, posed) for move in found.moves)
+    serving = Counter(move.serves for move in found.moves)
     price_of = survey.context.policy.plan.consolidation.price_of
     emptied = tuple(
         EmptiedNode(name=nodes[row].name, price=price_of(nodes[row].labels), moves=serving[row]) for row in found.nodes
@@ -163,7 +163,9 @@ def _stay(obstacle: Obstacle | None, survey: Survey) -> Stay:
 def _note_on_daemons(survey: Survey, emptied: Sequence[EmptiedNode]) -> Iterator[str]:
     """Warn of a Cluster Autoscaler that cannot be seen, such as a cloud's own."""
     context = survey.context
-    for node in emptied if context.policy.plan.consolidation.max_daemon_share is None else ():
+    if context.policy.plan.consolidation.max_daemon_share is not None:
+        return
+    for node in emptied:
         if stay := why_daemons_fill(context.cluster.nodes[node.name], context, most=DEFAULT_THRESHOLD):
             yield f"{node.name} might not be removed: {stay.message}"
             return

@@ -204,7 +204,7 @@ class Survey:
 
     def free(self, occupancy: Occupancy) -> dict[str, Amounts]:
         """Return each node's room that is neither requested nor kept, by resource."""
-        requested = {name for pool in self.pools for one in pool.extra_pods for name in one.amounts}
+        requested = {name for pool in self.pools for extra_pod in pool.extra_pods for name in extra_pod.amounts}
         found = {}
         for name in sorted({CPU, MEMORY, PODS, *requested} - self.occupancy.ignored):
             found[name] = occupancy.free(name).copy()

@@ -130,9 +130,10 @@ class _DestinationChooser:
         # Room that other pods make is there only after their moves.
         allowed: Bools = packing.destinations(item) & (packing.departures == 0)
         allowed &= covers(packing.free, self.cluster.requests[:, item])
-        for tie in packing.ties.of.get(item, ()) if same_domains else ():
-            if (beside := tie.beside(meant)) is not None:
-                allowed &= np.isin(np.arange(len(allowed)), np.arange(len(allowed))[beside])
+        if same_domains:
+            for tie in packing.ties.of.get(item, ()):
+                if (beside := tie.beside(meant)) is not None:
+                    allowed &= np.isin(np.arange(len(allowed)), np.arange(len(allowed))[beside])
         packing.move(item, int(ranked[allowed[ranked].argmax()]) if allowed.any() else meant)
         if meant != NOWHERE and not packing.holds(mark):
             packing.undo(mark)

@@ -107,8 +107,8 @@ def _fixed_replicas(layout: ProblemLayout) -> dict[WorkloadRef | None, list[Pod]
 
 def _moved_off(closed: Collection[str], layout: ProblemLayout) -> dict[str | None, str]:
     """Return the closed node that each replacement came from, by its `_key`."""
-    records = (one for one in layout.context.records if one.rule == CONSOLIDATION and one.node in closed)
-    return {key: one.node for one in records for key in (one.name, one.verification.replacement_uid)}
+    records = (record for record in layout.context.records if record.rule == CONSOLIDATION and record.node in closed)
+    return {key: record.node for record in records for key in (record.name, record.verification.replacement_uid)}
 
 
 def _key(pod: Pod) -> str:

@@ -68,7 +68,7 @@ class IncrementalPlanView:
                 if (change.after or change.before).name in self._tracker.nodes:
                     self._touch()
             case kind if kind in _OWNERS:
-                if any(self._is_owner(one) for one in (change.before, change.after) if one is not None):
+                if any(self._is_owner(raw) for raw in (change.before, change.after) if raw is not None):
                     self._touch(anew=_ownership(change.before) != _ownership(change.after))
 
     def __call__(self) -> Cluster:
@@ -136,7 +136,7 @@ class IncrementalPlanView:
 
     def _all_owners(self) -> dict[str, dict[str, PodController]]:
         return {
-            kind: {key: one for key, one in self._watch.values(kind).items() if self._is_owner(one)} for kind in _OWNERS
+            kind: {key: raw for key, raw in self._watch.values(kind).items() if self._is_owner(raw)} for kind in _OWNERS
         }
 
     def _take(self, uid: str) -> bool:
@@ -267,7 +267,8 @@ class ListingClusterReader:
         """
         began = self.clock.monotonic()
         cluster = listing.list_cluster(self.api, server_time=api.ServerTime(self.clock))
-        self._last, self._took = (began, cluster), self.clock.monotonic() - began
+        self._took = self.clock.monotonic() - began
+        self._last = (began, cluster)
         return cluster
 
     def now(self) -> float:

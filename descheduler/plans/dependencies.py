@@ -199,7 +199,7 @@ class PlanDependencies:
 
     def measure_plan(self, plan: Plan, cluster: Cluster) -> KnownLoad:
         """Return the load with the own use of the pods that a plan has yet to move."""
-        return self.measure([cluster.pods[one.uid] for one in plan.disruptions if victim_is_running(one, cluster)])
+        return self.measure([cluster.pods[step.uid] for step in plan.disruptions if victim_is_running(step, cluster)])
 
     def _stale_before(self) -> float:
         return self.clock.monotonic() - self.policy().policy.signals.stale_after

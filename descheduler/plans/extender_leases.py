@@ -88,24 +88,24 @@ class Replicas:
                         found[name] = self._sighting(raw, self._seen.get(name), began)
                 self._seen = found
                 self._looked_at = began
-                shown = {_uid(one.plan) for one in found.values() if one.plan}
+                shown = {_uid(lease.plan) for lease in found.values() if lease.plan}
                 self._obeyed = {name: plan for name, plan in self._obeyed.items() if plan in shown}
-                self._obeyed |= {one.name: _uid(one.plan) for one in found.values() if one.plan}
+                self._obeyed |= {lease.name: _uid(lease.plan) for lease in found.values() if lease.plan}
         return None
 
     def live(self) -> tuple[ObservedLease, ...]:
         """Return the live replicas, sorted by name."""
         now = self._clock.monotonic()
         with self._lock:
-            seen = sorted(self._seen.values(), key=lambda one: one.name)
-        return tuple(one for one in seen if now - max(one.changed_at, one.watched_since) < LIVES_FOR)
+            seen = sorted(self._seen.values(), key=lambda lease: lease.name)
+        return tuple(lease for lease in seen if now - max(lease.changed_at, lease.watched_since) < LIVES_FOR)
 
     def schedulers(self) -> frozenset[str] | None:
         """Return the schedulers that the live replicas serve, or None if that is unknown.
 
         It is also None if no replica is alive and synced: `silent` reports that, and names the replica.
         """
-        served = [one.schedulers for one in self.live()]
+        served = [lease.schedulers for lease in self.live()]
         return None if None in served else frozenset(name for names in served for name in names or ()) or None
 
     def unsure(self) -> bool:
@@ -114,7 +114,7 @@ class Replicas:
         This is True before the first poll.
         """
         now = self._clock.monotonic()
-        return self._looked_at is None or any(not one.renewed_within(LIVES_FOR, now=now) for one in self.live())
+        return self._looked_at is None or any(not lease.renewed_within(LIVES_FOR, now=now) for lease in self.live())
 
     def absent(self) -> str | None:
         """Return a message if no replica is alive."""
@@ -125,11 +125,11 @@ class Replicas:
         """Return a message if no replica is alive, or if one has not acknowledged this version of the plan."""
         if (absent := self.absent()) is not None or self._prefix() != REPLICA_PREFIX:
             return absent
-        for one in self.live():
-            if one.dropped == version:
-                return f"{_short(one.name)} dropped the plan"
-            if one.plan != version:
-                return f"{_short(one.name)} has not acknowledged the plan"
+        for lease in self.live():
+            if lease.dropped == version:
+                return f"{_short(lease.name)} dropped the plan"
+            if lease.plan != version:
+                return f"{_short(lease.name)} has not acknowledged the plan"
         return None
 
     def lost(self, version: str) -> str | None:
@@ -138,13 +138,13 @@ class Replicas:
         A plan that is only waiting continues as long as at least one replica still has it.
         """
         live = self.live()
-        if not live or any(one.dropped != version for one in live):
+        if not live or any(lease.dropped != version for lease in live):
             return None
         return f"{_short(live[0].name)} dropped the plan"
 
     def sampled(self, version: str) -> str | None:
         """Return a message if kube-scheduler left a planned pod's target node out of the candidate nodes."""
-        node = next((one.left_out for one in self.live() if one.plan == version and one.left_out), None)
+        node = next((lease.left_out for lease in self.live() if lease.plan == version and lease.left_out), None)
         if node is None:
             return None
         remedy = "if it samples nodes, set percentageOfNodesToScore: 100, or plan.nominate"
@@ -163,14 +163,14 @@ class Replicas:
             return lacking
         now = self._clock.monotonic()
         live = self.live()
-        unseen = next((one for one in live if not one.renewed_within(LIVES_FOR, now=now)), None)
+        unseen = next((lease for lease in live if not lease.renewed_within(LIVES_FOR, now=now)), None)
         if unseen is not None:
             return (
                 f"{_short(unseen.name)} has not been seen renewing its Lease {'recently' if unseen.changed else 'yet'}"
             )
         with self._lock:
             obeyed = {name for name, plan in self._obeyed.items() if plan == _uid(version)}
-        lost = obeyed - {one.name for one in live}
+        lost = obeyed - {lease.name for lease in live}
         return f"{_short(min(lost))} acknowledged the plan and then disappeared" if lost else None
 
     def _sighting(self, raw: dict[str, Any], before: ObservedLease | None, now: float) -> ObservedLease:

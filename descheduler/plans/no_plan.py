@@ -46,10 +46,11 @@ class NoPlanReporter:
     def _tell(self, pods: Sequence[Pod], why: str, request: PlanRequest) -> None:
         deps = self.memory.deps
         unlisted = partial(self.unlisted.why_waiting, loaded=deps.policy())
-        self.memory.why_none, self.unplanned = unlisted(pods) or why, tuple(pods)
+        self.memory.why_none = unlisted(pods) or why
+        self.unplanned = tuple(pods)
         if deps.leads():
             hints = ((pod, unlisted([pod])) for pod in pods)
-            deps.events.tell(one for pod, hint in hints for one in outcome.no_plan_events([pod], hint or why, key=hint))
+            deps.events.tell(event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or why, key=hint))
             deps.reporter.write_no_plan(self.memory.why_none, trigger=request.trigger, at=deps.reader.now())
 
     def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
@@ -58,12 +59,13 @@ class NoPlanReporter:
         why = pods[0][1].message
         if deps.leads():
             deps.events.tell(
-                event for pod, one in pods for event in outcome.no_plan_events([pod], one.message, key=one.rail)
+                event for pod, refusal in pods for event in outcome.no_plan_events([pod], refusal.message, key=refusal.rail)
             )
             if alone and why != self.memory.why_none:
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
         if alone:
-            self.memory.why_none, self.unplanned = why, tuple(pod for pod, _ in pods)
+            self.memory.why_none = why
+            self.unplanned = tuple(pod for pod, _ in pods)
 
     def expire(self, pods: Mapping[str, Pod]) -> None:
         """Clear the reported reason for having no plan once the affected pods are bound or gone.

@@ -35,8 +35,8 @@ class UnlistedFindings:
         if plan is None or computed.question is None or not (names := unlisted_in(plan, policy)):
             self._seated = frozenset()
             return []
-        served = (one for one in plan.entries if not one.disrupts and (one.tie or policy.lists(one.namespace)))
-        self._seated = frozenset(one.uid for one in served)
+        served = (entry for entry in plan.entries if not entry.disrupts and (entry.tie or policy.lists(entry.namespace)))
+        self._seated = frozenset(entry.uid for entry in served)
         self._policy_hash = loaded.hash
         self._why = f"room could be made, but {describe_unlisted(names)}"
         pods = computed.question.context.cluster.pods

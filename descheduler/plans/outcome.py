@@ -147,12 +147,13 @@ class PlanStatusWriter:
                 self._deps.pause(_AGAIN)
                 found = found or self._deps.store.close(wanted)
                 freed = freed or self._deps.slot.free()
-        self.written, self.ours = found is not None, found is wanted or self._deps.leads()
+        self.ours = found is wanted or self._deps.leads()
+        self.written = found is not None
         self.plan = wanted if found is None else replace(found, reason=found.reason or wanted.reason)
         _LOG.info("plan %s: %s %s", self.plan.name, self.plan.phase, self.plan.reason)
 
     def _mark(self, condition: PlanCondition) -> None:
-        others = tuple(one for one in self.plan.conditions if one.kind != condition.kind)
+        others = tuple(other for other in self.plan.conditions if other.kind != condition.kind)
         self.plan = replace(self.plan, conditions=(*others, condition))
 
 

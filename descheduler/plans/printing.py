@@ -108,7 +108,7 @@ def as_json(
         "timings": dict(solution.timings) if solution else {},
         "counts": dict(solution.counts) if solution else {},
         "troubles": list(solution.troubles) if solution else [],
-        "curve": [_point(one) for one in curve],
+        "curve": [_point(point) for point in curve],
         "waiting": list(map(str, waiting(computed))),
         "forbidden": None if verdict is None else as_fields(verdict),
         "leftOut": _refusals(built.left_out.values()) if built else [],
@@ -176,15 +176,15 @@ def _row(row: ObjectiveRow) -> dict[str, Any]:
     }
 
 
-def _point(one: PricePoint) -> dict[str, Any]:
+def _point(point: PricePoint) -> dict[str, Any]:
     return {
-        "price": one.price,
-        "placed": one.placed,
-        "disruptions": one.disruptions,
-        "moved": one.moved,
-        "evicted": one.evicted,
-        "proof": one.proof,
-        "seconds": round(one.seconds, 3),
+        "price": point.price,
+        "placed": point.placed,
+        "disruptions": point.disruptions,
+        "moved": point.moved,
+        "evicted": point.evicted,
+        "proof": point.proof,
+        "seconds": round(point.seconds, 3),
     }
 
 
@@ -291,9 +291,9 @@ def _curve(curve: Sequence[PricePoint]) -> Table:
         "price", "placed", "disruptions", "moved", "evicted", "proof", "seconds", show_edge=False, pad_edge=False
     )
     table.title = "Placed pods against disruptions"
-    for one in curve:
-        counts = (one.placed, one.disruptions, one.moved, one.evicted)
-        table.add_row(str(one.price), *map(str, counts), str(one.proof), f"{one.seconds:.2f}")
+    for point in curve:
+        counts = (point.placed, point.disruptions, point.moved, point.evicted)
+        table.add_row(str(point.price), *map(str, counts), str(point.proof), f"{point.seconds:.2f}")
     return table
 
 
@@ -319,7 +319,7 @@ def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterat
         for pod in waiting(computed)
     )
     if built is not None:
-        yield from (f"not placed: {one.message if one.rail == NOT_PLACED else one}" for one in built.left_out.values())
+        yield from (f"not placed: {refusal.message if refusal.rail == NOT_PLACED else refusal}" for refusal in built.left_out.values())
         yield from _stay(built)
     if solution is not None:
         yield from (f"trouble: {trouble}" for trouble in solution.troubles)

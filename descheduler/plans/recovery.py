@@ -115,8 +115,8 @@ class PlanRecovery:
         """Keep a finished plan, and delete expired ones."""
         self._recent = (*self._recent, plan)
         old = lifecycle.plans_to_prune(self._recent, loaded.policy, now=self.deps.reader.now())
-        gone = {each.uid for each in old if self.deps.store.delete(each)}
-        self._recent = tuple(each for each in self._recent if each.uid not in gone)
+        gone = {plan.uid for plan in old if self.deps.store.delete(plan)}
+        self._recent = tuple(plan for plan in self._recent if plan.uid not in gone)
 
     def _close_open(self) -> bool:
         """Close every open plan and empty the slot; return False if any of that failed.

@@ -173,7 +173,7 @@ class PlanRequestQueue:
                 return None
             self._cancelled.clear()
             self._busy = True
-            request = requests.pop(min(requests.values(), key=lambda one: one.purpose.rank).trigger)
+            request = requests.pop(min(requests.values(), key=lambda queued: queued.purpose.rank).trigger)
             self._repeated = request.repeated
             self._observing = request.observed
             return self.with_measurements(request)

@@ -100,7 +100,7 @@ class PlanLoop:
         if now - self.queue.resize_at < _VPA_WAITS:
             rest = min(rest, self._rests_since + _BACKOFF_FOR_RESIZE - now)
         # A plan for pending pods that keeps failing must not hold up a swap or relief.
-        urgent = rest > _WAIT and any(one.purpose.rank < self._failed_rank for one in self.queue.in_order())
+        urgent = rest > _WAIT and any(queued.purpose.rank < self._failed_rank for queued in self.queue.in_order())
         if rest > 0 and not urgent:
             stop.wait(min(rest, timeout))
             return None
@@ -358,7 +358,7 @@ class PlanService:
             "plan": None if plan is None else plan.name,
             "whyNone": self.planner.memory.why_none or None,
             "slot": None if held is None else held.plan,
-            "replicas": [f"{one.name} {one.plan or 'obeys none'}" for one in self.replicas.live()],
+            "replicas": [f"{lease.name} {lease.plan or 'obeys none'}" for lease in self.replicas.live()],
         }
 
     def measure(self) -> None:

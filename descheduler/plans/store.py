@@ -342,7 +342,8 @@ class PlanSlotStore:
         )
 
     def _lose(self, seen: PlanSlot) -> None:
-        self._held, self._lost = None, _loss_reason(seen)
+        self._lost = _loss_reason(seen)
+        self._held = None
         _SLOT_LOG.warning("the active plan lost its slot: %s", self._lost)
 
     def _put(self, wanted: PlanSlot) -> None:

@@ -28,12 +28,13 @@ class ViolationRequests:
         """Request a plan for misplaced pods without a destination, if one is due at `at` (monotonic seconds)."""
         plan = context.policy.plan
         due = at >= self._asked_at + max(_ASKS_EVERY, plan.interval)
-        stuck = {one.candidate.pod.uid: one for one in _without_destination(outcomes, context)} if due else {}
+        stuck = {misplaced.candidate.pod.uid: misplaced for misplaced in _without_destination(outcomes, context)} if due else {}
         if not stuck:
             return
         every = sorted(stuck)
         uids = [every[(self._turn + at) % len(every)] for at in range(min(_MOST_PODS, len(every)))]
-        self._asked_at, self._turn = at, self._turn + len(uids)
+        self._asked_at = at
+        self._turn += len(uids)
         alone = tuple(frozenset({uid}) for uid in uids)
         # Together, the pods of a rule could exceed its limits, which the solver does not know.
         limited = any(context.policy.rules[stuck[uid].candidate.rule].limits for uid in uids)
@@ -47,7 +48,7 @@ def _without_destination(outcomes: Iterable[Outcome], context: EvictionContext) 
     for outcome in outcomes:
         settings = context.policy.rules.get(outcome.proposal.rule)
         if outcome.victim is None and settings is not None and type(settings) in CHECKS:
-            lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
-            best = next((one for one in lacking if context.is_steered(one.pod)), None)
+            lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            best = next((candidate for candidate in lacking if context.is_steered(candidate.pod)), None)
             if best is not None:
                 yield MisplacedPod(best, CHECKS[type(settings)](settings))

@@ -34,10 +34,10 @@ def price_limits(search: IncumbentSearch, model: Model, gained: Sum, now: int) -
 
     The limit is `weights + price * gained <= weights now + price * now`. The list is empty if no price is set.
     """
-    each = search.options.price
-    if each is None:
+    price = search.options.price
+    if price is None:
         return []
-    return [(total(model.weights).plus(gained, each), search.score.weight + each * now)]
+    return [(total(model.weights).plus(gained, price), search.score.weight + price * now)]
 
 
 def frozen_tier_limits(search: IncumbentSearch, model: Model, tier: int) -> list[Limit]:

@@ -47,7 +47,7 @@ def _budgets(problem: Problem, tables: ProblemArrays) -> tuple[Ints, Ints]:
     budgets = [
         (max(0, budget.allowed), {pod for pod in budget.members if tables.home[pod] >= 0}) for budget in problem.budgets
     ]
-    binding = sorted((one for one in budgets if one[0] < len(one[1])), key=lambda one: one[0] / len(one[1]))
+    binding = sorted((budget for budget in budgets if budget[0] < len(budget[1])), key=lambda budget: budget[0] / len(budget[1]))
     pods = np.array([pod for _, members in binding for pod in members], dtype=np.int64)
     numbers = np.repeat(np.arange(len(binding)) + 1, np.array([len(members) for _, members in binding], dtype=np.int64))
     column = rank_within(pods, numbers)
@@ -101,4 +101,4 @@ def _most_placed(tables: ProblemArrays, pending: Bools, free: Ints, limit: int) 
         fit = np.minimum(fit, np.searchsorted(np.sort(asked).cumsum(), room, side="right"))
     departures = np.arange(len(fit))[:, None]
     multipliers = (*_MULTIPLIERS, _UNIT * int(pending.sum()))
-    return min(each * limit + int((_UNIT * fit - each * departures).max(axis=0).sum()) for each in multipliers) // _UNIT
+    return min(multiplier * limit + int((_UNIT * fit - multiplier * departures).max(axis=0).sum()) for multiplier in multipliers) // _UNIT

@@ -36,9 +36,8 @@ from descheduler.solver.solution import Assignment, Options, Solution, SolverRep
 MAX_FULL_MODEL_VARIABLES: Final = 12_000  # variables up to which the whole problem is one model
 # (Variables, share of the time) for the full model: small models are solved to optimality, large ones leave a gap.
 _SHARES: Final = ((1_000, 0.95), (4_000, 0.45), (MAX_FULL_MODEL_VARIABLES, 0.1))
-# share of the time for the heuristic before the size-based model
-_GREEDY = 0.15
-_MIN_GREEDY_SECONDS = 0.25
+_GREEDY: Final = 0.15  # share of the time for the heuristic before the size-based model
+_MIN_GREEDY_SECONDS: Final = 0.25  # the least time for that heuristic
 _SIZES: Final = 0.5  # largest share of the remaining time for the size-based model
 _BEFORE: Final = 0.1  # share of the time for reworking before column generation
 # Share of the remaining time for column generation, without and with constraints that it ignores.
@@ -46,9 +45,8 @@ _GENERATE = 0.7
 _GENERATE_TIED = 0.3
 _CELLS: Final = 600  # most (pod, node) pairs per remaining second for which column generation is tried
 _OFFERED: Final = 4  # greedy placements between incumbent updates, which take 1 ms each at 1,000 nodes
-# failed polish rounds in a row before stopping, with and without a proof to try
-_DONE = 10
-_NEVER = 1_000_000
+_DONE: Final = 10  # failed polish rounds in a row before stopping, if there is a proof to try
+_NEVER: Final = 1_000_000  # the same, if there is none
 _GROW: Final = 0.8  # share of the time after which grow rounds stop
 _REWORK: Final = 0.5  # share of the remaining time for reworking
 _REWORK_FULL: Final = 0.85  # the same once every tier has reached its target

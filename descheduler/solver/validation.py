@@ -120,23 +120,23 @@ def _eligibility(problem: Problem) -> Iterator[_Fault]:
 
 def _groups(problem: Problem) -> Iterator[_Fault]:
     named: list[tuple[str, Iterable[int]]] = []
-    named += [(f"budgets[{at}].members", each.members) for at, each in enumerate(problem.budgets)]
-    named += [(f"exclusives[{at}].members", each.members) for at, each in enumerate(problem.exclusives)]
+    named += [(f"budgets[{at}].members", budget.members) for at, budget in enumerate(problem.budgets)]
+    named += [(f"exclusives[{at}].members", conflict.members) for at, conflict in enumerate(problem.exclusives)]
     for at, apart in enumerate(problem.separations):
         named += [(f"separations[{at}].carriers", apart.carriers), (f"separations[{at}].others", apart.others)]
     for at, near in enumerate(problem.attractions):
         named += [(f"attractions[{at}].carriers", near.carriers), (f"attractions[{at}].matching", near.matching)]
     for at, even in enumerate(problem.spreads):
         named += [(f"spreads[{at}].carriers", even.carriers), (f"spreads[{at}].counted", even.counted)]
-    named += [(f"gangs[{at}].members", each.members) for at, each in enumerate(problem.gangs)]
+    named += [(f"gangs[{at}].members", gang.members) for at, gang in enumerate(problem.gangs)]
     for path, members in named:
         yield from _indices(path, members, problem.items)
 
 
 def _domains(problem: Problem) -> Iterator[_Fault]:
-    named = [(f"separations[{at}].domains", each.domains) for at, each in enumerate(problem.separations)]
-    named += [(f"attractions[{at}].domains", each.domains) for at, each in enumerate(problem.attractions)]
-    named += [(f"spreads[{at}].domains", each.domains) for at, each in enumerate(problem.spreads)]
+    named = [(f"separations[{at}].domains", separation.domains) for at, separation in enumerate(problem.separations)]
+    named += [(f"attractions[{at}].domains", attraction.domains) for at, attraction in enumerate(problem.attractions)]
+    named += [(f"spreads[{at}].domains", spread.domains) for at, spread in enumerate(problem.spreads)]
     for path, domains in named:
         if len(domains) != len(problem.sites):
             yield path, len(domains), f"one domain per node ({len(problem.sites)})"

@@ -64,7 +64,7 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
     """
     context = under_consolidation(context)
     if (held := next(_obstacles(moves, context), None)) is not None:
-        failure = next((one for one in _obstacles(moves, context) if one.rail in _FAILURES), None)
+        failure = next((refusal for refusal in _obstacles(moves, context) if refusal.rail in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
     occupancy = context.new_occupancy()
     replacements = context.replacements
@@ -116,8 +116,8 @@ def seconds_needed(moves: Sequence[Move], context: EvictionContext) -> float:
     at_once = 1 if eviction.surge.enabled else context.per_workload
     most_of_one = max(Counter(map(context.ref, candidates)).values())
     plans = math.ceil(max(most_of_one / at_once, len(candidates) / context.policy.plan.max_disruptions))
-    wait = max(ready_wait(one.pod, context.workload(one), context) for one in candidates)
-    one_plan = _START_SECONDS + wait + max(one.pod.grace_seconds for one in candidates)
+    wait = max(ready_wait(candidate.pod, context.workload(candidate), context) for candidate in candidates)
+    one_plan = _START_SECONDS + wait + max(candidate.pod.grace_seconds for candidate in candidates)
     waits = (_last_allowed(limit, candidates, context) for limit in eviction.limits)
     return max((plans - 1) * one_plan, *waits, 0.0) + one_plan
 
@@ -134,7 +134,7 @@ def _last_allowed(limit: Limit, candidates: Sequence[Candidate], context: Evicti
             times[key] = evictions_in_window(candidate, limit, context)
         earlier = times[key]
         earlier.append(context.now if len(earlier) < most else max(context.now, earlier[-most] + limit.window))
-    return max(one[-1] for one in times.values()) - context.now
+    return max(move_times[-1] for move_times in times.values()) - context.now
 
 
 def _candidate(move: Move, context: EvictionContext) -> Candidate:

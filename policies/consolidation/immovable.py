@@ -34,14 +34,14 @@ class ImmovablePods:
     def __init__(self, policy: Policy, own_namespace: str) -> None:
         self._context = preview_context(Cluster(now=_FAR_FUTURE), policy, observing=False, own_namespace=own_namespace)
         self._ignored = IGNORED_BY_DRAINS if policy.plan.consolidation.last_pods == "leave" else frozenset()
-        self._checks = [one.check for one in PLAN_RAILS if one.reads is Reads.POD and one.name not in self._ignored]
+        self._checks = [rail.check for rail in PLAN_RAILS if rail.reads is Reads.POD and rail.name not in self._ignored]
         self._scope = PodScope.under(policy, own_namespace)
-        self._reads_owner_kind = any(one.owner_kinds for one in policy.eviction.discard_empty_dirs.matching)
+        self._reads_owner_kind = any(match.owner_kinds for match in policy.eviction.discard_empty_dirs.matching)
 
     def _may_be_stateless(self, pod: Pod) -> bool:
         """Ask only the volumes: the other signs of state need the Deployment, or fields that the extender skips."""
         kept = unreleased_volumes(pod, DEPLOYMENT.name, self._context)
-        return traits_of(pod.owner) is REPLICA_SET and not any(one.host_path or may_hold_data(one) for one in kept)
+        return traits_of(pod.owner) is REPLICA_SET and not any(volume.host_path or may_hold_data(volume) for volume in kept)
 
     def rail_of(self, pod: Pod) -> str | None:
         """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
@@ -58,8 +58,8 @@ class ImmovablePods:
             pod = replace(pod, local_storage=())
         if pod.node_volumes and self._context.policy.eviction.discard_empty_dirs.injected:
             # Without the template, any emptyDir may be an injected one.
-            on_host = tuple(one for one in pod.node_volumes if one.host_path)
-            unsure = {one.name for one in pod.node_volumes if not one.host_path}
+            on_host = tuple(volume for volume in pod.node_volumes if volume.host_path)
+            unsure = {volume.name for volume in pod.node_volumes if not volume.host_path}
             pod = replace(pod, node_volumes=on_host, local_storage=tuple({*pod.local_storage} - unsure))
         candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
         for check in self._checks:

@@ -65,7 +65,7 @@ def find_drain_obstacles(pod: Pod, context: EvictionContext) -> Iterator[DrainOb
 
 def release_volumes(pod: Pod, ref: WorkloadRef | None) -> str | None:
     """Say how to let one workload's emptyDirs go, for Bayplan and Cluster Autoscaler alike, if they may be scratch."""
-    names = sorted(one.name for one in pod.node_volumes if not one.host_path)
+    names = sorted(volume.name for volume in pod.node_volumes if not volume.host_path)
     if pod.data_store or not names or {*pod.local_storage} - {*names}:
         return None
     return f'if the data may be lost, annotate the pod template of {ref} with {SAFE_VOLUMES}: "{",".join(names)}"'
@@ -95,18 +95,20 @@ def _may_lose_zone(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) 
     hard = pod.constraints
     nodes = context.cluster.nodes
     apart = (*hard.anti_affinity, *(term for weight, term in soft.pods if weight < 0))
-    if ZONE in {*(one.topology_key for one in (*hard.spread, *soft.spread)), *(one.topology_key for one in apart)}:
+    if ZONE in {*(constraint.topology_key for constraint in (*hard.spread, *soft.spread)), *(term.topology_key for term in apart)}:
         return False
-    names = {one.node for one in context.view.pods_in(ref) if one.node and one.node != pod.node}
+    names = {sibling.node for sibling in context.view.pods_in(ref) if sibling.node and sibling.node != pod.node}
     others = [nodes[name] for name in names if name in nodes]
     zone = nodes[pod.node or ""].labels.get(ZONE)
-    covered = any(one.labels.get(ZONE) == zone and not is_closed(one) for one in others)
-    return not covered and any(one.labels.get(ZONE) != zone for one in others)
+    covered = any(other.labels.get(ZONE) == zone and not is_closed(other) for other in others)
+    return not covered and any(other.labels.get(ZONE) != zone for other in others)
 
 
 def why_too_full_to_drain(node: Node, remaining: Collection[Pod]) -> str | None:
     """Return why Cluster Autoscaler would not drain a node with these pods on it, or None."""
-    for name in () if _is_karpenters(node) else (CPU, MEMORY):
+    if _is_karpenters(node):
+        return None
+    for name in (CPU, MEMORY):
         if (share := sum(pod.requests[name] for pod in remaining) / max(node.allocatable[name], 1)) > DEFAULT_THRESHOLD:
             most = f"Cluster Autoscaler drains up to {format_share(DEFAULT_THRESHOLD)}"
             return f"the last pods request {format_share(share)} of the node's {name}; {most}"
@@ -119,7 +121,7 @@ def _is_karpenters(node: Node) -> bool:
 
 def _volumes_on_disk(pod: Pod) -> str:
     """List a pod's volumes on the node's disk, unless it is annotated to let all of them go."""
-    names = sorted(one.name for one in pod.node_volumes if not one.memory)
+    names = sorted(volume.name for volume in pod.node_volumes if not volume.memory)
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true" or {*names} <= {
         *volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
     }

@@ -14,7 +14,7 @@ _NAME: Final = "metadata.name"
 
 def why_data_is_unknown(cluster: Cluster) -> str | None:
     """Return why any node may hold data, or None."""
-    kind = next((one for one in (VOLUMES, CLAIMS) if one in cluster.unreadable), None)
+    kind = next((kind for kind in (VOLUMES, CLAIMS) if kind in cluster.unreadable), None)
     return kind and f"{kind} could not be read, so local volumes are unknown"
 
 
@@ -27,7 +27,7 @@ def why_volumes_are_missing(cluster: Cluster) -> str | None:
 
 def why_data_is_not_located(cluster: Cluster) -> str | None:
     """Name a claim that no pod uses, and whose data is on a node that cannot be told."""
-    unplaced = {_name_of(one) for one in cluster.claims.values() if _names_no_node(one, cluster) and not one.owners}
+    unplaced = {_name_of(claim) for claim in cluster.claims.values() if _names_no_node(claim, cluster) and not claim.owners}
     if unplaced:
         unplaced -= {f"PVC {pod.namespace}/{name}" for pod in cluster.pods.values() for name in pod.claims}
         unplaced -= {_name_of(claim) for _, claim, _ in _in_workloads(cluster, _NodeFinder(cluster)) if claim}
@@ -63,7 +63,7 @@ class _NodeFinder:
         most = min(_FEW_NODES, max(1, len(self._nodes) - 1))
         found = {*self.singled_out(label for term in terms for label in term.listed())} & self.matching(terms)
         for term in terms:
-            keys = (one.key for one in (*term.expressions, *term.fields))
+            keys = (requirement.key for requirement in (*term.expressions, *term.fields))
             if not all(map(_is_failure_domain, keys)) and len(names := self._matching(term)) <= most:
                 found.update(names)
         return found
@@ -129,7 +129,9 @@ def _in_workloads(cluster: Cluster, nodes: _NodeFinder) -> Iterator[tuple[str, C
     for ref, workload in cluster.workloads.items():
         for storage in workload.node_storage:
             claims = [claim for name in storage.claims for claim in unplaced.get((ref.namespace, name), ())]
-            for node in nodes.tied_to(storage.node_terms) if storage.host_path or claims else ():
+            if not storage.host_path and not claims:
+                continue
+            for node in nodes.tied_to(storage.node_terms):
                 if storage.host_path:
                     yield node, None, f"{ref} is tied to it, and has a hostPath"
-                yield from ((node, one, f"{ref} is tied to it, and {_name_of(one)} is a hostPath") for one in claims)
+                yield from ((node, claim, f"{ref} is tied to it, and {_name_of(claim)} is a hostPath") for claim in claims)

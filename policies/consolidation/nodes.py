@@ -46,7 +46,7 @@ def may_attract_pods(node: Node, policy: Policy) -> bool:
 
     Nodes that consolidation does not cover are left to kube-scheduler, so that no other pool gets packed.
     """
-    if why_unusable(node) or is_closed(node) or any(one.effect == "PreferNoSchedule" for one in node.taints):
+    if why_unusable(node) or is_closed(node) or any(taint.effect == "PreferNoSchedule" for taint in node.taints):
         return False
     stay = why_never_emptied(node, policy)
     return stay is None or (stay.reason is StayReason.PROTECTED and evened_out_by(node, policy) is None)
@@ -66,7 +66,7 @@ def why_too_full(node: Node, context: EvictionContext) -> Stay | None:
 
 def evened_out_by(node: Node, policy: Policy) -> str | None:
     """Return the name of an enabled `lowNodeUtilization` rule that covers a node, or None."""
-    return next((name for name, one in policy.evening_out.items() if one.compiled().matches(node.labels)), None)
+    return next((name for name, selector in policy.evening_out.items() if selector.compiled().matches(node.labels)), None)
 
 
 def why_out_of_service(node: Node, context: EvictionContext, *, closed: bool) -> Stay | None:

@@ -36,7 +36,7 @@ _OF_DRAINS: Final = [rail for rail in _ASKED if rail.name in IGNORED_BY_DRAINS]
 # `find_drain_obstacles` looks for gaps in their place.
 _ABOUT_GAPS: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE})
 _OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
-_shared_fields: Final = attrgetter(*(one.name for one in fields(Pod) if one.name not in _OWN_FIELDS))
+_shared_fields: Final = attrgetter(*(pod_field.name for pod_field in fields(Pod) if pod_field.name not in _OWN_FIELDS))
 
 
 def is_leaving(pod: Pod, context: EvictionContext) -> bool:

@@ -45,7 +45,7 @@ def unquiet_nodes(context: EvictionContext, remembered: Collection[Trouble]) -> 
     occupancy = context.new_occupancy()
     found = dict[str, str]()
     quiet = occupancy.rows.where(lambda _: True)
-    for what, at, pods in sorted((*_in_cluster(context, remembered, occupancy), *remembered), key=lambda one: -one.at):
+    for what, at, pods in sorted((*_in_cluster(context, remembered, occupancy), *remembered), key=lambda trouble: -trouble.at):
         if (age := max(0.0, context.now - at)) >= quiet_for or not quiet.any():
             break
         why = f"{what} {format_duration(age)} ago, plan.consolidation.quietFor is {duration_text(quiet_for)}"
@@ -65,7 +65,7 @@ def _awaiting_pods(context: EvictionContext) -> Iterator[tuple[str, str]]:
 def _in_cluster(context: EvictionContext, remembered: Collection[Trouble], occupancy: Occupancy) -> Iterator[Trouble]:
     quiet_for = context.policy.plan.consolidation.quiet_for
     for row, node in enumerate(occupancy.rows.nodes):
-        waited = (pod for one in remembered for pod in one.pods if nodes_that_could_help(pod, occupancy)[row])
+        waited = (pod for trouble in remembered for pod in trouble.pods if nodes_that_could_help(pod, occupancy)[row])
         if context.now - node.created_at < quiet_for:
             # The pods that it runs, or that it may have been added for, say where room was short.
             own = [pod for pod in context.view.pods_on.get(node.name, ()) if not goes_with_node(pod)]

@@ -69,7 +69,7 @@ class Remedies:
         if self._context.policy.plan.consolidation.last_pods == "pin":
             others = "unenrolled" if self._context.policy.enforce is None else "excluded"
             yield f"set plan.consolidation.lastPods to leave, which concerns all protected and {others} namespaces"
-        yield from (one.remedy for one in find_drain_obstacles(pod, self._context))
+        yield from (obstacle.remedy for obstacle in find_drain_obstacles(pod, self._context))
         for pin in self._finder.pins_of_drain(pod):
             if pin.lasting and pin.rail != NOT_DRAINED:
                 yield from [None] if _is_lifted_by_surge(pin) else self._for_pin(pin, pod) or [None]
@@ -87,7 +87,7 @@ class Remedies:
             case pod_rails.VETOES:
                 # Or the annotation returns with the next pod.
                 vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
-                return [f"if {ref} can do without it, remove the {one.message}" for one in vetoes]
+                return [f"if {ref} can do without it, remove the {veto.message}" for veto in vetoes]
         return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
 
     def _for_scope(self, pod: Pod) -> list[str | None]:

@@ -34,10 +34,12 @@ def find_misses(cluster: Cluster, known: Tolerances, use: Mapping[str, float]) -
     """Yield the replicas that miss for load, taken to be those at the highest CPU `use`, or on a suspect node."""
     suspects = {node for node, until in known.suspects.items() if until > cluster.now}
     replicas: dict[str, list[Pod]] = {
-        name: [] for name, one in known.services.items() if one.crowded or (one.missing and suspects)
+        name: [] for name, service in known.services.items() if service.crowded or (service.missing and suspects)
     }
+    if not replicas:
+        return
     pods_on: dict[str | None, list[Pod]] = defaultdict(list)
-    for pod in cluster.pods.values() if replicas else ():
+    for pod in cluster.pods.values():
         if pod.node in use and not (pod.ended or pod.terminating):
             pods_on[pod.node].append(pod)
             if (name := service_of(pod, known)) in replicas:
@@ -51,10 +53,10 @@ def find_misses(cluster: Cluster, known: Tolerances, use: Mapping[str, float]) -
 
 def pod_that_needs(node: str, misses: Iterable[Miss], context: EvictionContext) -> Pod | None:
     """Return a pod that misses on another node, if a move to this closed one might cure such a miss."""
-    others = [one for one in misses if one.pod.node != node]
+    others = [miss for miss in misses if miss.pod.node != node]
     if not others:
         return None
-    movers = {pod.uid for one in others for pod in one.movers}
+    movers = {pod.uid for miss in others for pod in miss.movers}
     fitting = pods_that_fit(context.cluster, context.policy, [node], stranded=movers)
     return others[0].pod if any(opening.cause is OpenCause.HOT_NODE for *_, opening in fitting) else None
 
@@ -76,12 +78,12 @@ class MissTracker:
 
     def record(self, misses: Iterable[Miss], *, now: float, quiet_for: float) -> None:
         """Take a cycle's misses. Each is followed by a quiet time, for which its namespace pays too."""
-        misses = [one for one in misses if one.movers]
-        accounts = {name: one for name, one in self._accounts.items() if now - one.opened < _PERIOD}
-        for name in {one.pod.namespace for one in misses}:
+        misses = [miss for miss in misses if miss.movers]
+        accounts = {name: account for name, account in self._accounts.items() if now - account.opened < _PERIOD}
+        for name in {miss.pod.namespace for miss in misses}:
             opened, spent, last = accounts.get(name, _Account(now, 0.0, now))
             accounts[name] = _Account(opened, spent + min(now - last, quiet_for + _CURED_WITHIN), now)
         self._accounts = accounts
-        self._since = {name: self._since.get(name, now) for name in (workload_of(one.pod) for one in misses)}
-        self.counted = tuple(one for one in misses if accounts[one.pod.namespace].spent < _ALLOWANCE)
-        self.uncured = tuple(one for one in self.counted if now - self._since[workload_of(one.pod)] >= _CURED_WITHIN)
+        self._since = {name: self._since.get(name, now) for name in (workload_of(miss.pod) for miss in misses)}
+        self.counted = tuple(miss for miss in misses if accounts[miss.pod.namespace].spent < _ALLOWANCE)
+        self.uncured = tuple(miss for miss in self.counted if now - self._since[workload_of(miss.pod)] >= _CURED_WITHIN)

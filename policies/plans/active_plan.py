@@ -168,16 +168,16 @@ class PlanInForce:
         if node is None or why_unusable(node) is not None:
             return False
         standing = map(self._standing[name].get, self._victims.get(name, ()))
-        victims = [one for one in standing if one is not None and not one.ended]
-        if ports_clash(pod.constraints.host_ports, (port for one in victims for port in one.constraints.host_ports)):
+        victims = [victim for victim in standing if victim is not None and not victim.ended]
+        if ports_clash(pod.constraints.host_ports, (port for victim in victims for port in victim.constraints.host_ports)):
             return False
         requests = pod.requests.without(self.plan.ignored_resources)
-        if any(has_devices(one.requests) for one in self.promised[name].promises):
-            served = [one for one in requests.amounts if "/" in one and not node.allocatable[one]]  # by DRA
-            if (pod.devices or served) and any(one.devices for one in victims):
+        if any(has_devices(promise.requests) for promise in self.promised[name].promises):
+            served = [resource for resource in requests.amounts if "/" in resource and not node.allocatable[resource]]  # by DRA
+            if (pod.devices or served) and any(victim.devices for victim in victims):
                 return False
             requests = requests.without(served)
-        return not requests.lacking(self.promised[name].free - total(one.requests for one in victims))
+        return not requests.lacking(self.promised[name].free - total(victim.requests for victim in victims))
 
     def change(self, before: Pod | None, after: Pod | None) -> bool:
         """Update the reservations for a pod event, and return whether a refused pod might pass now."""

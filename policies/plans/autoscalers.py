@@ -44,11 +44,11 @@ def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Po
     patience = policy.plan.wait_for_autoscaler
 
     def wait_for(pod: Pod, buyer: Buyer) -> AutoscalerWait | None:
-        events = [one for one in seen.events.get(pod.uid, ()) if one.buyer is buyer]
-        last = max(events, key=lambda one: (one.last_at, one.answer is ScaleUpAnswer.BUYING), default=None)
+        events = [event for event in seen.events.get(pod.uid, ()) if event.buyer is buyer]
+        last = max(events, key=lambda event: (event.last_at, event.answer is ScaleUpAnswer.BUYING), default=None)
         # The pod's own condition may date from when it was gated.
         since = max(pod.unschedulable_since or pod.created_at, seen.refused_at.get(pod.uid, 0.0))
-        began = min((one.first_at for one in events if one.answer is ScaleUpAnswer.BUYING), default=since)
+        began = min((event.first_at for event in events if event.answer is ScaleUpAnswer.BUYING), default=since)
         if now - began >= patience or (last and last.answer is ScaleUpAnswer.DECLINED):
             return None
         if pod.namespace in seen.unread:
@@ -70,7 +70,7 @@ def _visible_buyers(seen: ScaleUps, cluster: Cluster) -> Iterator[Buyer]:
         yield Buyer.CLUSTER_AUTOSCALER
     if any(NODE_POOL in node.labels for node in cluster.nodes.values()):
         yield Buyer.KARPENTER
-    yield from (one.buyer for events in seen.events.values() for one in events)
+    yield from (event.buyer for events in seen.events.values() for event in events)
 
 
 def check_autoscaler(pod: Pod, waits: Mapping[str, AutoscalerWait], policy: Policy) -> Refusal | None:

@@ -110,14 +110,14 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
 
 
 def _without_limits(section: _Limited, bounds: Collection[BarrierKind]) -> _Limited:
-    return section.model_copy(update={"limits": tuple(one for one in section.limits if one.scope not in bounds)})
+    return section.model_copy(update={"limits": tuple(limit for limit in section.limits if limit.scope not in bounds)})
 
 
 def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
     """Return the restrictions that forbid a plan with these entries, by kind."""
     needs = _BarrierFinder(context=under_plan(context), entries=tuple(entries))
     found = {bound: tuple(needs.barriers(bound)) for bound in BarrierKind}
-    return {bound: each for bound, each in found.items() if each}
+    return {bound: barriers for bound, barriers in found.items() if barriers}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -165,7 +165,7 @@ class _BarrierFinder:
             yield from _above("plan.maxDisruptions", plan.max_disruptions, len(victims))
         elif bound is BarrierKind.PRICE:
             placed = sum(entry.source is None for entry in self.entries)
-            cost = sum(move_cost(one.pod, self.context.policy) for one in victims)
+            cost = sum(move_cost(victim.pod, self.context.policy) for victim in victims)
             yield from _above("plan.price", plan.price, math.ceil(cost / max(1, placed)))
         else:
             yield from self._times(bound)
@@ -209,7 +209,7 @@ class _BarrierFinder:
 
     @property
     def _replicas(self) -> Iterator[Candidate]:
-        return (one for one in self.victims if not moves_as_job(one.pod, self.context))
+        return (victim for victim in self.victims if not moves_as_job(victim.pod, self.context))
 
     def _pdbs(self) -> Iterator[Barrier]:
         drawn = Counter(

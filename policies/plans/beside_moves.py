@@ -86,7 +86,7 @@ class PlanClaims:
             records = context.view.records.without({record.name for record in surges})
             return forecast_cluster(replace(context, records=records), standings, troubled)
 
-        for outcome in (one for one in outcomes if self.yields_to(one.proposal.rule)):
+        for outcome in (yielding for yielding in outcomes if self.yields_to(yielding.proposal.rule)):
             if (victim := outcome.victim) is not None:
                 if self.plan.hold == "all" or self.check(victim.candidate, victim.destination):
                     return victim.candidate

@@ -42,7 +42,7 @@ def left_to_coming_room(pending: Sequence[Pod], bound: Iterable[Pod], context: E
 
 def _leaves_for_a_plan(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a plan evicted a pod that is not stuck. Its room comes even if a restart has ended the plan."""
-    evicted = any(one.rule == RULE and one.counts for one in context.view.pod_records(pod.uid))
+    evicted = any(record.rule == RULE and record.counts for record in context.view.pod_records(pod.uid))
     return evicted and context.now <= (pod.grace_ends_at or 0.0) + _SOON
 
 

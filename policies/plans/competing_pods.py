@@ -69,7 +69,7 @@ def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool 
             for pod in waiting
             if pod.priority > last.priority or is_unheld(pod, policy, scope)
             if pod.priority >= last.priority or not preempts
-            if not any(are_alike(pod, one) for one in placed)
+            if not any(are_alike(pod, other) for other in placed)
             if not any(keeper.node == node and keeper.repels(pod) for keeper in keepers)
         ]
         if rival := rivals and _first_in_the_way(rivals, placed=placed, victims=victims, occupancy=occupancy):

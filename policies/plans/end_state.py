@@ -41,7 +41,7 @@ from policies.values.resources import NOTHING, Resources, total
 NO_ROOM: Final = "plan-room"
 NO_NODE: Final = "plan-node"
 # These three count the pod itself, so they are checked for all pods of a node together.
-_ONE_BY_ONE: Final = tuple(each for each in PREDICATES if each not in {RESOURCES, ATTACH_LIMITS, HOST_PORTS})
+_ONE_BY_ONE: Final = tuple(predicate for predicate in PREDICATES if predicate not in {RESOURCES, ATTACH_LIMITS, HOST_PORTS})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -186,7 +186,7 @@ def _overfull(state: EndState, occupancy: Occupancy) -> Refusal | None:
     for pod in state.coming:
         node = pod.node or ""
         if node not in taken:
-            taken[node] = total(each.requests for each in occupancy.on(node))
+            taken[node] = total(neighbour.requests for neighbour in occupancy.on(node))
         for name, amount in sorted(pod.requests.without(occupancy.ignored).amounts.items()):
             over = taken[node][name] - state.cluster.nodes[node].allocatable[name]
             if amount > 0 and over > 0:

@@ -18,20 +18,20 @@ def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container
     kept = plan.entries
     while more:
         lost += more
-        gone = {one.uid for one in lost}
-        controllers = {one.controller for one in lost} - {None}
-        kept = tuple(one for one in kept if one.uid not in gone)
-        blocked = {one.source for one in lost if one.uid not in evicted} - {None}
-        unneeded = {one.target for one in lost} - {one.target for one in kept} - {None}
+        gone = {entry.uid for entry in lost}
+        controllers = {entry.controller for entry in lost} - {None}
+        kept = tuple(entry for entry in kept if entry.uid not in gone)
+        blocked = {entry.source for entry in lost if entry.uid not in evicted} - {None}
+        unneeded = {entry.target for entry in lost} - {entry.target for entry in kept} - {None}
         more = [
-            one
-            for one in kept
-            if one.controller in controllers
-            or one.target in blocked
-            or (one.source in unneeded and one.uid not in evicted)
+            entry
+            for entry in kept
+            if entry.controller in controllers
+            or entry.target in blocked
+            or (entry.source in unneeded and entry.uid not in evicted)
         ]
     # A step may clear a topology domain rather than a node, which shows only when nothing is left to place.
-    in_vain = all(one.disrupts for one in kept) and not all(one.disrupts for one in lost)
+    in_vain = all(entry.disrupts for entry in kept) and not all(entry.disrupts for entry in lost)
     return _only(plan, () if in_vain else kept)
 
 
@@ -42,8 +42,8 @@ def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list
     """
     if plan.trigger == UNHELD:
         placed = (entry for entry in plan.entries if not entry.disrupts)
-        return [one for one in placed if progress(part_for(plan, one.target), now, before=before).abort is not None]
-    own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
+        return [entry for entry in placed if progress(part_for(plan, entry.target), now, before=before).abort is not None]
+    own = ((step, [entry for entry in plan.entries if entry.controller == step.controller]) for step in plan.disruptions)
     return [step for step, entries in own if progress(_only(plan, entries), now, before=before).abort is not None]
 
 
@@ -65,6 +65,6 @@ def _only(plan: Plan, entries: Collection[PlanEntry]) -> Plan:
     return replace(
         plan,
         entries=tuple(entries),
-        quotas=tuple(one for one in plan.quotas if one.controller in controllers),
-        headcounts=tuple(one for one in plan.headcounts if one.controller in controllers),
+        quotas=tuple(quota for quota in plan.quotas if quota.controller in controllers),
+        headcounts=tuple(headcount for headcount in plan.headcounts if headcount.controller in controllers),
     )

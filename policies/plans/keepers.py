@@ -38,7 +38,7 @@ def keepers_for(plan: Plan, cluster: Cluster) -> Iterator[Keeper]:
     pods_on = ClusterIndex(cluster, ()).pods_on
     for name in sorted({step.source or "" for step in plan.disruptions} & cluster.nodes.keys()):
         node = cluster.nodes[name]
-        coming = (cluster.pods.get(one.uid) for one in plan.entries if one.target == name)
+        coming = (cluster.pods.get(entry.uid) for entry in plan.entries if entry.target == name)
         wanted = [pod for pod in coming if pod is not None]
         if not wanted or any(pod.node for pod in wanted) or TOPOLOGY not in node.labels:
             continue

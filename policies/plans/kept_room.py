@@ -53,7 +53,7 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
         for entry, count in zip(room.entries, room.counts, strict=True)
         if count < entry.count
     ]
-    suitable = {name for name, node in cluster.nodes.items() if any(suits(node, one) for one in short)}
+    suitable = {name for name, node in cluster.nodes.items() if any(suits(node, placeholder) for placeholder in short)}
     suitable -= context.view.left_out.keys()
     if (waiting := newly_unschedulable(context, near=suitable)) is not None:
         return f"{waiting} is pending and takes precedence"

@@ -89,8 +89,9 @@ def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
     Consolidation yields nothing either. It retries until its node's deadline, and then the whole node rests.
     If nothing held the room, the pending pods rest too, or each lost room would be followed by moves off another node.
     """
-    for entry in () if plan.observing or plan.trigger == CONSOLIDATION else plan.disruptions:
-        yield entry.workload, entry.source or ""
+    if not plan.observing and plan.trigger != CONSOLIDATION:
+        for entry in plan.disruptions:
+            yield entry.workload, entry.source or ""
     yield from _unheld_pods(plan)
 
 
@@ -153,8 +154,8 @@ def state_hash(cluster: Cluster, circumstances: SolveConditions) -> str:
             f"{node.name} {sorted(node.attachable.items())} {sorted(node.drivers)}"
             for node in cluster.csi_nodes.values()
         ),
-        sorted(f"{each.name} {each.needed} {each.finite}" for each in cluster.csi_drivers.values()),
-        sorted(f"{each.node} {each.driver} {each.volume}" for each in cluster.volume_attachments.values()),
+        sorted(f"{driver.name} {driver.needed} {driver.finite}" for driver in cluster.csi_drivers.values()),
+        sorted(f"{attachment.node} {attachment.driver} {attachment.volume}" for attachment in cluster.volume_attachments.values()),
         sorted(f"{name} {sorted(labels.items())}" for name, labels in cluster.namespace_labels.items()),
         sorted(cluster.unreadable),
         sorted(circumstances.hot),
@@ -198,13 +199,13 @@ def _pdb(pdb: Pdb) -> str:
 def _text(value: object) -> str:
     """Serialise a value canonically: sets and mappings are sorted, dataclasses are written field by field."""
     if isinstance(value, Mapping):
-        return f"{{{_joined(sorted(f'{key!r}:{_text(each)}' for key, each in value.items()))}}}"
+        return f"{{{_joined(sorted(f'{key!r}:{_text(member)}' for key, member in value.items()))}}}"
     if isinstance(value, frozenset):
-        return f"<{_joined(sorted(_text(each) for each in value))}>"
+        return f"<{_joined(sorted(_text(member) for member in value))}>"
     if isinstance(value, tuple):
-        return f"({_joined(_text(each) for each in value)})"
+        return f"({_joined(_text(member) for member in value)})"
     if is_dataclass(value):
-        return f"{type(value).__name__}({_joined(_text(getattr(value, each.name)) for each in fields(value))})"
+        return f"{type(value).__name__}({_joined(_text(getattr(value, attribute.name)) for attribute in fields(value))})"
     return repr(value)
 
 
@@ -260,7 +261,7 @@ class SolvedStates:
         """Return the counts after a solve that was not cancelled. Pass `load` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
-        lowest = {other: each for other, each in self._lowest_loads.items() if other in kept}
+        lowest = {other: lowest_load for other, lowest_load in self._lowest_loads.items() if other in kept}
         if load is not None:
             earlier = self._lowest_loads.get(state, load)
             lowest[state] = SolveLoad(
@@ -270,7 +271,7 @@ class SolvedStates:
                 unknown_uses=min(load.unknown_uses, earlier.unknown_uses),
             )
         tries = MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1
-        since = {other: each for other, each in self._cooler_since.items() if other in kept}
+        since = {other: times for other, times in self._cooler_since.items() if other in kept}
         return SolvedStates({**kept, state: tries}, lowest, since)
 
     def after_skip(self, state: str, *, load: SolveLoad) -> "SolvedStates":

@@ -62,8 +62,8 @@ def describe_growth(growth: Resources) -> str:
 
 def _lacking_for_resizes(plan: Plan, name: str, cluster: Cluster, *, after_plan: bool) -> tuple[str, ...]:
     """Return the resources that a node lacks for the plan's resizes there: now, or once the victims have gone."""
-    growing = {one.uid for one in plan.entries if one.tie is Tie.RESIZE and why_lost(one, cluster) is None}
-    gone = {one.uid for one in plan.disruptions} if after_plan else set()
+    growing = {entry.uid for entry in plan.entries if entry.tie is Tie.RESIZE and why_lost(entry, cluster) is None}
+    gone = {step.uid for step in plan.disruptions} if after_plan else set()
     pods = [pod for pod in cluster.pods.values() if pod.node == name and pod.uid not in gone]
     growth = total(pod.deferred for pod in pods if pod.uid in growing and pod.deferred is not None)
     return growth.lacking(room_at_kubelet(cluster.nodes[name], pods)) if name in cluster.nodes else ()

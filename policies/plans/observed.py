@@ -15,16 +15,16 @@ _SHOWN_FOR: Final = 3600.0  # as long as the API server keeps an Event, by defau
 
 def without_observed_plans(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
     """Leave out the steps of observed plans for pending pods, which would use up the limits of the same plan."""
-    return tuple(one for one in records if one.rule != RULE or one.state is not RecordState.OBSERVED)
+    return tuple(record for record in records if record.rule != RULE or record.state is not RecordState.OBSERVED)
 
 
 def repeats_observed(plan: Plan, earlier: Iterable[Plan]) -> bool:
     """Return whether every pod that a plan places was placed by one that was lately observed under its policy."""
     shown = {
         entry.uid
-        for one in earlier
-        if one.observing and one.policy_hash == plan.policy_hash and abs(plan.started_at - one.started_at) < _SHOWN_FOR
-        for entry in one.entries
+        for earlier_plan in earlier
+        if earlier_plan.observing and earlier_plan.policy_hash == plan.policy_hash and abs(plan.started_at - earlier_plan.started_at) < _SHOWN_FOR
+        for entry in earlier_plan.entries
     }
     return all(entry.disrupts or entry.uid in shown for entry in plan.entries)
 
@@ -53,7 +53,7 @@ def why_only_observed(plan: Plan, policy: Policy) -> str:
 
 def as_if_listed(context: EvictionContext) -> EvictionContext:
     """Return the context in which every namespace counts as listed, and no observed move uses up a limit."""
-    records = tuple(one for one in context.records if one.state is not RecordState.OBSERVED)
+    records = tuple(record for record in context.records if record.state is not RecordState.OBSERVED)
     return replace(context, observing=True, records=records)
 
 

@@ -157,8 +157,8 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     headcounts = dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
         goals.setdefault(place.kind.controller, {})[place] = count
-    for each in plan.headcounts:
-        headcounts.setdefault(each.controller, []).append(each)
+    for headcount in plan.headcounts:
+        headcounts.setdefault(headcount.controller, []).append(headcount)
     losing = {entry.controller for entry in plan.disruptions}
     workloads = workloads_by_controller(plan)
     sources = move_sources(plan)
@@ -168,10 +168,10 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
             wanted=goals.get(controller, {}),
             bound=bound.get(controller, {}),
             pending=pending[controller],
-            unplaced=sum(each.unplaced for each in counted),
+            unplaced=sum(headcount.unplaced for headcount in counted),
             # Headcounts of one controller carry the same number of replicas: that of all its pods.
             grown=replica_change(counted[0], workloads, now),
-            by_number=controller in losing or any(each.replicas is not None for each in counted),
+            by_number=controller in losing or any(headcount.replicas is not None for headcount in counted),
             sources=sources,
         )
         for controller, counted in headcounts.items()

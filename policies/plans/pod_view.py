@@ -182,8 +182,8 @@ class PodPlanView:
     def _next_target(self, among: Collection[str]) -> str | None:
         if self.kind is None or not self.is_replacement:
             return None
-        own = [one for one in self.plan.entries if one.controller == self.kind.controller and one.target in among]
-        later = Counter(one.target for one in own)
+        own = [entry for entry in self.plan.entries if entry.controller == self.kind.controller and entry.target in among]
+        later = Counter(entry.target for entry in own)
         for entry in own:
             later[entry.target] -= 1
             if entry.surge and self.open[entry.target or ""] > later[entry.target]:

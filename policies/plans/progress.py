@@ -68,7 +68,7 @@ def _lost(name: str, reserve: NodeReservations, force: PlanInForce, now: Cluster
     left = reserve.free - promised - total(pod.requests for pod in reserve.nominated)
     if (up_to := force.plan.preempts_up_to) is not None:
         left += total(pod.requests for pod in _there(name, force, now) if pod.node and pod.priority <= up_to)
-    yield from (each for each, amount in sorted(promised.amounts.items()) if amount > 0 and left[each] < 0)
+    yield from (resource for resource, amount in sorted(promised.amounts.items()) if amount > 0 and left[resource] < 0)
     ports = tuple(port for promise in reserve.promises for port in promise.host_ports)
     taken = (port for pod in _there(name, force, now) for port in pod.constraints.host_ports) if ports else ()
     if ports_clash(ports, taken):
@@ -183,7 +183,7 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
     """
     unread = tuple(f"{kind}: {cause}" for kind, cause in now.unreadable.items() if kind in _NEEDED)
     if unread:
-        waiting = tuple(f"could not be read: {each}" for each in unread)
+        waiting = tuple(f"could not be read: {kind}" for kind in unread)
         return Progress(counts=plan.progress, standing=plan.disruptions, waiting=waiting, abort=_requested_abort(plan))
     planned = tallies(plan, now)
     # Do not wait for pods that were scaled away or went elsewhere, or for steps that only served them.
@@ -198,8 +198,8 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
         waiting=(
             *(f"{entry} still runs on {entry.source}" for entry in standing),
             *(
-                f"{one} {'has no room on' if one.tie else 'is not bound to'} {one.target}"
-                for one in _unbound(plan, now)
+                f"{entry} {'has no room on' if entry.tie else 'is not bound to'} {entry.target}"
+                for entry in _unbound(plan, now)
             ),
             *(reason for tally in counted.values() if not tally.settled for reason in _unsettled(tally)),
         ),
@@ -237,7 +237,7 @@ def _unbound(plan: Plan, now: Cluster) -> Iterator[PlanEntry]:
 
 
 def _unsettled(tally: ControllerTally) -> Iterator[str]:
-    for place, count in sorted(tally.missing.items(), key=lambda each: each[0].node):
+    for place, count in sorted(tally.missing.items(), key=lambda shortfall: shortfall[0].node):
         wanted = tally.wanted[place]
         yield f"{place.node} has {wanted - count} of {format_count(wanted, 'pod')} of {tally.controller}"
     if not tally.missing:  # otherwise the lines above already cover the pending pods

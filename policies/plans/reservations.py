@@ -78,17 +78,17 @@ class PlanKinds:
     def __init__(self, kinds: Iterable[PodKind], covering: Iterable[PodKind] = ()) -> None:
         self._known = frozenset(kinds)
         self._by_controller: dict[WorkloadRef, list[PodKind]] = {known.controller: [] for known in self._known}
-        for one in sorted(covering, key=lambda one: sorted(one.requests.amounts.items())):
-            self._by_controller[one.controller].append(one)
+        for pod_kind in sorted(covering, key=lambda pod_kind: sorted(pod_kind.requests.amounts.items())):
+            self._by_controller[pod_kind.controller].append(pod_kind)
 
     @staticmethod
     def of_plan(plan: Plan) -> "PlanKinds":
         """Collect every `PodKind` that a plan mentions."""
         counted: tuple[Headcount | Quota | PlanEntry, ...] = (*plan.headcounts, *plan.quotas, *plan.entries)
-        sizes = {(each.controller, each.requests) for each in counted}
+        sizes = {(part.controller, part.requests) for part in counted}
         return PlanKinds(
             (kind(controller, requests) for controller, requests in sizes if controller is not None),
-            (kind(each.controller, each.requests) for each in plan.headcounts if each.or_smaller),
+            (kind(headcount.controller, headcount.requests) for headcount in plan.headcounts if headcount.or_smaller),
         )
 
     def of(self, pod: Pod) -> PodKind | None:
@@ -104,7 +104,7 @@ class PlanKinds:
         covering = self._by_controller[own.controller]
         if not covering or own in self._known:
             return own
-        return next((one for one in covering if not own.requests.lacking(one.requests)), own)
+        return next((pod_kind for pod_kind in covering if not own.requests.lacking(pod_kind.requests)), own)
 
 
 def with_current_devices(plan: Plan, pods: Iterable[Pod]) -> Plan:
@@ -115,14 +115,14 @@ def with_current_devices(plan: Plan, pods: Iterable[Pod]) -> Plan:
     counted = [pod for pod in pods if has_devices(pod.requests)]
     samples: dict[PodKind | str, Pod] = {key: pod for pod in counted for key in (pod.uid, kinds.of(pod)) if key}
 
-    def renamed(one: PlanEntry | Quota, uid: str = "") -> Resources:
-        pod = samples.get(uid if one.controller is None else kind(one.controller, one.requests))
-        return one.requests if pod is None else as_declared(one.requests) + devices_in(pod.requests)
+    def renamed(part: PlanEntry | Quota, uid: str = "") -> Resources:
+        pod = samples.get(uid if part.controller is None else kind(part.controller, part.requests))
+        return part.requests if pod is None else as_declared(part.requests) + devices_in(pod.requests)
 
     return replace(
         plan,
-        entries=tuple(replace(one, requests=renamed(one, one.uid)) for one in plan.entries),
-        quotas=tuple(replace(one, requests=renamed(one)) for one in plan.quotas),
+        entries=tuple(replace(entry, requests=renamed(entry, entry.uid)) for entry in plan.entries),
+        quotas=tuple(replace(quota, requests=renamed(quota)) for quota in plan.quotas),
     )
 
 
@@ -330,7 +330,7 @@ def scale_requests(requests: Resources, count: int) -> Resources:
 def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
     """Return whether any host port in `mine` conflicts with one in `theirs`."""
     others = tuple(theirs)
-    return any(host_ports_conflict(one, other) for one in mine for other in others)
+    return any(host_ports_conflict(port, other) for port in mine for other in others)
 
 
 def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:

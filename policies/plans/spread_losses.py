@@ -118,7 +118,8 @@ def _compare(workload: WorkloadRef, steps: Sequence[PlanEntry], occupancy: Occup
 def _count_wanted_domains(pod: Pod, domains: Codes, occupancy: Occupancy) -> int:
     """Count the nodes or zones that a pod could use without going against a preference or a soft taint."""
     wanted = nodes_that_could_help(pod, occupancy)
-    for aim in DECLARED_AIMS if wanted.any() else ():
-        cost = aim.cost(pod, occupancy)
-        wanted = wanted & (cost == cost[wanted].min())
+    if wanted.any():
+        for aim in DECLARED_AIMS:
+            cost = aim.cost(pod, occupancy)
+            wanted = wanted & (cost == cost[wanted].min())
     return len(np.unique(domains[wanted]))

@@ -56,8 +56,8 @@ class PlanTargets:
         self._context = context
         self._purpose = purpose
         self.forecast = forecast_of(replace(context, victims=()))  # the steps that were taken have records
-        records = (one for step in plan.disruptions for one in context.view.pod_records(step.uid))
-        self._taken = {one.pod_uid: one for one in records if one.counts}
+        records = (record for step in plan.disruptions for record in context.view.pod_records(step.uid))
+        self._taken = {record.pod_uid: record for record in records if record.counts}
         running = (step for step in plan.disruptions if victim_is_running(step, context.cluster))
         self.due = [step for step in running if step.uid not in self._taken]
 
@@ -74,7 +74,7 @@ class PlanTargets:
         turn = self.due.index(step)
         gone = self._leaving(self.due[:turn], step.target)
         freed = self._leaving(self.due[turn:], step.target)
-        for record in (one for one in self._taken.values() if one.node == step.target):
+        for record in (record for record in self._taken.values() if record.node == step.target):
             if not (at_once and record.surging and not self._purpose.indivisible):
                 still_runs = at_once and not has_left(record, self._context.cluster)
                 (freed if still_runs else gone).append(self._still_shown(record))
@@ -108,7 +108,7 @@ class PlanTargets:
             freed=_total(freed),
         )
         if refusal is None and self._context.tolerances.services:
-            earlier = (self._context.cluster.pods[one.uid] for one in before if one.target == node)
+            earlier = (self._context.cluster.pods[entry.uid] for entry in before if entry.target == node)
             own = self._load_on(node, self._candidate(step))
             change = _total([more, own]).get(CPU, 0.0) - _total([less, *freed]).get(CPU, 0.0) - noise
             coming = (service_of(pod, self._context.tolerances) for pod in (*earlier, *self._placed_on(node)))
@@ -130,10 +130,10 @@ class PlanTargets:
         pods = self._context.cluster.pods
         row = self.forecast.occupancy.rows.row[node]
         # A surge's last check lacks its own record.
-        steps = (one for one in self._plan.disruptions if one.uid in pods and one.uid not in self._taken)
-        taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
-        less = _total([*(self._measured_load(one) for one in steps if one.source == node), *taken])
-        after = {name: one.item(row) - less.get(name, 0.0) - _NOISE for name, one in self.forecast.scores.items()}
+        steps = (step for step in self._plan.disruptions if step.uid in pods and step.uid not in self._taken)
+        taken = (self._still_shown(record) for record in self._taken.values() if record.node == node)
+        less = _total([*(self._measured_load(step) for step in steps if step.source == node), *taken])
+        after = {name: scores.item(row) - less.get(name, 0.0) - _NOISE for name, scores in self.forecast.scores.items()}
         return bool(less) and not lacks_headroom(after, {}, self._context.policy)
 
     def _measured_load(self, step: PlanEntry) -> _Load:
@@ -154,8 +154,8 @@ class PlanTargets:
         residents = residents_of(self.forecast)
         rows = self.forecast.occupancy.rows.row
         staying = ~np.isin(residents.uids, [step.uid for step in self.due] + [*self._taken])
-        for node in sorted(rows.keys() & {one.target or "" for one in self._plan.entries if one.source is None}):
-            taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
+        for node in sorted(rows.keys() & {entry.target or "" for entry in self._plan.entries if entry.source is None}):
+            taken = (self._still_shown(record) for record in self._taken.values() if record.node == node)
             more = _total(self._arriving(node, self.due))
             less = _total([*self._leaving(self.due, node), *taken])
             change = more.get(CPU, 0.0) - less.get(CPU, 0.0) - _NOISE
@@ -176,9 +176,9 @@ class PlanTargets:
 
     def _placed_on(self, node: str) -> list[Pod]:
         pods = self._context.cluster.pods
-        free = (one for one in self._plan.entries if not one.tie)  # load keeps no tied pod off its node
-        placed = (pods.get(one.uid) for one in free if one.source is None and one.target == node)
-        return [one for one in placed if one and one.node is None]
+        free = (entry for entry in self._plan.entries if not entry.tie)  # load keeps no tied pod off its node
+        placed = (pods.get(entry.uid) for entry in free if entry.source is None and entry.target == node)
+        return [pod for pod in placed if pod and pod.node is None]
 
     def _arriving(self, node: str, steps: Iterable[PlanEntry]) -> Iterator[_Load]:
         """Yield the load that has reached a node after some steps, and that the forecast does not have."""
@@ -193,7 +193,7 @@ class PlanTargets:
     def _bound_lately(self, node: str) -> Iterator[Pod]:
         """Yield the pods that came after the node was measured, except replacements that the forecast still awaits."""
         context = self._context
-        awaited = Counter(one.workload for one in awaiting_replacement(context) if one.destination == node)
+        awaited = Counter(record.workload for record in awaiting_replacement(context) if record.destination == node)
         for pod in context.view.pods_on.get(node, ()):
             if not context.samples.include(pod) and not pod.terminating:
                 awaited[ref := context.cluster.workload_of.get(pod.uid)] -= 1
@@ -205,7 +205,7 @@ class PlanTargets:
 
     def _load_of(self, record: EvictionRecord) -> _Load:
         """Return a taken pod's load. If it was not measured, the estimate needs the pod, which may be gone."""
-        victims = (one.candidate.pod for one in self._context.victims if one.candidate.pod.uid == record.pod_uid)
+        victims = (victim.candidate.pod for victim in self._context.victims if victim.candidate.pod.uid == record.pod_uid)
         if (pod := next(victims, self._context.cluster.pods.get(record.pod_uid))) is None:
             return record.pod_scores
         return self._load_on(
@@ -226,7 +226,7 @@ class PlanTargets:
 
     def _load_on(self, node: str, candidate: Candidate) -> _Load:
         row = self.forecast.occupancy.rows.row.get(node)
-        return {} if row is None else {name: one.item(row) for name, one in self.forecast.load_of(candidate).items()}
+        return {} if row is None else {name: loads.item(row) for name, loads in self.forecast.load_of(candidate).items()}
 
 
 def _total(loads: Iterable[_Load]) -> _Load:

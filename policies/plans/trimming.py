@@ -107,7 +107,7 @@ def reduce_plan(plan: Plan, loss: PlanLoss, counted: Mapping[WorkloadRef, Contro
         plan,
         entries=tuple(entry for entry in plan.entries if entry.uid not in out),
         quotas=tuple(_quotas(plan, loss)),
-        headcounts=tuple(_headcount(each, loss, counted) for each in plan.headcounts),
+        headcounts=tuple(_headcount(headcount, loss, counted) for headcount in plan.headcounts),
     )
 
 
@@ -328,9 +328,9 @@ class _MoveGraph:
         then to the node with the earliest step.
         """
         more = self.reach({node}) - cleared
-        to_come = sum(self.still[each] for each in more)
-        done = sum(self.all[each] for each in more) - to_come
-        return to_come, -done, min((self.first[each] for each in more if each in self.first), default=0), node
+        to_come = sum(self.still[source] for source in more)
+        done = sum(self.all[source] for source in more) - to_come
+        return to_come, -done, min((self.first[source] for source in more if source in self.first), default=0), node
 
 
 def _awaited(counted: Mapping[WorkloadRef, ControllerTally], standing: Sequence[PlanEntry]) -> Counter[KindOnNode]:
@@ -369,9 +369,10 @@ def _kept(
             cleared |= fresh
             if not open_places[best]:
                 del prices[best]
-            for node in prices if fresh else ():
-                if not fresh.isdisjoint(leads[node]):  # other prices are unchanged
-                    prices[node] = ways.price(node, cleared)
+            if fresh:
+                for node in prices:
+                    if not fresh.isdisjoint(leads[node]):  # other prices are unchanged
+                        prices[node] = ways.price(node, cleared)
     return kept
 
 
@@ -402,9 +403,9 @@ def check_absent_pods(plan: Plan, cluster: Cluster) -> Refusal | None:
     ending = _ending(plan, cluster)
     # A Job that has lost a pod creates none at all during its back-off.
     resting = {
-        one.controller
-        for one in plan.disruptions
-        if traits_of(one.controller).finishes and not victim_is_running(one, cluster)
+        step.controller
+        for step in plan.disruptions
+        if traits_of(step.controller).finishes and not victim_is_running(step, cluster)
     }
     for controller, tally in tallies(plan, cluster).items():
         count = _expected(tally) - _present(tally) - ending[controller]

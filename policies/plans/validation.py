@@ -145,7 +145,7 @@ def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose:
 
 def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
     """Yield the entries of the pending pods that are still to be placed, if the plan disrupts pods for them."""
-    pending = (one for one in plan.entries if one.source is None and not one.tie) if plan.disruptions else ()
+    pending = (entry for entry in plan.entries if entry.source is None and not entry.tie) if plan.disruptions else ()
     return (entry for entry in pending if (pod := cluster.pods.get(entry.uid)) and pod.node is None)
 
 
@@ -340,7 +340,7 @@ def _taken(left: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:
     of = kind(entry.controller, entry.requests)
     places = sum(count for place, count in remaining_counts(left, cluster.pods.values()).items() if place.kind == of)
     moves = (place.kind for step in left.disruptions if victim_is_running(step, cluster) and (place := place_for(step)))
-    needed = sum(each == of for each in moves)
+    needed = sum(moved_kind == of for moved_kind in moves)
     if places >= needed:
         return None
     text = (

@@ -70,7 +70,8 @@ class PlanProgressMonitor:
 
     def __post_init__(self) -> None:
         """Create the abort watcher."""
-        self.plan, self._abort_watcher = self.guard.plan, AbortWatcher(self.guard)
+        self.plan = self.guard.plan
+        self._abort_watcher = AbortWatcher(self.guard)
 
     def drop(self, steps: Iterable[PlanEntry], why: StopReason) -> None:
         """Stop pursuing these steps and what depends on them."""
@@ -212,9 +213,9 @@ class DisruptionRunner:
     def _follows_sibling(self, step: PlanEntry) -> bool:
         """Return whether a paced plan has begun to move another pod of a step's workload."""
         watch = self._watch
-        begun = (one for one in watch.plan.disruptions if one.uid in watch.evicted_at or one in self._surges.open)
+        begun = (other for other in watch.plan.disruptions if other.uid in watch.evicted_at or other in self._surges.open)
         paced = watch.loaded.policy.plan.eviction.follows_rolling_update
-        return paced and any(one.workload == step.workload for one in begun)
+        return paced and any(other.workload == step.workload for other in begun)
 
     def _await_measurement(self) -> StopReason | None:
         """Measure the pods that are yet to move. A plan that has begun waits a while for a query that fails."""
@@ -283,8 +284,8 @@ class DisruptionRunner:
 
     def _surge_failed(self, step: PlanEntry, surge: Surge, why: StopReason) -> StopReason | None:
         # The cause may be shared, so no pod goes before its replacement has started.
-        waiting = (one for one in self._watch.plan.disruptions if one.uid not in self._watch.evicted_at)
-        plain = (one for one in waiting if not one.surge and surge.cause in NOT_STARTING)
+        waiting = (step for step in self._watch.plan.disruptions if step.uid not in self._watch.evicted_at)
+        plain = (step for step in waiting if not step.surge and surge.cause in NOT_STARTING)
         return self._drop([step, *plain], why)
 
     def _drop(self, steps: Iterable[PlanEntry], why: StopReason) -> StopReason | None:

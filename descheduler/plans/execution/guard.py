@@ -372,7 +372,8 @@ class PlanEvictions:
         context = self._deps.reread(victim, ledger, self._loaded.policy, observing=self._guard is None, load=self._load)
         if isinstance(context, Refusal):
             return context
-        context, cluster = replace(context, victims=tuple(self._done)), context.cluster
+        cluster = context.cluster
+        context = replace(context, victims=tuple(self._done))
         step = self._steps[victim.candidate.pod.uid]
         plan = self._purpose.part_with(self.plan, step)
         refusal = (

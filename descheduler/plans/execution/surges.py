@@ -72,7 +72,10 @@ class PlanSurges:
         for step in filter(self.open.__contains__, list(self.open)):  # a failure may end others
             if (stop_reason := self._guard.check_process() or self._advance(step)) is not None:
                 return stop_reason
-            for other in () if step in self.open else self._companions(step.source or ""):  # they follow at once
+            if step in self.open:
+                continue
+            # This surge has ended, so the pods that leave the node together with it follow at once.
+            for other in self._companions(step.source or ""):
                 if other in self.open and (stop_reason := self._advance(other)) is not None:
                     return stop_reason
         return None
@@ -84,7 +87,7 @@ class PlanSurges:
         """Undo the unfinished surges except `keep`. Return False if one is left for the cycles after the plan's end."""
         text = f"the plan {self._guard.plan.name} {'goes on without it' if keep else 'has ended'}: {why}"
         undone = True
-        for step in [one for one in reversed(self.open) if one not in keep]:
+        for step in [opened for opened in reversed(self.open) if opened not in keep]:
             record = self.open.pop(step)
             cause = cause_of_ending(record, self._deps.policy().policy, now=self._deps.reader.now())
             undone &= not self._surge_runner.give_back(record, cause, text).surging
@@ -151,7 +154,7 @@ class PlanSurges:
         ) is not None:
             return refusal
         if purpose.indivisible:  # its other step counts on this surge, whose record `ledger` lacks
-            own = (one for one in self.open.values() if one.pod_uid == candidate.pod.uid)
+            own = (record for record in self.open.values() if record.pod_uid == candidate.pod.uid)
             context = replace(context, records=(*context.records, *own))
         return check_awaited_room(plan, candidate.node, context, purpose)
 

@@ -129,7 +129,7 @@ def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
     if isinstance(purpose, SwapPods):
         swap = purpose.swap_of(min(question.relief))
         moves = GivenMoves(targets=swap.targets, surge_only=swap.surge_only)
-        names = {one.pod.uid: str(one.pod) for one in (swap.leaving, swap.partner)}
+        names = {candidate.pod.uid: str(candidate.pod) for candidate in (swap.leaving, swap.partner)}
     elif isinstance(purpose, EmptyNodes):
         moves = GivenMoves(targets=purpose.targets, surge_only=purpose.surge_only)
         names = dict.fromkeys(purpose.targets, f"a pod that moves to empty {purpose.node}")
@@ -198,7 +198,7 @@ def _room_problem(question: SolveInput) -> Posed:
 def _violations_problem(question: SolveInput) -> Posed:
     purpose = question.purpose
     known = purpose.misplaced if isinstance(purpose, MendViolations) else {}
-    misplaced = {uid: one for uid, one in known.items() if uid in question.relief}
+    misplaced = {uid: misplaced_pod for uid, misplaced_pod in known.items() if uid in question.relief}
     if not misplaced:
         return ComputedPlan(why_none=NOTHING_PENDING)
     context = purpose.with_limits(question.context)

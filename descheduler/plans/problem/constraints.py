@@ -91,8 +91,9 @@ def eligibility(
         mask = schedulable(pod) & (placed(pod) if pod.node is None else moved(pod))
         for closed in demand.closed_to(at):
             mask = mask & ~closed
-        for kept in within.get(pod.uid, ()) if within else ():
-            mask = mask & kept
+        if within:
+            for kept in within.get(pod.uid, ()):
+                mask = mask & kept
         if pod.uid in layout.must_leave:
             mask = mask & ~layout.rows.named([pod.node or ""])
         numbers.append(shelf.number(mask))
@@ -114,7 +115,7 @@ def schedulable_nodes(layout: ProblemLayout) -> Callable[[Pod], Mask]:
 def nodes_that_fit_if_empty(pod: Pod, occupancy: Occupancy) -> Mask:
     """Return the nodes that might take a pod if all others left them."""
     open_ = np.ones(len(occupancy.rows.nodes), np.bool_)
-    for closure in (one for predicate in _NODE_PREDICATES for one in predicate.closures(pod, occupancy)):
+    for closure in (rejected for predicate in _NODE_PREDICATES for rejected in predicate.closures(pod, occupancy)):
         open_ &= ~closure.rows
     for name in pod.requests.amounts.keys() - occupancy.ignored:
         open_ &= occupancy.allocatable(name) >= pod.requests[name]
@@ -143,7 +144,7 @@ def _mask(pod: Pod, layout: ProblemLayout) -> Mask:
 def _topologies(pod: Pod) -> frozenset[str]:
     """Return the topology keys that a node must have to take the pod."""
     near = {term.topology_key for term in pod.constraints.affinity}
-    return frozenset(near | {each.topology_key for each in pod.constraints.spread})
+    return frozenset(near | {constraint.topology_key for constraint in pod.constraints.spread})
 
 
 def host_port_constraints(layout: ProblemLayout) -> tuple[HostPortConflict, ...]:
@@ -397,7 +398,7 @@ def all_budgets(layout: ProblemLayout) -> tuple[tuple[Budget, ...], OutrightBudg
     outright = OutrightBudgets(
         in_all=_within_reach(in_all, layout) if surging else (), at_once=_within_reach(at_once, layout)
     )
-    found = (*(without_members(one, surging) for one in in_all), *fixed, *_limits(layout))
+    found = (*(without_members(budget, surging) for budget in in_all), *fixed, *_limits(layout))
     return _within_reach(found, layout), outright
 
 
@@ -414,7 +415,7 @@ def most_disruptions(layout: ProblemLayout) -> int:
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.kept_records)]
     limits = allowances(_NOBODY, layout.context)
-    most += [one.left(_NOBODY, layout.context) for one in limits if one.limit.scope == "cluster"]
+    most += [allowance.left(_NOBODY, layout.context) for allowance in limits if allowance.limit.scope == "cluster"]
     return max(0, min(most))
 
 
@@ -485,20 +486,20 @@ def _limits(layout: ProblemLayout) -> Iterator[Budget]:
     scopes = {"node", "namespace"} | (
         {"workload"} if context.per_workload > 1 or max_in_flight.is_paced_plan(context) else set()
     )
-    limits = (*(one.limit for one in allowances(_NOBODY, context)), *context.single_limits)
-    for scope, limit in {one.scope: one for one in limits if one.scope in scopes}.items():
+    limits = (*(allowance.limit for allowance in allowances(_NOBODY, context)), *context.single_limits)
+    for scope, limit in {limit.scope: limit for limit in limits if limit.scope in scopes}.items():
         members = grouped((str(limit_key_of(_candidate(pod), limit, context)), at) for at, pod in _running(layout))
-        least = min(one.max for one in limits if one.scope == scope)
+        least = min(limit.max for limit in limits if limit.scope == scope)
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
             unused = scope == "workload" and not context.view.workload_records(context.ref(candidate))
             if unused and len(group) <= least and max_in_flight.is_paced_plan(context):
                 continue  # most workloads, and sizing their limits takes time
-            own = (one for one in allowances(candidate, context) if one.limit.scope == scope)  # sized for this group
+            own = (allowance for allowance in allowances(candidate, context) if allowance.limit.scope == scope)  # sized for this group
             yield Budget(
                 name=f"{scope} limit of {name}",
                 members=group,
-                allowed=min((one.left(candidate, context) for one in own), default=len(group)),
+                allowed=min((allowance.left(candidate, context) for allowance in own), default=len(group)),
             )
 
 

@@ -28,12 +28,12 @@ class OutrightBudgets:
             return ()
         in_turn = _exceeded(self.at_once, plain, problem)
         waiting = _without_room(plan, context) if in_turn else set()
-        stuck = (one for one in in_turn if _count(one, waiting, problem))
+        stuck = (budget for budget in in_turn if _count(budget, waiting, problem))
         return (*_exceeded(self.in_all, plain, problem), *stuck)
 
 
 def _exceeded(budgets: Iterable[Budget], uids: Collection[str], problem: Problem) -> list[Budget]:
-    return [one for one in budgets if _count(one, uids, problem) > one.allowed]
+    return [budget for budget in budgets if _count(budget, uids, problem) > budget.allowed]
 
 
 def _count(budget: Budget, uids: Collection[str], problem: Problem) -> int:

@@ -303,7 +303,7 @@ def attachment_amounts(layout: ProblemLayout) -> Amounts:
     enough room for all items.
     """
     slots = attach_slots(layout)
-    rows = [(each.needs, each.capacity, each.room) for each in slots.values()]
+    rows = [(attach_slots.needs, attach_slots.capacity, attach_slots.room) for attach_slots in slots.values()]
     return Amounts(
         resources=tuple(f"attachments of {driver}" for driver in slots),
         requests=tuple(tuple(needs[at] for needs, _, _ in rows) for at in range(len(layout.pods))),
@@ -313,7 +313,7 @@ def attachment_amounts(layout: ProblemLayout) -> Amounts:
 
 
 def _limited(layout: ProblemLayout, needs: Sequence[Counter[str]]) -> Iterator[CsiAttachSlots]:
-    for driver in sorted({name for each in needs for name in each}):
+    for driver in sorted({name for need in needs for name in need}):
         most = node_attach_limits(layout.rows, driver, layout.cluster)
         if not (most < UNLIMITED).any():
             continue

@@ -70,10 +70,8 @@ def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
             node = nodes[number] if number < len(nodes) else None
             requests = pod.requests
             if node in held:
-                requests, held[node] = (
-                    (requests - held[node]).largest_with(NOTHING),
-                    (held[node] - requests).largest_with(NOTHING),
-                )
+                requests = (pod.requests - held[node]).largest_with(NOTHING)
+                held[node] = (held[node] - pod.requests).largest_with(NOTHING)
             yield replace(pod, uid=f"keepRoom/{index}/{number}", node=node, priority=-1 - index, requests=requests)
 
 

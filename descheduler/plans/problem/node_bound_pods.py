@@ -92,10 +92,10 @@ def reserve_tied_sites(problem: Problem, partition: PodPartition) -> Problem:
     """
     awaited = {*map(tied_node, partition.tied.values())}
     sites = [*enumerate(problem.sites)]
-    only = {at for at, one in sites if one.name in awaited and (one.name in partition.resizing or not one.accepts)}
+    only = {at for at, site in sites if site.name in awaited and (site.name in partition.resizing or not site.accepts)}
     if not only:
         return problem
-    sets = [tuple(at for at in each if at not in only) for each in problem.eligibility]
+    sets = [tuple(at for at in eligible if at not in only) for eligible in problem.eligibility]
     items = [*problem.items]
     slow = {pod.uid for pod in partition.movable if pod.node in partition.resizing and pod.grace_seconds > _IN_TIME}
     for at, item in enumerate(problem.items):
@@ -106,7 +106,7 @@ def reserve_tied_sites(problem: Problem, partition: PodPartition) -> Problem:
         if pod is not None and (pod.node or tied_node(pod) not in partition.resizing):
             items[at] = replace(item, eligible=len(sets))
             sets.append(problem.eligibility[item.eligible])
-    opened = tuple(replace(one, accepts=True) if at in only else one for at, one in sites)
+    opened = tuple(replace(site, accepts=True) if at in only else site for at, site in sites)
     return replace(problem, sites=opened, items=tuple(items), eligibility=tuple(sets))
 
 
@@ -142,7 +142,7 @@ def _why_left_out(pod: Pod, context: EvictionContext) -> str | None:
 
 def _why_no_move_is_needed(pod: Pod, context: EvictionContext) -> str | None:
     there = _beside(pod, context)
-    if not _fits(pod, [one for one in there if one is pod or not _is_leaving(one, context.now)], context):
+    if not _fits(pod, [neighbour for neighbour in there if neighbour is pod or not _is_leaving(neighbour, context.now)], context):
         return None
     when = "" if _fits(pod, there, context) else " once the pods that are leaving it have gone"
     return f"{tied_node(pod)} has room for {'its resize' if pod.node else 'its requests'}{when}"
@@ -157,11 +157,11 @@ def _beside(pod: Pod, context: EvictionContext) -> Sequence[Pod]:
 
 
 def _fits_beside(staying: Container[str], pod: Pod, context: EvictionContext) -> bool:
-    return _fits(pod, [one for one in _beside(pod, context) if one.uid in staying or one.uid == pod.uid], context)
+    return _fits(pod, [neighbour for neighbour in _beside(pod, context) if neighbour.uid in staying or neighbour.uid == pod.uid], context)
 
 
 def _fits(pod: Pod, there: Sequence[Pod], context: EvictionContext) -> bool:
     node = context.cluster.nodes[tied_node(pod)]
     if pod.deferred is not None:
         return not pod.deferred.lacking(room_at_kubelet(node, there))
-    return not pod.requests.lacking(node.allocatable - total(one.requests for one in there if not one.ended))
+    return not pod.requests.lacking(node.allocatable - total(neighbour.requests for neighbour in there if not neighbour.ended))

@@ -132,12 +132,14 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
     A replacement could be mistaken for that pending pod and take its place.
     """
     pending = {pod.owner: pod for pod in waiting if pod.owner is not None and pod.owner.uid in cluster.templates}
+    if not pending:
+        return {}
     replacements = Replacements(cluster)
     return {
         pod.uid: Refusal(
             OTHER_SIZE, f"{sibling} is pending, and its requests may differ from those of {pod}'s replacement"
         )
-        for pod in (bound if pending else ())
+        for pod in bound
         if pod.owner is not None
         and (sibling := pending.get(pod.owner)) is not None
         and replacements.of(pod).requests != sibling.requests
@@ -150,8 +152,8 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
-    undone = (one for one in records if one.surge and context.now - one.at < UNSCHEDULABLE_FOR)  # it is about to go
-    if any(one.surging for one in records) or any(one.verification.replacement_uid == pod.uid for one in undone):
+    undone = (record for record in records if record.surge and context.now - record.at < UNSCHEDULABLE_FOR)  # it is about to go
+    if any(record.surging for record in records) or any(record.verification.replacement_uid == pod.uid for record in undone):
         return Refusal(NOT_PLACED, f"{pod}: is the spare pod of a surge, which is undone if it finds no node")
     if not context.policy.plan.serves(pod.priority):
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is negative and plan.forNegativePriority is off")
@@ -187,7 +189,9 @@ def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod
     """Yield a refusal for each pod that shares a single-node volume with `pod` and passes the `others` filter."""
     for name in pod.claims:
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
-        for user in () if claim is None or claim.shared else _users(claim, context):
+        if claim is None or claim.shared:
+            continue
+        for user in _users(claim, context):
             if user.uid != pod.uid and others(user):
                 yield Refusal(SHARED_VOLUME, f"PVC {name} is shared with {user} and can attach to only one node")
 

@@ -22,7 +22,7 @@ def build_for_violations(
 
     All pods form one tier, so that none is evicted for a misplaced pod of higher priority.
     """
-    reasons = {uid: one.candidate.reason for uid, one in misplaced.items()}
+    reasons = {uid: misplaced_pod.candidate.reason for uid, misplaced_pod in misplaced.items()}
     built = build(context, measured=measured, resting=resting, misplaced=reasons)
     sites = list(built.problem.sites)
     # The solver keeps the room of a pod that must leave, as relief needs. Here it is free, so two pods can swap.

@@ -70,7 +70,7 @@ class HeadroomExceptions:
             hurt = [*self._hurt_by(first.requests, problem)]
             closed = {site for pod, site in hurt if pod.uid not in movable}
             sets.append(tuple(site for site in sets[first.eligible] if site not in closed))
-            light = tuple(0 if at in self.columns.values() else one for at, one in enumerate(first.requests))
+            light = tuple(0 if at in self.columns.values() else amount for at, amount in enumerate(first.requests))
             for at in group:
                 items[at] = replace(items[at], requests=light, eligible=len(sets) - 1)
             if others := tuple(movable[pod.uid] for pod, _ in hurt if pod.uid in movable):
@@ -146,12 +146,12 @@ def _with_excess(problem: Problem, column: int, excess: Mapping[int, float], *, 
     plenty = sum(parts)
     sites = (
         replace(
-            one,
-            room=(*one.room, present.get(at, plenty)),
-            allocatable=(*one.allocatable, plenty),
-            accepts=one.accepts or at in excess,
+            site,
+            room=(*site.room, present.get(at, plenty)),
+            allocatable=(*site.allocatable, plenty),
+            accepts=site.accepts or at in excess,
         )
-        for at, one in enumerate(problem.sites)
+        for at, site in enumerate(problem.sites)
     )
     items = (replace(item, requests=(*item.requests, part)) for item, part in zip(problem.items, parts, strict=True))
     resources = (*problem.resources, f"excess {problem.resources[column]}")
@@ -160,7 +160,7 @@ def _with_excess(problem: Problem, column: int, excess: Mapping[int, float], *, 
 
 def closed_to_moves(problem: Problem, sites: Collection[int]) -> Problem:
     """Return the problem in which no running pod goes to these sites."""
-    sets = (tuple(site for site in each if site not in sites) for each in problem.eligibility)
+    sets = (tuple(site for site in eligible if site not in sites) for eligible in problem.eligibility)
     shift = len(problem.eligibility)
     items = (item if item.node is None else replace(item, eligible=item.eligible + shift) for item in problem.items)
     return replace(problem, items=tuple(items), eligibility=(*problem.eligibility, *sets))

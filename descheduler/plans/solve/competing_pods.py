@@ -51,6 +51,8 @@ def _sites_open_to(pod: Pod, built: BuiltProblem) -> set[int]:
     occupancy = built.context.new_occupancy()
     closed = np.zeros(len(built.nodes), np.bool_)
     for predicate in PREDICATES:
-        for closure in () if predicate is RESOURCES else predicate.closures(pod, occupancy):
+        if predicate is RESOURCES:
+            continue
+        for closure in predicate.closures(pod, occupancy):
             closed |= closure.rows
     return set(np.flatnonzero(~closed).tolist())

@@ -127,8 +127,8 @@ def _is_worse(second: ComputedPlan, first: ComputedPlan, *, relief: Collection[s
 def pods_concerned(moved: Collection[Pod], targets: Iterable[str | None], context: EvictionContext) -> list[Pod]:
     """Return the pods of refused moves, their siblings, whose mean is as wrong, and those that could make way."""
     refs = dict.fromkeys(context.cluster.workload_of.get(pod.uid) for pod in moved)
-    siblings = (one for ref in refs if ref for one in context.view.pods_in(ref) if one.node)
-    residents = (one for node in dict.fromkeys(targets) if node for one in context.view.pods_on.get(node, ()))
+    siblings = (sibling for ref in refs if ref for sibling in context.view.pods_in(ref) if sibling.node)
+    residents = (resident for node in dict.fromkeys(targets) if node for resident in context.view.pods_on.get(node, ()))
     pods = (*moved, *islice(siblings, _MOST_OTHERS), *islice(residents, _MOST_OTHERS))
     return [*{pod.uid: pod for pod in pods}.values()]
 

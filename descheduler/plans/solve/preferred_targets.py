@@ -98,8 +98,9 @@ def _best_site(planned: int, able: Mask, costs: Iterable[Counts | Mask]) -> int:
     """Return the site with the lowest costs, comparing the most important first. The planned site wins a tie."""
     best = able.copy()
     best[planned] = True
-    for cost in costs if able.any() else ():
-        best &= cost == cost[best].min()
+    if able.any():
+        for cost in costs:
+            best &= cost == cost[best].min()
     return planned if best[planned] else int(best.argmax())
 
 
@@ -115,9 +116,9 @@ def _spare_room(problem: Problem, solution: Solution) -> Amounts:
 def _entangled(problem: Problem) -> set[int]:
     """Return the items that take part in a hard constraint between pods."""
     groups = (
-        *(one.members for one in problem.exclusives),
-        *(one.carriers + one.others for one in problem.separations),
-        *(one.carriers + one.matching for one in problem.attractions),
-        *(one.carriers + one.counted for one in problem.spreads),
+        *(conflict.members for conflict in problem.exclusives),
+        *(separation.carriers + separation.others for separation in problem.separations),
+        *(attraction.carriers + attraction.matching for attraction in problem.attractions),
+        *(spread.carriers + spread.counted for spread in problem.spreads),
     )
     return {at for group in groups for at in group}

@@ -104,9 +104,9 @@ class PlanSolver:
         whole = built
         ends = self.clock.monotonic() + left
 
-        def solve(one: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
-            limit = left if one is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
-            return self._solve_with_ties(one, replace(options, time_limit=limit), template, stop)
+        def solve(posed: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
+            limit = left if posed is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
+            return self._solve_with_ties(posed, replace(options, time_limit=limit), template, stop)
 
         built, solution, answer = solve_in_stages(built, solve)
         solution = _unproven(solution) if built.shortlist else solution

@@ -143,7 +143,7 @@ class _BarrierSearch:
         before = self._gained(self.first)
         after = self._gained(found)
         return next(
-            (after[one] > before[one] for one in sorted({*before, *after}, reverse=True) if after[one] != before[one]),
+            (after[priority] > before[priority] for priority in sorted({*before, *after}, reverse=True) if after[priority] != before[priority]),
             False,
         )
 
@@ -151,7 +151,7 @@ class _BarrierSearch:
         self, found: ComputedPlan, lifted: Collection[BarrierKind]
     ) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
         seen = barriers(self.question.purpose.with_limits(self.question.context), _entries(found))
-        return {bound: each for bound, each in seen.items() if bound in lifted}
+        return {bound: barriers for bound, barriers in seen.items() if bound in lifted}
 
     def _gained(self, computed: ComputedPlan) -> Counter[int]:
         """Return, by priority, how many more pods have a node with the plan than without it."""
@@ -170,7 +170,7 @@ class _BarrierSearch:
             pods=tuple(str(entry) for entry in entries if self._placed(entry)),
             moves=sum(entry.disrupts and entry.target is not None for entry in entries),
             evictions=sum(entry.target is None for entry in entries),
-            barriers=tuple(barrier for each in forbidden.values() for barrier in each),
+            barriers=tuple(barrier for barriers in forbidden.values() for barrier in barriers),
         )
 
 
@@ -180,7 +180,7 @@ def _no_room(found: ComputedPlan) -> PendingExplanation:
         return PendingExplanation()
     problem = built.problem
     pods = built.context.cluster.pods
-    wanted = {built.nodes[at] for one in problem.items if one.node is None for at in problem.eligibility[one.eligible]}
+    wanted = {built.nodes[at] for item in problem.items if item.node is None for at in problem.eligibility[item.eligible]}
     unheld = built.context.unheld
     notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))
     named = next(
@@ -201,7 +201,7 @@ def as_fields(verdict: PendingExplanation) -> dict[str, Any]:
         "moves": verdict.moves,
         "evictions": verdict.evictions,
         "by": [
-            {"name": one.name, "allowed": one.allowed, "enough": one.enough, "text": str(one)}
-            for one in verdict.barriers
+            {"name": barrier.name, "allowed": barrier.allowed, "enough": barrier.enough, "text": str(barrier)}
+            for barrier in verdict.barriers
         ],
     }

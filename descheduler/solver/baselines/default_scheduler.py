@@ -166,7 +166,7 @@ class _Queue:
         items = self._problem.items
         return min(
             found,
-            key=lambda each: (-min(items[victim].tier for victim in each[1]), len(each[1]), each[0]),
+            key=lambda option: (-min(items[victim].tier for victim in option[1]), len(option[1]), option[0]),
             default=(None, ()),
         )
 

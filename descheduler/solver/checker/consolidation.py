@@ -23,7 +23,7 @@ def check_consolidation(
     moved = frozenset(move.item for move in moves)
     replay = Replay(problem, moved)
     matched = [(term, pod) for term in problem.attractions for pod in set(term.carriers) if replay.has_match(term, pod)]
-    skews = [_skew(each, replay, replay.set_of(each.least_over)) for each in problem.spreads]
+    skews = [_skew(spread, replay, replay.set_of(spread.least_over)) for spread in problem.spreads]
     found = [*_check_nodes(consolidation, emptied, moves), *_check_budgets(problem, moved)]
     for move in moves:
         found += replay.move(move.item, move.site)

@@ -27,9 +27,8 @@ from descheduler.solver.cpsat.variables import MOST, ModelBuilder, Subproblem, S
 from descheduler.solver.search import IncumbentSearch, Status
 
 _SMALL: Final = 1e-7
-# initial cost of an artificial variable, per unit of pod weight
-_RUNNING = 1.0
-_PENDING = 3.0
+_RUNNING: Final = 1.0  # initial cost of a running pod's artificial variable, per unit of pod weight
+_PENDING: Final = 3.0  # the same for a pending pod
 _RAISE: Final = 2.5  # factor on that cost while the LP optimum still uses the variable
 
 _SMOOTH: Final = 0.4  # dual smoothing: weight of the prices that gave the best bound
@@ -285,7 +284,7 @@ class ColumnSelection:
         out = [Sum() for _ in spare]
         for kind, (size, tier) in enumerate(zip(self._loads.size.tolist(), allowance.tier.tolist(), strict=True)):
             at = np.flatnonzero(counts[:, kind])
-            variables = [self._chosen[one] for one in at]
+            variables = [self._chosen[column] for column in at]
             coefficients = counts[at, kind].tolist()
             if spare[tier] and allowance.pending[kind]:
                 left_out = self.builder.variable(int(allowance.pending[kind]))

@@ -119,14 +119,14 @@ def _best_multiplier(loads: Knapsacks, values: Floats, found: Floats, resource: 
     worth = values - others @ loads.share.T
     share = loads.share[:, resource]
     with np.errstate(divide="ignore", invalid="ignore"):
-        each = np.where(loads.allowed & (worth > 0), worth / share, -np.inf)
-    each[:, share <= 0] = -np.inf
-    order = np.argsort(-each, axis=1, kind="stable")
-    sorted_each = np.take_along_axis(each, order, axis=1)
-    taken = np.cumsum(np.where(sorted_each > -np.inf, share[order], 0.0), axis=1)
+        worth_per_share = np.where(loads.allowed & (worth > 0), worth / share, -np.inf)
+    worth_per_share[:, share <= 0] = -np.inf
+    order = np.argsort(-worth_per_share, axis=1, kind="stable")
+    sorted_worth = np.take_along_axis(worth_per_share, order, axis=1)
+    taken = np.cumsum(np.where(sorted_worth > -np.inf, share[order], 0.0), axis=1)
     over = taken > loads.left[:, resource][:, None]
     first = over.argmax(axis=1)
-    critical = sorted_each[np.arange(len(first)), first]
+    critical = sorted_worth[np.arange(len(first)), first]
     return np.where(over.any(axis=1), np.maximum(critical, 0.0), 0.0)
 
 
@@ -266,12 +266,12 @@ class _PartialColumns:
     `_record` holds the items that branching chose for each column, as a chain of parent links.
     """
 
-    def __init__(self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, each: int) -> None:
+    def __init__(self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, columns_per_node: int) -> None:
         self._loads = loads
         self._items = items
         self._worth = worth
         self._gap = gap
-        self._each = each
+        self._columns_per_node = columns_per_node
         self.cut = np.full(loads.nodes, np.inf)
         used = items.forced.astype(np.int64) @ loads.sizes
         self.node: Ints = np.flatnonzero((used <= loads.room).all(axis=1))
@@ -291,7 +291,7 @@ class _PartialColumns:
                 self._keep(np.zeros(0, dtype=np.int64))
                 return
             self._decide(step)
-            if len(self.node) > self._each * self._loads.nodes:
+            if len(self.node) > self._columns_per_node * self._loads.nodes:
                 self._drop()
 
     def _decide(self, step: int) -> None:
@@ -335,7 +335,7 @@ class _PartialColumns:
         """Keep only the partial columns with the smallest losses, up to the beam width on each node."""
         order = np.lexsort((self._loss, self.node))
         node = self.node[order]
-        late = np.arange(len(order)) - np.searchsorted(node, node) >= self._each
+        late = np.arange(len(order)) - np.searchsorted(node, node) >= self._columns_per_node
         over = order[late]
         np.minimum.at(self.cut, self.node[over], self._loss[over])
         self._keep(order[~late])

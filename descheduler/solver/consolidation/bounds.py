@@ -138,7 +138,7 @@ def _limit_rows(cluster: Cluster) -> Iterator[_Row]:
     if cluster.consolidation.max_nodes is not None:
         yield np.ones(cluster.nodes), cluster.consolidation.max_nodes
     yield from _apart_rows(cluster)
-    budgets = sorted(zip(cluster.allowed, cluster.members, strict=True), key=lambda each: each[0] - len(each[1]))
+    budgets = sorted(zip(cluster.allowed, cluster.members, strict=True), key=lambda budget: budget[0] - len(budget[1]))
     for allowed, members in budgets[:_BUDGETS]:
         yield np.bincount(origin[members], minlength=cluster.nodes).astype(np.float64), allowed
 

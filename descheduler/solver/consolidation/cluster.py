@@ -14,9 +14,8 @@ from descheduler.solver.limits import rank_within
 
 Reals: TypeAlias = npt.NDArray[np.float64]
 _SCARCITY: Final = 4  # a resource that is 84% as full as the fullest gets half its price
-# in place of the only node that a pod fits on
-_SEVERAL = -1
-_NONE = -2
+_SEVERAL: Final = -1  # in place of the only node that a pod fits on, if it fits on several
+_NONE: Final = -2  # the same, if it fits on none
 _WHOLE_PLAN: Final = "the plan"
 
 
@@ -99,7 +98,7 @@ class Cluster:
 
     def _set_budgets(self) -> None:
         """Keep the budgets that a plan could exceed: their `names`, `members`, what is `allowed`, and each pod's."""
-        budgets = [(each.name, sorted(set(each.members)), each.allowed) for each in self.problem.budgets]
+        budgets = [(budget.name, sorted(set(budget.members)), budget.allowed) for budget in self.problem.budgets]
         if self.problem.max_disruptions is not None:
             budgets.append((_WHOLE_PLAN, list(range(len(self.home))), self.problem.max_disruptions))
         budgets = [budget for budget in budgets if budget[2] < len(budget[1])]

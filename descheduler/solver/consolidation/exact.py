@@ -80,7 +80,7 @@ class ExactModel:
                 bound[part] = min(bound[part], max(score[part], -least))
                 if found is not None:
                     values = found
-                    score = [-each.value(found) for each in self._terms]
+                    score = [-term.value(found) for term in self._terms]
                     bound[-1] = bound[-1] if part else 0  # a plan with more closed nodes may weigh and cost less
             self._require(part, score[part])
         if values is None:
@@ -97,8 +97,8 @@ class ExactModel:
 
     def _over_nodes(self, amounts: Iterable[int] | Ints) -> Sum:
         """Return the sum of these amounts over the emptied nodes."""
-        each = [int(amount) for amount in amounts]
-        return Sum(list(self._emptied.values()), [each[node] for node in self._emptied])
+        whole_amounts = [int(amount) for amount in amounts]
+        return Sum(list(self._emptied.values()), [whole_amounts[node] for node in self._emptied])
 
     def _add_node(self, node: int) -> None:
         """Require that a node is either emptied whole or gives up only a few pods."""
@@ -134,8 +134,9 @@ class ExactModel:
 
     def _add_min_domains(self, area: SpreadArea) -> None:
         gone = Sum()
-        for domain in sorted(area.today) if area.needed else ():
-            nodes = [node for node, each in enumerate(area.of) if each == domain]
+        domains = sorted(area.today) if area.needed else []
+        for domain in domains:
+            nodes = [node for node, node_domain in enumerate(area.of) if node_domain == domain]
             if nodes and all(node in self._emptied for node in nodes):
                 gone.add(self._builder.variable(1))
                 self._builder.any_of([gone.variables[-1], *(-1 - self._emptied[node] for node in nodes)])
@@ -144,7 +145,7 @@ class ExactModel:
     def _add_reduced(self, total: Sum, most: int) -> None:
         """Add `total <= most` in the largest unit that is exact, unless its sum would not fit into 64 bits."""
         unit = math.gcd(*total.coefficients) or 1
-        coefficients = [each // unit for each in total.coefficients]
+        coefficients = [coefficient // unit for coefficient in total.coefficients]
         most = (most - total.constant) // unit
         if max(abs(most), len(self._cluster.home) * sum(map(abs, coefficients))) < _TOO_LARGE:
             self._builder.at_most(Sum(total.variables, coefficients), most)

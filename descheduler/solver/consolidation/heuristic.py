@@ -97,7 +97,7 @@ class HeuristicSearch:
         incumbent = self.incumbent
         patience = min(_PATIENCE + _PATIENCE_PER_POD * len(packing.where), _MOST_PATIENCE)
         self._rank(min(incumbent.limit.weight, packing.score.weight + 1), incumbent.closed)
-        # of the last gain that counts
+        # The score and the work done at the last gain that counts.
         score = packing.score
         gained_at = placer.work
         spent = dict.fromkeys((nodes.grow, nodes.exchange, nodes.trim), 0)

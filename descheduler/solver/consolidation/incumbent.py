@@ -74,6 +74,6 @@ class Incumbent:
             self.required = self.closed
             weight = min(weight, knapsack.most(knapsack.weights, self.required))
         costs = [
-            -each.saving for each in self._least_costs if each.closed <= score.closed and each.weight <= score.weight
+            -score_reached.saving for score_reached in self._least_costs if score_reached.closed <= score.closed and score_reached.weight <= score.weight
         ]
         self.limit = Score(self.limit.closed, weight, -max([knapsack.cheapest(score.weight, self.required)[0], *costs]))

@@ -164,10 +164,10 @@ class _Replay:
     def _exchange(self, pod: int, other: int) -> None:
         packing = self._packing
         home = self._cluster.home
-        for each, old, new in (
+        for mover, old, new in (
             (pod, packing.where[pod], packing.where[other]),
             (other, packing.where[other], packing.where[pod]),
         ):
-            packing.ties.change(each, home[each], old)
-            packing.move(each, new)
-            packing.ties.change(each, new, home[each])
+            packing.ties.change(mover, home[mover], old)
+            packing.move(mover, new)
+            packing.ties.change(mover, new, home[mover])

@@ -181,9 +181,10 @@ class Packing:
         new = home if new < 0 else new
         if old != new:
             self.ties.change(pod, old, new)
-            for at, margin in enumerate(cluster.margins) if self._pools[old] != self._pools[new] else ():
-                if margin.inside[old] != margin.inside[new]:
-                    self.spare[at] += margin.request[pod] if margin.inside[old] else -margin.request[pod]
+            if self._pools[old] != self._pools[new]:
+                for at, margin in enumerate(cluster.margins):
+                    if margin.inside[old] != margin.inside[new]:
+                        self.spare[at] += margin.request[pod] if margin.inside[old] else -margin.request[pod]
 
     def _take_off(self, pod: int, node: int) -> None:
         self.free[:, node] += self.cluster.requests[:, pod]

@@ -22,7 +22,7 @@ from descheduler.solver.consolidation.placing import Placer
 _WORTH: Final = 30  # of the lightest node, in multiples of the cost of emptying an average node
 _CLOSED: Final = 5  # of a closed node, in multiples of the heaviest node's worth
 _WORK: Final = 25_000  # in placements
-# shares of it up to which each phase adds patterns
+# Each phase adds patterns until it has used this share of the work.
 _FOR_WEIGHT = 0.6
 _FOR_MOVES = 0.8
 _FOR_ROUNDING = 0.9
@@ -156,9 +156,9 @@ class PatternProgram:
         """Add the patterns that pay at these prices, and return whether there were any."""
         self._placer.work += self._sizes.work
         new = [
-            each
-            for each in self._sizes.best_patterns(slot, node, count, self._placer.random)
-            if each not in self._columns
+            pattern
+            for pattern in self._sizes.best_patterns(slot, node, count, self._placer.random)
+            if pattern not in self._columns
         ]
         for pattern in new:
             self._add(pattern, 0, {})

@@ -13,9 +13,8 @@ import numpy as np
 from descheduler.solver.arrays import Bools, Ints
 from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows, usable_amounts
 
-# the most sizes that are kept apart, and the most after merging
-_EXACT_SIZES = 64
-_MERGED_SIZES = 40
+_EXACT_SIZES: Final = 64  # the most sizes that are kept apart
+_MERGED_SIZES: Final = 40  # the most sizes after merging
 _MANY_PODS: Final = 15  # on a node; if their sizes differ too, they fill the gaps without patterns
 _CHOICES: Final = 25_000  # sets of pods that may leave, over all groups of nodes
 _KINDS: Final = 7  # kinds of pods on a node among which those that leave are chosen
@@ -98,9 +97,9 @@ class Sizes:
             for subsets in (_subsets(run[:kinds], most),)
         ]
         self._positions = np.concatenate(positions)
-        self._group = np.repeat(np.arange(len(groups)), [len(each) for each in positions])
+        self._group = np.repeat(np.arange(len(groups)), [len(group_positions) for group_positions in positions])
         self._leaving = np.concatenate(
-            [np.array([*self.pods[nodes[0]], -1])[each] for nodes, each in zip(self.groups, positions, strict=True)]
+            [np.array([*self.pods[nodes[0]], -1])[group_positions] for nodes, group_positions in zip(self.groups, positions, strict=True)]
         )
         node = np.array([nodes[0] for nodes in self.groups])[self._group]
         free = usable_amounts(cluster.free[:, node] + cluster.requests[:, self._leaving].sum(axis=2), cluster.requests)
@@ -123,7 +122,9 @@ class Sizes:
         worth, slots = self._fill(slot, np.argsort(-slot / bulk**0.99))
         for key in (slot / (self.requests * scale[:, None] + 1e-9).max(axis=0), slot / bulk ** random.uniform(0, 1)):
             other, others = self._fill(slot, np.argsort(-key * random.uniform(0.95, 1, len(key))))
-            slots[:, other > worth], worth = others[:, other > worth], np.maximum(worth, other)
+            better = other > worth
+            slots[:, better] = others[:, better]
+            worth = np.maximum(worth, other)
         departure = np.append(slot[self.size_of] + self.cluster.tables.weight, 0)
         gain = worth[self._room_of] - departure[self._leaving].sum(axis=1) - node[self._group]
         paying = np.flatnonzero(gain > _GAIN)

@@ -59,7 +59,8 @@ class Placer:
         """Whether the time is up or the solve was cancelled."""
         if self.work - self._charged >= _POLL:
             self._clock.charge((self.work - self._charged) / _WORK_PER_SECOND)
-            self._charged, self._over = self.work, self._clock.left() <= self.seconds_per_move * len(self.packing.away)
+            self._charged = self.work
+            self._over = self._clock.left() <= self.seconds_per_move * len(self.packing.away)
         return self._over
 
     def place_all(self, pods: Iterable[int], displacements: int) -> bool:

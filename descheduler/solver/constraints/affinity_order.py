@@ -44,7 +44,8 @@ class _Order:
         self.circle = False
         self.matching = [frozenset(affinity.matching) for affinity in attractions]
         self._carriers = [frozenset(affinity.carriers) for affinity in attractions]
-        self._carrying, self._wanting = _by_pod(self._carriers), _by_pod(self.matching)
+        self._carrying = _by_pod(self._carriers)
+        self._wanting = _by_pod(self.matching)
         self.carried = Counter({pod: len(numbers) for pod, numbers in self._carrying.items()})
         # A pod that carries the term it matches is not an independent match, but does not block the term.
         self._held = [

@@ -23,7 +23,8 @@ class Model:
         self.rounded = add_capacity(self.builder, self.layout, exact=exact)
         for add in (add_budgets, add_host_ports, add_anti_affinity, add_affinity, add_spreads):
             add(self.builder, self.layout)
-        self.unplaced, self.evicted = self._unplaced(), self._evicted()
+        self.unplaced = self._unplaced()
+        self.evicted = self._evicted()
         self.weights = self._weights()
         if evict_for_count:
             add_usage(self.builder, self.layout, unplaced=self.unplaced, evicted=self.evicted)
@@ -99,6 +100,6 @@ class Model:
 def total(sums: Sequence[Sum]) -> Sum:
     """Add up several sums."""
     result = Sum()
-    for each in sums:
-        result = result.plus(each)
+    for addend in sums:
+        result = result.plus(addend)
     return result

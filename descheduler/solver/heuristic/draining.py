@@ -15,9 +15,8 @@ from descheduler.solver.arrays import NOWHERE, Bools, Ints
 from descheduler.solver.heuristic.ejections import Movers
 from descheduler.solver.heuristic.state import DrainStep, WorkingPlan
 
-# nodes tried, smallest shortfall first: in a small cluster, and in a large one
-_NODES = 16
-_OF_MANY = 8
+_NODES: Final = 16  # nodes tried in a small cluster, smallest shortfall first
+_OF_MANY: Final = 8  # nodes tried in a large cluster
 _MANY = 200
 # at most 10 MB of keys
 _CACHED_STEPS = 2048
@@ -94,7 +93,7 @@ def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most:
     spent = 0
     for _ in range(_STEPS):
         steps = () if state.over() else _cached_best(state, pod, node, candidates)
-        step = next((one for one in steps if one.cost <= most - spent), None)
+        step = next((step for step in steps if step.cost <= most - spent), None)
         if step is None:
             break
         leaver, comer, place, cost = step
@@ -165,13 +164,13 @@ def _possible(state: WorkingPlan, node: int, candidates: Movers, scarce: Bools) 
         fits &= (difference <= free[places]) & (difference >= -free[node])
         if wanted:
             helps |= difference > 0
-    one, other = (fits & helps).nonzero()
-    if not len(one):
+    leaver_at, comer_at = (fits & helps).nonzero()
+    if not len(leaver_at):
         return None
-    leaver = leavers[one]
-    comer = who[other]
+    leaver = leavers[leaver_at]
+    comer = who[comer_at]
     freed = state.by_resource.take(leaver, axis=1) - state.by_resource.take(comer, axis=1)
-    return _Steps(leaver, comer, places[other], freed)
+    return _Steps(leaver, comer, places[comer_at], freed)
 
 
 def _may_go(state: WorkingPlan, pods: Ints, nodes: Ints | int) -> Bools:

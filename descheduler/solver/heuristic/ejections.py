@@ -72,10 +72,10 @@ def eject_chain(state: WorkingPlan, classes: PodClasses, pod: int, candidates: M
     for resource in range(room.shape[1]):
         links &= tables.requests[first, resource][:, None] <= room[:, resource][None, :]
     links &= state.where[first][:, None] != state.where[last][None, :]
-    one, other = np.nonzero(links)
-    cost = candidates.cost[first[one]] + candidates.cost[last[other]]
-    order = np.lexsort((one + other, cost))[:_TRIES]
-    return any(_link(state, pod, int(first[one[at]]), int(last[other[at]])) for at in order)
+    first_at, last_at = np.nonzero(links)
+    cost = candidates.cost[first[first_at]] + candidates.cost[last[last_at]]
+    order = np.lexsort((first_at + last_at, cost))[:_TRIES]
+    return any(_link(state, pod, int(first[first_at[at]]), int(last[last_at[at]])) for at in order)
 
 
 def _link(state: WorkingPlan, pod: int, first: int, last: int) -> bool:

@@ -117,12 +117,12 @@ class Insertions:
     def go(self, state: WorkingPlan, pod: int, row: int) -> bool:
         """Place the pod and make the moves of this row; roll back and return False if that violates a constraint."""
         mark = state.mark()
-        steps = [(int(one), int(to)) for one, to in zip(self.who[row], self.after[row], strict=True) if one >= 0]
-        for one, _ in steps:
-            state.move(one, NOWHERE)
+        steps = [(int(mover), int(to)) for mover, to in zip(self.who[row], self.after[row], strict=True) if mover >= 0]
+        for mover, _ in steps:
+            state.move(mover, NOWHERE)
         state.move(pod, int(self.node[row]))
-        for one, to in steps:
-            state.move(one, to)
+        for mover, to in steps:
+            state.move(mover, to)
         if state.holds(mark):
             return True
         state.undo(mark)
@@ -162,9 +162,9 @@ def _asked(own: Ints, requests: Ints, before: Ints, touched: Ints) -> Ints:
     for column in range(touched.shape[1]):
         here = touched[:, column]
         asked[:, column] = own * (touched[:, 0] == here)[:, None]
-        for one in range(before.shape[1]):
-            comes = (touched[:, one + 1] == here).astype(np.int64) - (before[:, one] == here)
-            asked[:, column] += requests[:, one] * comes[:, None]
+        for mover in range(before.shape[1]):
+            comes = (touched[:, mover + 1] == here).astype(np.int64) - (before[:, mover] == here)
+            asked[:, column] += requests[:, mover] * comes[:, None]
     return asked
 
 
@@ -206,9 +206,9 @@ def insertion_from_changes(
     tables: ProblemArrays, where: Ints, pod: int, changed: Sequence[tuple[int, int]]
 ) -> Insertions:
     """Record how a search placed `pod` as one `Insertions` row, given its (pod, node) changes to the plan `where`."""
-    others = [(one, to) for one, to in changed if one != pod and to != where[one]]
-    node = np.array([to for one, to in changed if one == pod], dtype=np.int64)
-    who = np.array([[one for one, _ in others]], dtype=np.int64)
+    others = [(mover, to) for mover, to in changed if mover != pod and to != where[mover]]
+    node = np.array([to for mover, to in changed if mover == pod], dtype=np.int64)
+    who = np.array([[mover for mover, _ in others]], dtype=np.int64)
     after = np.array([[to for _, to in others]], dtype=np.int64)
     return price_insertions(tables, where, pod, InsertionMoves(node, who, after))
 
@@ -356,25 +356,25 @@ class _Finder:
 
     def _exchanges(self, head: Ints, tail: Ints, links: Bools) -> Ints:
         """Return the ways to make room by swapping a pod of `head` with a pod of `tail`."""
-        one, other = self._drawn(links)
-        head = head[one]
-        tail = tail[other]
+        head_at, tail_at = self._drawn(links)
+        head = head[head_at]
+        tail = tail[tail_at]
         where = self._state.where
         return self._rows(where[head], head, where[tail], tail, where[head])
 
     def _shifts(self, head: Ints, tail: Ints, links: Bools) -> Ints:
         """Return the ways to make room in which a pod of `head` displaces a pod of `tail` to a third node."""
-        one, other = self._drawn(links)
-        head = head[one]
-        tail = tail[other]
+        head_at, tail_at = self._drawn(links)
+        head = head[head_at]
+        tail = tail[tail_at]
         where = self._state.where
         ends = self._ends.draw(tail, (where[tail], where[head]), self._random)
         return self._rows(where[head], head, where[tail], tail, ends)
 
     def _drawn(self, links: Bools) -> tuple[Ints, Ints]:
-        one, other = np.nonzero(links)
-        chosen = self._sample(np.arange(len(one)))
-        return one[chosen], other[chosen]
+        head_at, tail_at = np.nonzero(links)
+        chosen = self._sample(np.arange(len(head_at)))
+        return head_at[chosen], tail_at[chosen]
 
     def _pairs(self) -> Ints:
         """Return the ways to make room by moving two pods of one node to other nodes."""
@@ -387,12 +387,12 @@ class _Finder:
         firsts = [pods[:0]]
         seconds = [pods[:0]]
         for step in range(1, _NEIGHBOURS):
-            one = np.flatnonzero(nodes[:-step] == nodes[step:])
-            if not len(one):
+            pair_at = np.flatnonzero(nodes[:-step] == nodes[step:])
+            if not len(pair_at):
                 break
-            enough = (requests[pods[one]] + requests[pods[one + step]] >= missing[one]).all(axis=1)
-            firsts.append(pods[one[enough]])
-            seconds.append(pods[one[enough] + step])
+            enough = (requests[pods[pair_at]] + requests[pods[pair_at + step]] >= missing[pair_at]).all(axis=1)
+            firsts.append(pods[pair_at[enough]])
+            seconds.append(pods[pair_at[enough] + step])
         first = np.concatenate(firsts)
         second = np.concatenate(seconds)
         chosen = self._sample(np.flatnonzero(self._cost[first] + self._cost[second] <= self._most))
@@ -400,7 +400,7 @@ class _Finder:
 
     def _both(self, first: Ints, second: Ints) -> Ints:
         nodes = self._state.where[first]
-        one = self._ends.draw(first, (nodes,), self._random)
-        other = self._ends.draw(second, (nodes, one), self._random)
+        first_end = self._ends.draw(first, (nodes,), self._random)
+        second_end = self._ends.draw(second, (nodes, first_end), self._random)
         same = self._ends.draw(second, (nodes,), self._random)
-        return self._rows(nodes, first, one, second, np.where(other >= 0, other, same))
+        return self._rows(nodes, first, first_end, second, np.where(second_end >= 0, second_end, same))

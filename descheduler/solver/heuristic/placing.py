@@ -237,7 +237,7 @@ def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
     for pod, target in targets.items():
         nodes = {int(origin[pod]), target} - {NOWHERE}
         pods = [pod]
-        for group in [one for one in groups if one[0] & nodes]:
+        for group in [group for group in groups if group[0] & nodes]:
             groups.remove(group)
             nodes = nodes | group[0]
             pods = group[1] + pods

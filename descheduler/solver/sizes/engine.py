@@ -72,9 +72,9 @@ class SizeSearch:
         search = self._search
         tables = self._tables
         placed = self._placed(cluster, tier)
-        each = min(self._limits.total * int(tables.weight.max(initial=0)) + 1, _MAX_WORTH)
-        price = each if search.options.price is None else min(each, search.options.price)
-        worth = [*[MOVE_COST * each * _HIGHER_TIER] * tier, MOVE_COST * price + 1]
+        pod_worth = min(self._limits.total * int(tables.weight.max(initial=0)) + 1, _MAX_WORTH)
+        price = pod_worth if search.options.price is None else min(pod_worth, search.options.price)
+        worth = [*[MOVE_COST * pod_worth * _HIGHER_TIER] * tier, MOVE_COST * price + 1]
         program = PatternProgram(cluster, worth=worth, wanted=[*placed[:tier].tolist(), len(cluster.pending)])
         for pattern in cluster.patterns_of(search.where):
             program.add(pattern)

@@ -122,7 +122,8 @@ class PatternProgram:
         cluster = self._cluster
         response = linear_solver_pb2.MPSolutionResponse()
         self._lp.FillSolutionResponseProto(response)
-        self._amounts, self._losses = np.array(response.variable_value), -np.array(response.reduced_cost)
+        self._amounts = np.array(response.variable_value)
+        self._losses = -np.array(response.reduced_cost)
         self.value = response.objective_value
         self.placed = float(self._amounts[: len(self._demands)][cluster.tables.tier[self._demands] == self._tier].sum())
         dual = {name: np.zeros(len(limits)) for name, limits in self._limits.items()}
@@ -139,7 +140,7 @@ class PatternProgram:
         The model only decides the node groups whose LP solution is fractional, plus `free` other groups chosen at
         random. All remaining groups keep their LP values.
         """
-        group = np.array([-1 if one.pattern is None else one.pattern.group for one in self._columns])
+        group = np.array([-1 if column.pattern is None else column.pattern.group for column in self._columns])
         group = group[: len(self._amounts)]
         whole = np.floor(self._amounts + _USED).astype(np.int64)
         # A pattern whose reduced cost exceeds the gap is in no solution that gains enough.
@@ -168,4 +169,4 @@ class PatternProgram:
     def decode(self, columns: Ints, values: Sequence[int]) -> list[Pattern]:
         """Return the patterns of an integer solution, one for each node that changes."""
         chosen = [self._columns[at] for at in np.repeat(columns, values).tolist()]
-        return [one.pattern for one in chosen if one.pattern is not None]
+        return [column.pattern for column in chosen if column.pattern is not None]

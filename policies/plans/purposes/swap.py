@@ -38,9 +38,10 @@ class SwapPods(PlanPurpose):
         self._swaps = {uid: swap for swap in swaps for uid in swap.targets}
         self._found_at = 0.0 if found_in is None else found_in.now
         self._measured_pods = {node: set[str]() for swap in swaps for node in swap.targets.values()}
-        for pod in () if found_in is None else found_in.pods.values():
-            if pod.node in self._measured_pods and _is_running(pod):
-                self._measured_pods[pod.node].add(pod.uid)
+        if found_in is not None:
+            for pod in found_in.pods.values():
+                if pod.node in self._measured_pods and _is_running(pod):
+                    self._measured_pods[pod.node].add(pod.uid)
 
     def swap_of(self, uid: str) -> Swap:
         """Return the swap that a pod takes part in."""
@@ -91,7 +92,7 @@ class SwapPods(PlanPurpose):
         partner = cluster.pods.get(swap.partner.pod.uid)
         counted = tallies(plan, cluster)
         own = (
-            counted.get(one.controller) for one in plan.entries if one.uid == swap.leaving.pod.uid and one.controller
+            counted.get(entry.controller) for entry in plan.entries if entry.uid == swap.leaving.pod.uid and entry.controller
         )
         if partner is None or partner.terminating or not any(tally and tally.strayed for tally in own):
             return None
@@ -108,7 +109,7 @@ class SwapPods(PlanPurpose):
             return f"a pod has left {hot} since it was measured"
         if not _running(cool, context) <= self._measured_pods[cool]:
             return f"a pod has arrived on {cool} since it was measured"
-        other = next((one for one in awaiting_replacement(context) if one.destination == cool), None)
+        other = next((record for record in awaiting_replacement(context) if record.destination == cool), None)
         return None if other is None else f"the replacement of {other.namespace}/{other.pod} is expected on {cool}"
 
 

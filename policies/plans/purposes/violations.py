@@ -58,7 +58,7 @@ class MendViolations(PlanPurpose):
         for entry in plan.entries:
             if entry.action is not PlanAction.MOVE:
                 return Refusal(VIOLATION_GAIN, f"such a plan may only move pods, but would {entry.action} {entry}")
-        checks = [*{*DEFAULT_CHECKS, *(one.check for one in self.misplaced.values())}]
+        checks = [*{*DEFAULT_CHECKS, *(misplaced.check for misplaced in self.misplaced.values())}]
         after = _moves_needed(end_state(plan, context.cluster, scheduler=context.policy.scheduler).cluster, checks)
         changes = [left - before for left, before in zip(after, _moves_needed(context.cluster, checks), strict=True)]
         if max(changes) > 0:
