@@ -77,8 +77,14 @@ def _ties_of(items: set[int], posed: PosedConsolidation, found: Consolidation) -
     problem = posed.problem.problem
     problem = replace(
         problem,
-        spreads=tuple(spread for spread in problem.spreads if not items.isdisjoint(chain(spread.carriers, spread.counted))),
-        separations=tuple(separation for separation in problem.separations if not items.isdisjoint(chain(separation.carriers, separation.others))),
+        spreads=tuple(
+            spread for spread in problem.spreads if not items.isdisjoint(chain(spread.carriers, spread.counted))
+        ),
+        separations=tuple(
+            separation
+            for separation in problem.separations
+            if not items.isdisjoint(chain(separation.carriers, separation.others))
+        ),
     )
     home = [item.node or 0 for item in problem.items]
     ties = PodConstraints(problem, home)
@@ -201,7 +207,9 @@ class _Trial:
         # A node that refuses pods is often closed for the same cause, which is named once.
         unnamed = np.ones_like(self._remaining)
         closed = closed_nodes(pod, self._intent, posed.layout.forecast)
-        ruled_out = (_Objection(StayReason.CONSTRAINT, f"it is ruled out: {closure.reason}", closure.rows) for closure in closed)
+        ruled_out = (
+            _Objection(StayReason.CONSTRAINT, f"it is ruled out: {closure.reason}", closure.rows) for closure in closed
+        )
         for objection in (*self._refusals, *ruled_out, *self._too_busy(item, free)):
             if (nodes := objection.nodes & unnamed).any():
                 yield objection._replace(nodes=nodes)
@@ -231,7 +239,8 @@ class _Trial:
     def _describe(self, item: int, site: int, objections: Sequence[_Objection]) -> Stay:
         found = [objection for objection in objections if objection.nodes[site]]
         messages = (
-            objection.message if isinstance(objection.message, str) else self._intolerable(objection.message[site]) for objection in found
+            objection.message if isinstance(objection.message, str) else self._intolerable(objection.message[site])
+            for objection in found
         )
         name = self._posed.layout.rows.nodes[site].name
         why = ", and ".join(dict.fromkeys(messages))

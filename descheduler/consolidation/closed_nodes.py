@@ -363,7 +363,9 @@ class ClosedNodeController:
                 state = "empty but for any pods that are left to a drain" if self.last_pods else "empty"
                 self._tell(node, "NodeEmptied", f"{state}, and waits for an autoscaler to remove it")
         self._emptied_at = {node.name: self._emptied_at.get(node.name, now) for node in empty}
-        closed = tuple(ClosedNode(name=node.name, deadline=closed_until(node) or now, pods=pods[node.name]) for node in own)
+        closed = tuple(
+            ClosedNode(name=node.name, deadline=closed_until(node) or now, pods=pods[node.name]) for node in own
+        )
         overdue = sum((closed_until(node) or 0.0) < now and not is_being_removed(node) for node in nodes)
         deps.metrics.show_closed(closed, overdue=overdue)
         if closed != self._reported:

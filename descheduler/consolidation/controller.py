@@ -13,7 +13,7 @@ from typing import Final
 from descheduler.consolidation.cache import Answers, CancelledError, summarize, to_report
 from descheduler.consolidation.closed_nodes import ClosedNodeController
 from descheduler.consolidation.recheck import check_moves
-from descheduler.plans.planner import PlanRun
+from descheduler.plans.plan_run import PlanRun
 from descheduler.plans.problem.by_purpose import SolveInput
 from descheduler.plans.solve.measured_use import pods_concerned
 from descheduler.plans.solve.request_solver import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver

@@ -148,7 +148,11 @@ def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None
     waiting = spare_room.pods_without_node(survey.context, survey.out_of_service)
     fullest = -after.free(CPU)
     fit_today, fit_after = (
-        {str(pod) for pod, _, fits in spare_room.place_pods(waiting, occupancy, among=survey.open, rank=fullest) if fits}
+        {
+            str(pod)
+            for pod, _, fits in spare_room.place_pods(waiting, occupancy, among=survey.open, rank=fullest)
+            if fits
+        }
         for occupancy in (survey.occupancy, after)
     )
     if len(fit_after) >= len(fit_today):

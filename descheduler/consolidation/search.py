@@ -78,20 +78,26 @@ def _solve(
         options = Options(time_limit=share * question.time_limit, seed=question.seed)
         found = consolidate(within.problem, options, stop, solver=solver)
         with COLLECTOR.paused():
-            return within, found if found.troubles or stop.is_set() or question.lifted else break_ties(within, found)
+            if found.troubles or stop.is_set() or question.lifted:
+                return within, found
+            return within, break_ties(within, found)
 
     def worth(found: solved.Consolidation) -> tuple[int, int]:
         return len(posed.problem.closed.intersection(found.nodes)), found.weight
 
     within, first = attempt(posed.limits, 1.0)
+    first_worth = worth(first)
     found = first
     while within.limits and (lower := within.limits.after(problem, found.assignment(problem))):
         within, found = attempt(lower, _REPEAT_SHARE)
-    if posed.limits and worth(found) < worth(first):  # it may be better to lower no ceiling at all
-        plain = attempt(replace(posed.limits, final=True), _REPEAT_SHARE)
-        within, found = max((within, found), plain, key=lambda pair: worth(pair[1]))
-    # Only the first problem rules out no choice of ceilings.
-    proven = first.proven and (worth(found), found.cost) == (worth(first), first.cost)
+    if posed.limits and worth(found) < first_worth:
+        # The lower limits have cost some nodes. A solve that lowers no limit at all may empty more.
+        within_unlowered, found_unlowered = attempt(replace(posed.limits, final=True), _REPEAT_SHARE)
+        if worth(found_unlowered) > worth(found):
+            within = within_unlowered
+            found = found_unlowered
+    # Each later problem leaves out some choices, so only the first one's proof and bounds hold for the cluster.
+    proven = first.proven and worth(found) == first_worth and found.cost == first.cost
     return within, replace(found, weight_bound=first.weight_bound, nodes_bound=first.nodes_bound, proven=proven)
 
 

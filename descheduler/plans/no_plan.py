@@ -50,7 +50,9 @@ class NoPlanReporter:
         self.unplanned = tuple(pods)
         if deps.leads():
             hints = ((pod, unlisted([pod])) for pod in pods)
-            deps.events.tell(event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or why, key=hint))
+            deps.events.tell(
+                event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or why, key=hint)
+            )
             deps.reporter.write_no_plan(self.memory.why_none, trigger=request.trigger, at=deps.reader.now())
 
     def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
@@ -59,7 +61,9 @@ class NoPlanReporter:
         why = pods[0][1].message
         if deps.leads():
             deps.events.tell(
-                event for pod, refusal in pods for event in outcome.no_plan_events([pod], refusal.message, key=refusal.rail)
+                event
+                for pod, refusal in pods
+                for event in outcome.no_plan_events([pod], refusal.message, key=refusal.rail)
             )
             if alone and why != self.memory.why_none:
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())

@@ -35,7 +35,9 @@ class UnlistedFindings:
         if plan is None or computed.question is None or not (names := unlisted_in(plan, policy)):
             self._seated = frozenset()
             return []
-        served = (entry for entry in plan.entries if not entry.disrupts and (entry.tie or policy.lists(entry.namespace)))
+        served = (
+            entry for entry in plan.entries if not entry.disrupts and (entry.tie or policy.lists(entry.namespace))
+        )
         self._seated = frozenset(entry.uid for entry in served)
         self._policy_hash = loaded.hash
         self._why = f"room could be made, but {describe_unlisted(names)}"

@@ -319,7 +319,10 @@ def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterat
         for pod in waiting(computed)
     )
     if built is not None:
-        yield from (f"not placed: {refusal.message if refusal.rail == NOT_PLACED else refusal}" for refusal in built.left_out.values())
+        yield from (
+            f"not placed: {refusal.message if refusal.rail == NOT_PLACED else refusal}"
+            for refusal in built.left_out.values()
+        )
         yield from _stay(built)
     if solution is not None:
         yield from (f"trouble: {trouble}" for trouble in solution.troubles)

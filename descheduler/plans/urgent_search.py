@@ -51,4 +51,6 @@ class RivalSearch:
             return leaves_unheld_pods(request.purpose, found) and self._has_plan(request.serving(UNHELD_PODS), guard)
         # The running plan's own replacements are pending for a while, too.
         own = {entry.workload for entry in guard.plan.entries} - {None}
-        return bool(request.relief) or any(not entry.disrupts and entry.workload not in own for entry in found.plan.entries)
+        if request.relief:
+            return True
+        return any(not entry.disrupts and entry.workload not in own for entry in found.plan.entries)

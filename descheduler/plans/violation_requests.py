@@ -28,7 +28,8 @@ class ViolationRequests:
         """Request a plan for misplaced pods without a destination, if one is due at `at` (monotonic seconds)."""
         plan = context.policy.plan
         due = at >= self._asked_at + max(_ASKS_EVERY, plan.interval)
-        stuck = {misplaced.candidate.pod.uid: misplaced for misplaced in _without_destination(outcomes, context)} if due else {}
+        misplaced_pods = _without_destination(outcomes, context) if due else ()
+        stuck = {misplaced.candidate.pod.uid: misplaced for misplaced in misplaced_pods}
         if not stuck:
             return
         every = sorted(stuck)
@@ -48,7 +49,9 @@ def _without_destination(outcomes: Iterable[Outcome], context: EvictionContext) 
     for outcome in outcomes:
         settings = context.policy.rules.get(outcome.proposal.rule)
         if outcome.victim is None and settings is not None and type(settings) in CHECKS:
-            lacking = (candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            lacking = (
+                candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE}
+            )
             best = next((candidate for candidate in lacking if context.is_steered(candidate.pod)), None)
             if best is not None:
                 yield MisplacedPod(best, CHECKS[type(settings)](settings))

@@ -47,7 +47,8 @@ def _budgets(problem: Problem, tables: ProblemArrays) -> tuple[Ints, Ints]:
     budgets = [
         (max(0, budget.allowed), {pod for pod in budget.members if tables.home[pod] >= 0}) for budget in problem.budgets
     ]
-    binding = sorted((budget for budget in budgets if budget[0] < len(budget[1])), key=lambda budget: budget[0] / len(budget[1]))
+    binding = [(allowed, members) for allowed, members in budgets if allowed < len(members)]
+    binding.sort(key=lambda budget: budget[0] / len(budget[1]))
     pods = np.array([pod for _, members in binding for pod in members], dtype=np.int64)
     numbers = np.repeat(np.arange(len(binding)) + 1, np.array([len(members) for _, members in binding], dtype=np.int64))
     column = rank_within(pods, numbers)
@@ -101,4 +102,8 @@ def _most_placed(tables: ProblemArrays, pending: Bools, free: Ints, limit: int) 
         fit = np.minimum(fit, np.searchsorted(np.sort(asked).cumsum(), room, side="right"))
     departures = np.arange(len(fit))[:, None]
     multipliers = (*_MULTIPLIERS, _UNIT * int(pending.sum()))
-    return min(multiplier * limit + int((_UNIT * fit - multiplier * departures).max(axis=0).sum()) for multiplier in multipliers) // _UNIT
+    bounds = (
+        multiplier * limit + int((_UNIT * fit - multiplier * departures).max(axis=0).sum())
+        for multiplier in multipliers
+    )
+    return min(bounds) // _UNIT

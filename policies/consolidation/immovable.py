@@ -41,7 +41,9 @@ class ImmovablePods:
     def _may_be_stateless(self, pod: Pod) -> bool:
         """Ask only the volumes: the other signs of state need the Deployment, or fields that the extender skips."""
         kept = unreleased_volumes(pod, DEPLOYMENT.name, self._context)
-        return traits_of(pod.owner) is REPLICA_SET and not any(volume.host_path or may_hold_data(volume) for volume in kept)
+        if traits_of(pod.owner) is not REPLICA_SET:
+            return False
+        return not any(volume.host_path or may_hold_data(volume) for volume in kept)
 
     def rail_of(self, pod: Pod) -> str | None:
         """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""

@@ -95,7 +95,9 @@ def _may_lose_zone(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) 
     hard = pod.constraints
     nodes = context.cluster.nodes
     apart = (*hard.anti_affinity, *(term for weight, term in soft.pods if weight < 0))
-    if ZONE in {*(constraint.topology_key for constraint in (*hard.spread, *soft.spread)), *(term.topology_key for term in apart)}:
+    spread_keys = {constraint.topology_key for constraint in (*hard.spread, *soft.spread)}
+    anti_affinity_keys = {term.topology_key for term in apart}
+    if ZONE in spread_keys or ZONE in anti_affinity_keys:
         return False
     names = {sibling.node for sibling in context.view.pods_in(ref) if sibling.node and sibling.node != pod.node}
     others = [nodes[name] for name in names if name in nodes]

@@ -27,7 +27,9 @@ def why_volumes_are_missing(cluster: Cluster) -> str | None:
 
 def why_data_is_not_located(cluster: Cluster) -> str | None:
     """Name a claim that no pod uses, and whose data is on a node that cannot be told."""
-    unplaced = {_name_of(claim) for claim in cluster.claims.values() if _names_no_node(claim, cluster) and not claim.owners}
+    unplaced = {
+        _name_of(claim) for claim in cluster.claims.values() if _names_no_node(claim, cluster) and not claim.owners
+    }
     if unplaced:
         unplaced -= {f"PVC {pod.namespace}/{name}" for pod in cluster.pods.values() for name in pod.claims}
         unplaced -= {_name_of(claim) for _, claim, _ in _in_workloads(cluster, _NodeFinder(cluster)) if claim}
@@ -134,4 +136,5 @@ def _in_workloads(cluster: Cluster, nodes: _NodeFinder) -> Iterator[tuple[str, C
             for node in nodes.tied_to(storage.node_terms):
                 if storage.host_path:
                     yield node, None, f"{ref} is tied to it, and has a hostPath"
-                yield from ((node, claim, f"{ref} is tied to it, and {_name_of(claim)} is a hostPath") for claim in claims)
+                for claim in claims:
+                    yield node, claim, f"{ref} is tied to it, and {_name_of(claim)} is a hostPath"

@@ -66,7 +66,10 @@ def why_too_full(node: Node, context: EvictionContext) -> Stay | None:
 
 def evened_out_by(node: Node, policy: Policy) -> str | None:
     """Return the name of an enabled `lowNodeUtilization` rule that covers a node, or None."""
-    return next((name for name, selector in policy.evening_out.items() if selector.compiled().matches(node.labels)), None)
+    for name, selector in policy.evening_out.items():
+        if selector.compiled().matches(node.labels):
+            return name
+    return None
 
 
 def why_out_of_service(node: Node, context: EvictionContext, *, closed: bool) -> Stay | None:

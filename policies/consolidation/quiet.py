@@ -45,7 +45,8 @@ def unquiet_nodes(context: EvictionContext, remembered: Collection[Trouble]) -> 
     occupancy = context.new_occupancy()
     found = dict[str, str]()
     quiet = occupancy.rows.where(lambda _: True)
-    for what, at, pods in sorted((*_in_cluster(context, remembered, occupancy), *remembered), key=lambda trouble: -trouble.at):
+    troubles = (*_in_cluster(context, remembered, occupancy), *remembered)
+    for what, at, pods in sorted(troubles, key=lambda trouble: -trouble.at):
         if (age := max(0.0, context.now - at)) >= quiet_for or not quiet.any():
             break
         why = f"{what} {format_duration(age)} ago, plan.consolidation.quietFor is {duration_text(quiet_for)}"

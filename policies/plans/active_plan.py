@@ -169,11 +169,13 @@ class PlanInForce:
             return False
         standing = map(self._standing[name].get, self._victims.get(name, ()))
         victims = [victim for victim in standing if victim is not None and not victim.ended]
-        if ports_clash(pod.constraints.host_ports, (port for victim in victims for port in victim.constraints.host_ports)):
+        ports_in_use = (port for victim in victims for port in victim.constraints.host_ports)
+        if ports_clash(pod.constraints.host_ports, ports_in_use):
             return False
         requests = pod.requests.without(self.plan.ignored_resources)
         if any(has_devices(promise.requests) for promise in self.promised[name].promises):
-            served = [resource for resource in requests.amounts if "/" in resource and not node.allocatable[resource]]  # by DRA
+            # An extended resource that the node does not list is served by DRA.
+            served = [resource for resource in requests.amounts if "/" in resource and not node.allocatable[resource]]
             if (pod.devices or served) and any(victim.devices for victim in victims):
                 return False
             requests = requests.without(served)

@@ -41,7 +41,9 @@ from policies.values.resources import NOTHING, Resources, total
 NO_ROOM: Final = "plan-room"
 NO_NODE: Final = "plan-node"
 # These three count the pod itself, so they are checked for all pods of a node together.
-_ONE_BY_ONE: Final = tuple(predicate for predicate in PREDICATES if predicate not in {RESOURCES, ATTACH_LIMITS, HOST_PORTS})
+_ONE_BY_ONE: Final = tuple(
+    predicate for predicate in PREDICATES if predicate not in {RESOURCES, ATTACH_LIMITS, HOST_PORTS}
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

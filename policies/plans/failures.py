@@ -42,8 +42,12 @@ def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list
     """
     if plan.trigger == UNHELD:
         placed = (entry for entry in plan.entries if not entry.disrupts)
-        return [entry for entry in placed if progress(part_for(plan, entry.target), now, before=before).abort is not None]
-    own = ((step, [entry for entry in plan.entries if entry.controller == step.controller]) for step in plan.disruptions)
+        return [
+            entry for entry in placed if progress(part_for(plan, entry.target), now, before=before).abort is not None
+        ]
+    own = (
+        (step, [entry for entry in plan.entries if entry.controller == step.controller]) for step in plan.disruptions
+    )
     return [step for step, entries in own if progress(_only(plan, entries), now, before=before).abort is not None]
 
 

@@ -155,7 +155,10 @@ def state_hash(cluster: Cluster, circumstances: SolveConditions) -> str:
             for node in cluster.csi_nodes.values()
         ),
         sorted(f"{driver.name} {driver.needed} {driver.finite}" for driver in cluster.csi_drivers.values()),
-        sorted(f"{attachment.node} {attachment.driver} {attachment.volume}" for attachment in cluster.volume_attachments.values()),
+        sorted(
+            f"{attachment.node} {attachment.driver} {attachment.volume}"
+            for attachment in cluster.volume_attachments.values()
+        ),
         sorted(f"{name} {sorted(labels.items())}" for name, labels in cluster.namespace_labels.items()),
         sorted(cluster.unreadable),
         sorted(circumstances.hot),
@@ -205,7 +208,8 @@ def _text(value: object) -> str:
     if isinstance(value, tuple):
         return f"({_joined(_text(member) for member in value)})"
     if is_dataclass(value):
-        return f"{type(value).__name__}({_joined(_text(getattr(value, attribute.name)) for attribute in fields(value))})"
+        attributes = (_text(getattr(value, attribute.name)) for attribute in fields(value))
+        return f"{type(value).__name__}({_joined(attributes)})"
     return repr(value)
 
 

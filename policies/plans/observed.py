@@ -23,7 +23,9 @@ def repeats_observed(plan: Plan, earlier: Iterable[Plan]) -> bool:
     shown = {
         entry.uid
         for earlier_plan in earlier
-        if earlier_plan.observing and earlier_plan.policy_hash == plan.policy_hash and abs(plan.started_at - earlier_plan.started_at) < _SHOWN_FOR
+        if earlier_plan.observing
+        and earlier_plan.policy_hash == plan.policy_hash
+        and abs(plan.started_at - earlier_plan.started_at) < _SHOWN_FOR
         for entry in earlier_plan.entries
     }
     return all(entry.disrupts or entry.uid in shown for entry in plan.entries)

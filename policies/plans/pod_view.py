@@ -182,7 +182,9 @@ class PodPlanView:
     def _next_target(self, among: Collection[str]) -> str | None:
         if self.kind is None or not self.is_replacement:
             return None
-        own = [entry for entry in self.plan.entries if entry.controller == self.kind.controller and entry.target in among]
+        own = [
+            entry for entry in self.plan.entries if entry.controller == self.kind.controller and entry.target in among
+        ]
         later = Counter(entry.target for entry in own)
         for entry in own:
             later[entry.target] -= 1

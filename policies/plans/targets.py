@@ -205,7 +205,9 @@ class PlanTargets:
 
     def _load_of(self, record: EvictionRecord) -> _Load:
         """Return a taken pod's load. If it was not measured, the estimate needs the pod, which may be gone."""
-        victims = (victim.candidate.pod for victim in self._context.victims if victim.candidate.pod.uid == record.pod_uid)
+        victims = (
+            victim.candidate.pod for victim in self._context.victims if victim.candidate.pod.uid == record.pod_uid
+        )
         if (pod := next(victims, self._context.cluster.pods.get(record.pod_uid))) is None:
             return record.pod_scores
         return self._load_on(
@@ -226,7 +228,9 @@ class PlanTargets:
 
     def _load_on(self, node: str, candidate: Candidate) -> _Load:
         row = self.forecast.occupancy.rows.row.get(node)
-        return {} if row is None else {name: loads.item(row) for name, loads in self.forecast.load_of(candidate).items()}
+        if row is None:
+            return {}
+        return {name: loads.item(row) for name, loads in self.forecast.load_of(candidate).items()}
 
 
 def _total(loads: Iterable[_Load]) -> _Load:

@@ -213,7 +213,9 @@ class DisruptionRunner:
     def _follows_sibling(self, step: PlanEntry) -> bool:
         """Return whether a paced plan has begun to move another pod of a step's workload."""
         watch = self._watch
-        begun = (other for other in watch.plan.disruptions if other.uid in watch.evicted_at or other in self._surges.open)
+        begun = (
+            other for other in watch.plan.disruptions if other.uid in watch.evicted_at or other in self._surges.open
+        )
         paced = watch.loaded.policy.plan.eviction.follows_rolling_update
         return paced and any(other.workload == step.workload for other in begun)
 

@@ -1,7 +1,13 @@
-"""Run a plan: install it, validate it, evict, then wait for the victims to terminate and the planned pods to bind.
+"""Carries out one plan, in five stages. The first stage that fails ends the plan.
 
-The checks come from `policies.plans` and `PlanGuard`. The `installation` module installs the plan, and `evictions`
-evicts. Whatever the outcome, the plan is closed and the slot is freed.
+1. Install: the extender's replicas acknowledge the plan, and from then on reserve room for its pods.
+2. Validate: the plan is checked against a fresh read of the cluster.
+3. Evict: `evictions.py` evicts or surges the pods, and checks each step again.
+4. Wait until the evicted pods are gone.
+5. Wait until the planned pods are bound.
+
+If validation fails because the cluster has changed, the plan may be repaired. Its new revision starts at stage 1.
+Whatever the outcome, the plan is closed and its slot is freed.
 """
 
 from collections.abc import Callable, Mapping
@@ -30,6 +36,8 @@ from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, validation
 from policies.plans.lifecycle import VALIDATED
+from policies.values.cluster import Cluster
+from policies.values.evictions import Refusal
 from policies.values.plans import UNHELD, Plan, PlanPhase
 from sources.kube import api
 from sources.kube.decode.fields import MalformedObject
@@ -70,7 +78,7 @@ class PlanExecutor:
         self._guard = guard
         self._outdated_by: EvictionContext | None = None
         self._status = PlanStatusWriter(guard.deps, guard.plan)
-        self._watch = PlanProgressMonitor(guard, self._loaded, guard.deps.reader.snapshot)
+        self._monitor = PlanProgressMonitor(guard, self._loaded, guard.deps.reader.snapshot)
         self._nominator = Nominator(guard.deps.api, guard.plan)
         self._keepers = PlanKeepers(guard.deps, guard.plan)
         self._end = FAILED
@@ -79,26 +87,46 @@ class PlanExecutor:
         """Execute the plan and return its result. The plan is closed even if an exception interrupts it."""
         try:
             self._run_revision()
-            while self._revise():
+            while self._store_repaired_revision():
                 self._run_revision()
         finally:
             self._status.close(self._end)
         return self.carried
 
     def _run_revision(self) -> None:
-        with self._deps.reader.following(self._guard.plan) as self._watch.surroundings:
+        with self._deps.reader.following(self._guard.plan) as surroundings:
+            self._monitor.surroundings = surroundings
             try:
-                self._end = self._stages()
+                self._end = self._run_stages()
             finally:
                 self._keepers.end()
-            if self._keepers.why_missing and self._end.phase is not PlanPhase.COMPLETED:
-                self._end = replace(self._end, reason=f"{self._end.reason}; {self._keepers.why_missing}")
-            if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
-                self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
             if self._end.phase is not PlanPhase.COMPLETED:
-                self._nominator.take_back(self._watch.look()[0])
+                self._add_why_keepers_are_missing()
+            self._mark_if_outdated_before_evicting()
+            if self._end.phase is not PlanPhase.COMPLETED:
+                self._take_back_nominations()
 
-    def _revise(self) -> bool:
+    def _run_stages(self) -> PlanEnd:
+        # A stage returns the plan's end if it fails, and None if the plan goes on.
+        return (
+            self._install() or self._validate() or self._evict() or self._await_termination() or self._await_binding()
+        )
+
+    def _add_why_keepers_are_missing(self) -> None:
+        """Add to the plan's reason that a keeper, a pod that holds freed room, was missing."""
+        if self._keepers.why_missing:
+            self._end = replace(self._end, reason=f"{self._end.reason}; {self._keepers.why_missing}")
+
+    def _mark_if_outdated_before_evicting(self) -> None:
+        # A cool-down follows a validated plan that fails. This plan disturbed no pod, so it needs none.
+        if self.carried.for_nothing:
+            self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
+
+    def _take_back_nominations(self) -> None:
+        cluster, _ = self._monitor.look()
+        self._nominator.take_back(cluster)
+
+    def _store_repaired_revision(self) -> bool:
         """Store a repaired revision of an outdated plan. Return False if the plan must end instead.
 
         Nothing has been evicted yet. The new revision must be acknowledged and validated like the first.
@@ -108,14 +136,16 @@ class PlanExecutor:
         if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
             return False
         stop = RepairStop(AbortWatcher(guard))
-        plan = self._repair(guard.plan, self._outdated_by, stop)
-        stop_reason = stop.reason or retry_transient(deps, lambda: guard.check_process() or guard.check_still_active())
+        repaired = self._repair(guard.plan, self._outdated_by, stop)
+        # The repair took time. Meanwhile an operator may have aborted the plan, or this process lost the lead.
+        stop_reason = stop.reason or retry_transient(deps, self._check_may_continue)
         if stop_reason is not None:
             self._end = aborted(stop_reason)
-        if stop_reason is not None or plan is None:
+            return False
+        if repaired is None:
             return False
         try:
-            stored = deps.store.fill(plan)
+            stored = deps.store.fill(repaired)
         except (api.ApiError, MalformedObject) as error:
             self._end = aborted(StopReason(word="plan", reason=f"the repaired plan could not be written: {error}"))
             return False
@@ -123,48 +153,41 @@ class PlanExecutor:
         self._begin_revision(replace(guard, plan=stored))
         return True
 
+    def _check_may_continue(self) -> StopReason | None:
+        return self._guard.check_process() or self._guard.check_still_active()
+
     @property
     def carried(self) -> ExecutionResult:
         """The result of the execution."""
         status = self._status
-        evicted = tuple(step for step in status.plan.disruptions if step.uid in self._watch.evicted_at)
+        evicted = tuple(step for step in status.plan.disruptions if step.uid in self._monitor.evicted_at)
         return ExecutionResult(
             plan=status.plan, end=self._end, evicted=evicted, written=status.written, ours=status.ours
         )
 
-    def _stages(self) -> PlanEnd:
-        stages: tuple[Callable[[], PlanEnd | None], ...] = (
-            self._install,
-            self._validate,
-            self._evict,
-            self._await_termination,
-        )
-        for stage in stages:
-            end = stage()
-            if end is not None:
-                return end
-        return self._realise()
+    # ------------------------------------------------------------------ the stages
 
     def _install(self) -> PlanEnd | None:
+        """Make the plan known to the extender's replicas, or to the steering webhook."""
         stop_reason = install(self._guard)
         if stop_reason is not None:
             self._status.unmet("Installed", stop_reason)
             return aborted(stop_reason)
         if self._loaded.policy.plan.keeper and self._guard.plan.trigger == UNHELD:
+            # No extender reserves the room that this plan frees, so keeper pods hold it.
             self._keepers.start(self._deps.reader.snapshot)
         if self._loaded.policy.steers_by_webhook:
             self._status.met("Installed", "Acknowledged", "the steering webhook is alive")
             return None
         self._status.met("Installed", "Acknowledged", "every live extender replica acknowledged the plan")
-        self._deps.pause(APPROVALS_IN_FLIGHT)  # for pods that were approved before the replicas knew of the plan
+        # A replica may have approved a pod just before it saw the plan. Validation must see where that pod is bound.
+        self._deps.pause(APPROVALS_IN_FLIGHT)
         return None
 
     def _validate(self) -> PlanEnd | None:
         """Validate the plan against the whole cluster, read after every extender replica has acknowledged it."""
-        stop_reason = retry_transient(
-            self._deps, lambda: self._guard.check_process() or self._guard.check_still_active() or self._invalid()
-        )
-        self._watch.since = self._deps.clock.monotonic()
+        stop_reason = retry_transient(self._deps, lambda: self._check_may_continue() or self._check_still_valid())
+        self._monitor.since = self._deps.clock.monotonic()
         if stop_reason is not None:
             self._status.unmet(VALIDATED, stop_reason)
             return aborted(stop_reason)
@@ -172,36 +195,39 @@ class PlanExecutor:
         self._deps.gate.running = self._guard.plan, self._guard.purpose
         return None
 
-    def _invalid(self) -> StopReason | None:
+    def _check_still_valid(self) -> StopReason | None:
         try:
             cluster = self._deps.reader.consistent()
             ledger = self._deps.ledger_store.read()
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
-        self._watch.validated = cluster
+        self._monitor.validated = cluster
         deps = self._deps
-        policy = self._loaded.policy
-        context = deps.context(cluster, ledger, policy, deps.measure_plan(self._guard.plan, cluster), observing=False)
-        refusal = validation.validate_plan(
-            self._guard.plan, context, resting=self._resting, purpose=self._guard.purpose
-        )
+        plan = self._guard.plan
+        load = deps.measure_plan(plan, cluster)
+        context = deps.context(cluster, ledger, self._loaded.policy, load, observing=False)
+        refusal = validation.validate_plan(plan, context, resting=self._resting, purpose=self._guard.purpose)
         if refusal is None:
             return None
-        unread = refusal.rail in {validation.UNREADABLE, READABLE}
-        plan = self._guard.plan
-        scheduler = policy.scheduler
-        if not unread and (
-            refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
-        ):
+        # A refusal for lack of data says nothing about the plan, so the check is tried again.
+        unreadable = refusal.rail in {validation.UNREADABLE, READABLE}
+        if not unreadable and self._is_repairable(refusal, cluster):
             self._outdated_by = context
         reason = f"no longer valid: {refusal}"
-        return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)
+        return StopReason(word=refusal.rail, reason=reason, passing=unreadable, overtaken=not unreadable)
+
+    def _is_repairable(self, refusal: Refusal, cluster: Cluster) -> bool:
+        """Return whether pods or nodes have changed under the plan, so that another solve could fix it."""
+        if refusal.rail == validation.DRIFT:
+            return True
+        return bool(end_state.check_end_state(self._guard.plan, cluster, scheduler=self._loaded.policy.scheduler))
 
     def _evict(self) -> PlanEnd | None:
+        """Evict or surge the pods that the plan moves, but only once its status says so."""
         if not self._guard.plan.disruptions:
             return None
-        seen = self._status.enter(PlanPhase.EVICTING, tries=_PHASE_WRITE_TRIES)
-        stop_reason = DisruptionRunner(self._watch, self._status).take() if seen else _PHASE_UNWRITTEN
+        phase_written = self._status.enter(PlanPhase.EVICTING, tries=_PHASE_WRITE_TRIES)
+        stop_reason = DisruptionRunner(self._monitor, self._status).take() if phase_written else _PHASE_UNWRITTEN
         if stop_reason is None:
             return None
         self._status.unmet("Evicted", stop_reason)
@@ -209,35 +235,41 @@ class PlanExecutor:
 
     def _await_termination(self) -> PlanEnd | None:
         """Wait until every victim is gone."""
-        while self._watch.evicted_at:
-            _, progress = self._watch.look()
+        while self._monitor.evicted_at:
+            _, progress = self._monitor.look()
             self._status.show(progress)
-            left = (*progress.standing, *progress.ending)
-            if not left:
+            remaining = (*progress.standing, *progress.ending)
+            if not remaining:
                 self._status.met("Evicted", "Gone", "every victim is gone")
                 break
-            end = self._watch.end(progress, f"still terminating: {', '.join(map(str, left))}")
+            end = self._monitor.end(progress, f"still terminating: {', '.join(map(str, remaining))}")
             if end is not None:
                 return end
             self._deps.pause(POLL)
         return None
 
-    def _realise(self) -> PlanEnd:
+    def _await_binding(self) -> PlanEnd:
         """Wait until every pod that the plan places is bound."""
         self._status.enter(PlanPhase.REALISING)
-        self._watch.since = self._deps.clock.monotonic()
+        self._monitor.since = self._deps.clock.monotonic()
         while True:
-            cluster, progress = self._watch.look()
+            cluster, progress = self._monitor.look()
             self._status.show(progress)
-            if progress.done and self._watch.failure is not None:
-                return aborted(replace(self._watch.failure, reason=f"{self._watch.failure.reason}; the rest is done"))
             if progress.done:
-                reason = f"every resize has room, and {_BOUND}" if self._guard.plan.resizes else _BOUND
-                self._status.met("Realised", "Bound", reason)
-                return PlanEnd(phase=PlanPhase.COMPLETED, reason=reason)
-            end = self._watch.end(progress, f"timed out: {progress.missing}")
+                return self._conclude()
+            end = self._monitor.end(progress, f"timed out: {progress.missing}")
             if end is not None:
                 return end
             if self._loaded.policy.plan.nominate:
                 self._nominator.nominate(cluster)
             self._deps.pause(POLL)
+
+    def _conclude(self) -> PlanEnd:
+        """Return the end of a plan that has nothing left to wait for."""
+        # If a step failed, the plan has gone on without it. Such a plan did not do all that it promised.
+        failure = self._monitor.failure
+        if failure is not None:
+            return aborted(replace(failure, reason=f"{failure.reason}; the rest is done"))
+        reason = f"every resize has room, and {_BOUND}" if self._guard.plan.resizes else _BOUND
+        self._status.met("Realised", "Bound", reason)
+        return PlanEnd(phase=PlanPhase.COMPLETED, reason=reason)

@@ -495,7 +495,8 @@ def _limits(layout: ProblemLayout) -> Iterator[Budget]:
             unused = scope == "workload" and not context.view.workload_records(context.ref(candidate))
             if unused and len(group) <= least and max_in_flight.is_paced_plan(context):
                 continue  # most workloads, and sizing their limits takes time
-            own = (allowance for allowance in allowances(candidate, context) if allowance.limit.scope == scope)  # sized for this group
+            # The limits are sized for this group of pods.
+            own = (allowance for allowance in allowances(candidate, context) if allowance.limit.scope == scope)
             yield Budget(
                 name=f"{scope} limit of {name}",
                 members=group,

@@ -142,7 +142,8 @@ def _why_left_out(pod: Pod, context: EvictionContext) -> str | None:
 
 def _why_no_move_is_needed(pod: Pod, context: EvictionContext) -> str | None:
     there = _beside(pod, context)
-    if not _fits(pod, [neighbour for neighbour in there if neighbour is pod or not _is_leaving(neighbour, context.now)], context):
+    staying = [other for other in there if other is pod or not _is_leaving(other, context.now)]
+    if not _fits(pod, staying, context):
         return None
     when = "" if _fits(pod, there, context) else " once the pods that are leaving it have gone"
     return f"{tied_node(pod)} has room for {'its resize' if pod.node else 'its requests'}{when}"
@@ -157,11 +158,13 @@ def _beside(pod: Pod, context: EvictionContext) -> Sequence[Pod]:
 
 
 def _fits_beside(staying: Container[str], pod: Pod, context: EvictionContext) -> bool:
-    return _fits(pod, [neighbour for neighbour in _beside(pod, context) if neighbour.uid in staying or neighbour.uid == pod.uid], context)
+    remaining = [other for other in _beside(pod, context) if other.uid in staying or other.uid == pod.uid]
+    return _fits(pod, remaining, context)
 
 
 def _fits(pod: Pod, there: Sequence[Pod], context: EvictionContext) -> bool:
     node = context.cluster.nodes[tied_node(pod)]
     if pod.deferred is not None:
         return not pod.deferred.lacking(room_at_kubelet(node, there))
-    return not pod.requests.lacking(node.allocatable - total(neighbour.requests for neighbour in there if not neighbour.ended))
+    requested = total(neighbour.requests for neighbour in there if not neighbour.ended)
+    return not pod.requests.lacking(node.allocatable - requested)

@@ -152,8 +152,10 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
-    undone = (record for record in records if record.surge and context.now - record.at < UNSCHEDULABLE_FOR)  # it is about to go
-    if any(record.surging for record in records) or any(record.verification.replacement_uid == pod.uid for record in undone):
+    # The replacement of a surge that was undone is about to go.
+    undone = (record for record in records if record.surge and context.now - record.at < UNSCHEDULABLE_FOR)
+    is_surging = any(record.surging for record in records)
+    if is_surging or any(record.verification.replacement_uid == pod.uid for record in undone):
         return Refusal(NOT_PLACED, f"{pod}: is the spare pod of a surge, which is undone if it finds no node")
     if not context.policy.plan.serves(pod.priority):
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is negative and plan.forNegativePriority is off")

@@ -76,7 +76,8 @@ class _Shortlist:
         self._names = [*occupancy.rows.row]
         row = occupancy.rows.row
         scores = (standing.scores.values() if (standing := context.standings.get(name)) else () for name in row)
-        self._load = np.array([max(node_scores, default=1.0) for node_scores in scores])  # a busy node may need more moves
+        # A busy node may need more moves.
+        self._load = np.array([max(node_scores, default=1.0) for node_scores in scores])
         self._resources = sorted({CPU}.union(*(pod.requests.amounts for pod in waiting)) - occupancy.ignored)
         self._free = np.array([occupancy.free(name) for name in self._resources])
         self._replicas = pods = [pod for pod in bound if pod.owner is not None and pod.node in row]
@@ -112,7 +113,10 @@ class _Shortlist:
         rows = np.flatnonzero(nodes_that_fit_if_empty(pod, self._occupancy) & self._allowed(pod))
         barred = self._occupancy.rows.named(())
         for closure in (
-            closure for predicate in PREDICATES if predicate is not RESOURCES for closure in predicate.closures(pod, self._occupancy)
+            closure
+            for predicate in PREDICATES
+            if predicate is not RESOURCES
+            for closure in predicate.closures(pod, self._occupancy)
         ):
             barred |= closure.rows
         if len(rows) and barred[rows].all():
@@ -132,7 +136,8 @@ class _Shortlist:
     def _nodes_of_opponents(self, pod: Pod) -> Iterator[str]:
         """Anti-affinity over a zone keeps a pod off other nodes than the opponent's."""
         crowd = self._occupancy.crowd
-        groups = chain(map(crowd.matching, pod.constraints.anti_affinity), (group.pods for group in crowd.opposing(pod)))
+        opposing = (group.pods for group in crowd.opposing(pod))
+        groups = chain(map(crowd.matching, pod.constraints.anti_affinity), opposing)
         return (other.node for group in groups for other in group if other.node)
 
     def _fewest_moves(self, pod: Pod, lacking: Amounts) -> Floats:

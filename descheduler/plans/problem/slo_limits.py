@@ -167,7 +167,9 @@ class ServiceLimits:
 
 def limit_steps(known: Tolerances) -> dict[str, int]:
     """Return the services' limits in steps that are worth another solve."""
-    return {name: round(service.tolerates / _LIMIT_STEP) for name, service in known.services.items() if service.tolerates}
+    return {
+        name: round(service.tolerates / _LIMIT_STEP) for name, service in known.services.items() if service.tolerates
+    }
 
 
 def _limit_of(item: Item, limit: float, load: Floats) -> float:

@@ -1,6 +1,11 @@
-"""The solving stage of a planning attempt: run the solver on the posed problem and convert its solution to a plan.
+"""Computes the plan for one request. Nothing is stored or evicted here.
 
-Also defines the result of an attempt and the state kept between attempts.
+1. `RequestSolver.first_plan` reads the cluster and the ledger into a question, a `SolveInput`.
+2. `PlanSolver.compute` builds the solver's problem from that question, and runs the solver.
+3. `solution_review.py` turns the solution into a plan, or narrows the problem for another solve.
+4. The time that is left goes into finding an equally good plan that keeps replicas apart and spares important pods.
+
+This file also defines the result of an attempt and the state that is kept between attempts.
 """
 
 import math
@@ -25,27 +30,22 @@ from descheduler.plans.problem.by_purpose import (
 from descheduler.plans.problem.yielding import pods_to_judge
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
-from descheduler.plans.solve.competing_pods import without_contests
 from descheduler.plans.solve.from_moves import plan_given_moves
-from descheduler.plans.solve.from_solution import to_plan
 from descheduler.plans.solve.lower_priority import Solved, with_lower_priorities
 from descheduler.plans.solve.measured_use import solve_with_own_use
 from descheduler.plans.solve.preferred_targets import PAPER_SOLVERS, with_preferred_targets
 from descheduler.plans.solve.replicas_apart import with_replicas_apart
 from descheduler.plans.solve.second_solves import solve_in_stages
-from descheduler.plans.solve.surge_limits import first_problem, within_outright_budgets, without_stuck_parts
+from descheduler.plans.solve.solution_review import SolutionReview
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.surge import NO_SURGE
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.barriers import Barrier
-from policies.plans.competing_pods import find_contests
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.node_bound_pods import tie_of
-from policies.plans.surges import order_surges
-from policies.values.cluster import NODES, PODS
+from policies.values.cluster import NODES, PODS, Cluster
 from policies.values.evictions import Refusal
 from policies.values.plans import RELIEF, RULE, Plan
 from sources.kube import api
@@ -54,7 +54,6 @@ from sources.runtime import Clock
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
 # Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
-_MOST_CONTESTED: Final = 8  # solutions in a row whose room a rival would take; arbitrary
 _TIE_SECONDS: Final = 2.0  # arbitrary; a pod waits meanwhile
 _FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
 _UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
@@ -83,122 +82,132 @@ class PlanSolver:
 
     def compute(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
         """Solve the problem and fill `template` with the solution; the plan is not stored."""
-        if (given := given_moves(question)) is not None:
-            return given if isinstance(given, ComputedPlan) else plan_given_moves(given, question, template)
+        given = given_moves(question)
+        if isinstance(given, ComputedPlan):
+            return given
+        if given is not None:  # a swap or a consolidation has chosen its moves already, and needs no solver
+            return plan_given_moves(given, question, template)
+
         began = self.clock.monotonic()
-        to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
-        posed = problem_to_solve(replace(question, to_judge=to_judge))
-        if to_judge is not None and stop.is_set():
-            return ComputedPlan(why_none=CANCELLED)
+        posed = _build_problem(question, stop)
         if isinstance(posed, ComputedPlan):
             return posed
         built, state = posed
+
+        options = self._search_options(question, built, began=began)
+        built, solution, answer = self._search(built, options, template, stop)
+        seconds = self.clock.monotonic() - began
+        computed = ComputedPlan(built=built, solution=solution, state=state, seconds=seconds, question=question)
+        return _with_answer(computed, answer, question, solution.proof)
+
+    def _search_options(self, question: SolveInput, built: BuiltProblem, *, began: float) -> Options:
+        """Return the solver's options, with the time that is left since building the problem `began`."""
         options = options_of(built.context.policy.plan, seed=self.seed)
-        left = max(MIN_SOLVE_SECONDS, question.time_limit - (self.clock.monotonic() - began))
-        if question.give_way is not None:  # or a large cluster's build would leave the search no time
-            left = max(left, question.time_limit / 2)
+        seconds_left = self._seconds_left(question.time_limit, since=began)
         if question.start is not None:
-            # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
-            options = replace(options, start=_assignment_of(question.start, built))
-            left = question.time_limit
-        whole = built
-        ends = self.clock.monotonic() + left
+            # This is a repair. Building a large problem takes longer than its whole limit, so only the search counts.
+            return replace(options, start=_assignment_of(question.start, built), time_limit=question.time_limit)
+        if question.give_way is not None:
+            # Building has paused for the eviction cycle. In a large cluster that could leave the search no time.
+            seconds_left = max(seconds_left, question.time_limit / 2)
+        return replace(options, time_limit=seconds_left)
 
-        def solve(posed: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
-            limit = left if posed is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
-            return self._solve_with_ties(posed, replace(options, time_limit=limit), template, stop)
+    def _search(self, whole: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
+        """Solve the problem, and the variants of it that `second_solves.py` asks for, within one time limit."""
+        deadline = self.clock.monotonic() + options.time_limit
 
-        built, solution, answer = solve_in_stages(built, solve)
-        solution = _unproven(solution) if built.shortlist else solution
-        took = self.clock.monotonic() - began
-        found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
-        if isinstance(answer, Plan) and answer.entries:
-            answer = question.purpose.check_solution(answer, question.context) or answer
-        if isinstance(answer, Refusal):
-            return replace(found, why_none=answer.rail, refusal=answer)
-        relieves_none = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
-        if answer.entries and relieves_none and question.context.policy.plan.trigger == "off":
-            # It would move pods for pending ones alone, which the policy has switched off.
-            return replace(found, why_none=str(Proof.NOTHING_FOUND))
-        return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
+        def solve(variant: BuiltProblem) -> Solved:
+            if variant is whole:
+                return self._solve_and_break_ties(variant, options, template, stop)
+            seconds_left = max(MIN_SOLVE_SECONDS, deadline - self.clock.monotonic())
+            return self._solve_and_break_ties(variant, replace(options, time_limit=seconds_left), template, stop)
 
-    def _solve_with_ties(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
+        built, solution, answer = solve_in_stages(whole, solve)
+        if built.shortlist:
+            solution = _without_proof(solution)
+        return built, solution, answer
+
+    def _solve_and_break_ties(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
         """Solve, and spend a little of the time that is left on keeping replicas apart and sparing important pods."""
         began = self.clock.monotonic()
         first = self._solve(built, options, template, stop)
-        ends = min(began + options.time_limit, self.clock.monotonic() + _TIE_SECONDS)
+        deadline = min(began + options.time_limit, self.clock.monotonic() + _TIE_SECONDS)
 
-        def again(narrower: BuiltProblem) -> Solved | None:
-            left = (ends - self.clock.monotonic()) * _FIRST_SHARE
-            if left < MIN_SOLVE_SECONDS or stop.is_set():
+        def solve_again(narrower: BuiltProblem) -> Solved | None:
+            seconds = (deadline - self.clock.monotonic()) * _FIRST_SHARE
+            if seconds < MIN_SOLVE_SECONDS or stop.is_set():
                 return None
-            return self._solve(narrower, replace(options, time_limit=left), template, stop)
+            return self._solve(narrower, replace(options, time_limit=seconds), template, stop)
 
-        def again_sparing(narrower: BuiltProblem) -> Solved | None:
-            found = again(narrower)
-            return None if found is None else with_lower_priorities(found, again)
+        def solve_again_and_spare_pods(narrower: BuiltProblem) -> Solved | None:
+            solved = solve_again(narrower)
+            return None if solved is None else with_lower_priorities(solved, solve_again)
 
-        # A repair keeps to the plan that it mends, and the paper's algorithms are there to be compared as they are.
+        # A repair keeps to the plan that it fixes, and the paper's algorithms are there to be compared as they are.
         if options.start is not None or built.context.policy.plan.solver in PAPER_SOLVERS:
             return first
-        return with_replicas_apart(with_lower_priorities(first, again), again_sparing)
+        sparing = with_lower_priorities(first, solve_again)
+        return with_replicas_apart(sparing, solve_again_and_spare_pods)
 
-    def _solve(
-        self, built: BuiltProblem, options: Options, template: Plan, stop: Stop
-    ) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
+    def _solve(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
         """Solve the problem, and return the final problem, its solution and the plan or refusal.
 
-        If a solution needs a plain eviction of a pod that may only surge, the problem is narrowed and solved again.
-        The same happens if it takes a service to a node that becomes too busy for it, or frees room for a rival.
+        The solver does not know every rule. If a solution breaks one, the problem is narrowed and solved again.
         """
-        built, narrowings = first_problem(built)
-        left = options.time_limit
-        contested = 0
+        reviewer = SolutionReview(built, template, stop)
+        built = reviewer.first_problem
+        seconds_left = options.time_limit
         while True:
             began = self.clock.monotonic()
-            limits = built.limits
-            within = built if limits is None else replace(built, problem=limits.applied_to(built.problem))
-            may_repeat = narrowings or built.outright.at_once or (limits and limits.brought and not limits.final)
-            limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if may_repeat else left
-            solution = self.solver().solve(within.problem, replace(options, time_limit=limit), stop)
-            solution = with_preferred_targets(within, solution, options)
-            if limits and (lower := limits.after(built.problem, solution.assignment)):
-                built = replace(built, limits=lower)
-                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
-                continue
-            answer = to_plan(built, solution, template)
-            if isinstance(answer, Refusal):
-                return built, solution, answer
-            answer, stuck = order_surges(answer, built.context, surge_only=built.surge_only)
-            contests = [*find_contests(answer, built.context, before_keepers=True)] if built.context.unheld else []
-            if contests and not stuck:
-                contested += 1
-                if contested > _MOST_CONTESTED or stop.is_set():
-                    return built, solution, contests[0].refusal
-                built = without_contests(built, contests)
-                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
-                continue
-            if not stuck and (narrower := within_outright_budgets(built, answer)):
-                built = narrower
-                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
-                continue
-            if not stuck:
-                return built, solution, answer
-            if not narrowings or stop.is_set():
-                return (
-                    built,
-                    solution,
-                    Refusal(
-                        NO_SURGE,
-                        f"{stuck[0]} can only be moved by a surge, but the solution requires evicting it first",
-                    ),
-                )
-            narrow = narrowings.pop(0)
-            built = without_stuck_parts(built, answer, stuck) or narrow(built, stuck)
-            left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+            time_limit = seconds_left
+            if reviewer.may_narrow(built):
+                time_limit = max(MIN_SOLVE_SECONDS, seconds_left * _FIRST_SHARE)
+            solution = self._run_solver(built, options, stop, time_limit=time_limit)
+            verdict = reviewer.review(built, solution)
+            if not isinstance(verdict, BuiltProblem):
+                return built, solution, verdict
+            built = verdict
+            seconds_left = self._seconds_left(seconds_left, since=began)
+
+    def _run_solver(self, built: BuiltProblem, options: Options, stop: Stop, *, time_limit: float) -> Solution:
+        """Run the solver once, within the limits of the services, and give the pods the targets that they prefer."""
+        if built.limits is not None:
+            built = replace(built, problem=built.limits.applied_to(built.problem))
+        solution = self.solver().solve(built.problem, replace(options, time_limit=time_limit), stop)
+        return with_preferred_targets(built, solution, options)
+
+    def _seconds_left(self, seconds: float, *, since: float) -> float:
+        """Return what is left of `seconds`, but at least enough for a short solve."""
+        elapsed = self.clock.monotonic() - since
+        return max(MIN_SOLVE_SECONDS, seconds - elapsed)
 
 
-def _unproven(solution: Solution) -> Solution:
+def _build_problem(question: SolveInput, stop: Stop) -> tuple[BuiltProblem, str] | ComputedPlan:
+    """Return the solver's problem and a hash of the cluster's state, or a result that says why there is no problem."""
+    to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
+    posed = problem_to_solve(replace(question, to_judge=to_judge))
+    # `pods_to_judge` ends early when it is told to stop, so the problem may be incomplete.
+    if to_judge is not None and stop.is_set():
+        return ComputedPlan(why_none=CANCELLED)
+    return posed
+
+
+def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: SolveInput, proof: Proof) -> ComputedPlan:
+    """Add the plan to the result if it serves the request's purpose. Otherwise add why there is no plan."""
+    if isinstance(answer, Plan) and answer.entries:
+        answer = question.purpose.check_solution(answer, question.context) or answer
+    if isinstance(answer, Refusal):
+        return replace(computed, why_none=answer.rail, refusal=answer)
+    if not answer.entries:
+        return replace(computed, why_none=str(proof))
+    relieves_no_node = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
+    if relieves_no_node and question.context.policy.plan.trigger == "off":
+        # The plan would move pods only to place pending ones, and the policy has switched that off.
+        return replace(computed, why_none=str(Proof.NOTHING_FOUND))
+    return replace(computed, plan=answer)
+
+
+def _without_proof(solution: Solution) -> Solution:
     """Drop the proof and the bounds, which hold only for a shortlist of nodes."""
     return replace(solution, proof=_UNPROVEN.get(solution.proof, solution.proof), bounds=(), disruptions_bound=None)
 
@@ -337,22 +346,30 @@ class RequestSolver:
         All solves together take at most `within` seconds: each gets half of the remaining time, and the last solve gets
         all of it. If `stop` is given, it is the stop signal instead of the request queue.
         """
-        began = self.deps.clock.monotonic()
-        ends = began + within
-        since = began if within < math.inf else -math.inf
-        turns = [self.request.relief, *self.request.otherwise]
+        clock = self.deps.clock
+        stop = stop or self.queue
+        began = clock.monotonic()
+        deadline = began + within
+        # Only a blocking solve has a deadline. An older snapshot would miss the pods bound just before its pause.
+        snapshot_since = began if within < math.inf else -math.inf
+        reliefs = [self.request.relief, *self.request.otherwise]
         while True:
-            relief = turns.pop(0)
-            left = ends - self.deps.clock.monotonic()
-            limit = min(self.loaded.policy.plan.time_limit, left / 2 if turns else left)
-            computed = self._compute(
-                self.question(limit, relief, observing=template.observing, since=since), template, stop or self.queue
-            )
-            if isinstance(computed, PlanningResult) or computed.plan is not None or (stop or self.queue).is_set():
+            relief = reliefs.pop(0)
+            time_limit = self._time_limit(deadline, is_last=not reliefs)
+            question = self.question(time_limit, relief, observing=template.observing, since=snapshot_since)
+            if isinstance(question, PlanningResult):
+                return question
+            computed = self._compute(question, template, stop)
+            if computed.plan is not None or stop.is_set():
                 return computed
-            if not turns or ends - self.deps.clock.monotonic() < MIN_SOLVE_SECONDS:
+            if not reliefs or deadline - clock.monotonic() < MIN_SOLVE_SECONDS:
                 return computed
-            self.memory.learn(computed)
+            self.memory.learn(computed)  # the caller sees only the last solve, so the others are recorded here
+
+    def _time_limit(self, deadline: float, *, is_last: bool) -> float:
+        seconds_left = deadline - self.deps.clock.monotonic()
+        share = seconds_left if is_last else seconds_left / 2
+        return min(self.loaded.policy.plan.time_limit, share)
 
     def repair(self, first: SolveInput, plan: Plan, context: EvictionContext, stop: Stop) -> Plan | None:
         """Repair an invalidated plan by solving again on the current cluster, starting from that plan.
@@ -361,22 +378,28 @@ class RequestSolver:
         """
         if _hot_node_lost_pod(first, context):
             return None  # only the next cycle can tell whether the node still needs relief
-        question = replace(
+        question = self._repair_question(first, plan, context)
+        next_revision = replace(plan, revision=plan.revision + 1, conditions=())
+        computed = self._solve_with_measured_use(question, next_revision, stop)
+        self.memory.learn(computed, again=True)
+        return computed.plan
+
+    def _repair_question(self, first: SolveInput, plan: Plan, context: EvictionContext) -> SolveInput:
+        """Return the first question again, but about the current cluster and with little time."""
+        context = replace(
+            self._with_autoscalers(context),
+            surge_obstacle=first.context.surge_obstacle,
+            autoscaler_of=first.context.autoscaler_of,
+        )
+        return replace(
             first,
-            context=replace(
-                self._with_autoscalers(context),
-                surge_obstacle=first.context.surge_obstacle,
-                autoscaler_of=first.context.autoscaler_of,
-            ),
+            context=context,
             time_limit=min(first.time_limit, REPAIR_SECONDS),
             solved=SolvedStates(),
             measured=first.measured if self._fresh else NOTHING_MEASURED,
             start=plan,
             give_way=None,
         )
-        computed = self._solve_and_judge(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
-        self.memory.learn(computed, again=True)
-        return computed.plan
 
     def idle(self, template: Plan) -> PlanningResult | None:
         """Return a result if there is nothing to solve, so that `plan.blocking` does not hold pods back needlessly."""
@@ -392,18 +415,15 @@ class RequestSolver:
             idle = PlanningResult(outcome=posed.why_none, computed=posed)
         return idle
 
-    def _compute(
-        self, question: SolveInput | PlanningResult, template: Plan, stop: Stop
-    ) -> ComputedPlan | PlanningResult:
-        if isinstance(question, PlanningResult):
-            return question
+    def _compute(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
+        """Solve, and let the queue know meanwhile which trigger is being solved for."""
         self.queue.solving(self.request.trigger)
         try:
-            return self._solve_and_judge(question, template, stop)
+            return self._solve_with_measured_use(question, template, stop)
         finally:
             self.queue.solving("")
 
-    def _solve_and_judge(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
+    def _solve_with_measured_use(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
         solve = partial(self.solver.compute, template=template, stop=stop)
         return solve_with_own_use(question, solve, measure=self.deps.measure, stop=stop)
 
@@ -412,24 +432,22 @@ class RequestSolver:
     ) -> SolveInput | PlanningResult:
         """Build a solve's input from a snapshot no older than `since` (monotonic seconds)."""
         deps = self.deps
-        try:
-            seen = deps.reader.snapshot(since=since)
-        except api.ApiError as error:
-            return PlanningResult(outcome=UNREADABLE, detail=str(error))
-        missing = next((kind for kind in (PODS, NODES) if kind in seen.unreadable), None)
-        if missing is not None:
-            return PlanningResult(outcome=UNREADABLE, detail=f"{missing}: {seen.unreadable[missing]}")
-        cluster, ledger = on_one_clock(seen, self.ledger)
+        snapshot = self._read_cluster(since)
+        if isinstance(snapshot, PlanningResult):
+            return snapshot
+        cluster, ledger = on_one_clock(snapshot, self.ledger)
         context = deps.context(cluster, ledger, self.loaded.policy, deps.load, observing=observing)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
-        idle = not pending and self.request.trigger == PERIODIC  # the usual case, and building the problem is expensive
-        if idle and not any(tie_of(pod, context.policy) for pod in cluster.pods.values() if pod.deferred is not None):
+        # Most periodic requests find no pod waiting, and building the problem only to learn that is expensive.
+        if not pending and self.request.trigger == PERIODIC and not _has_waiting_resize(cluster, context.policy):
             return PlanningResult(outcome=NOTHING_PENDING, computed=ComputedPlan(why_none=NOTHING_PENDING))
+        # An observed request asks another question about the same state. With the same hash, it would count as solved.
+        policy_hash = f"{self.loaded.hash} observed" if self.request.observed else self.loaded.hash
         return SolveInput(
             context=self._with_autoscalers(context),
             time_limit=limit,
-            policy_hash=self.loaded.hash + " observed" * self.request.observed,  # the same state is another question
+            policy_hash=policy_hash,
             solved=self.memory.solved,
             relief=relief,
             measured=self.request.measured if self._fresh else NOTHING_MEASURED,
@@ -437,6 +455,17 @@ class RequestSolver:
             purpose=self.request.purpose,
             give_way=self.give_way if self.request.purpose.name == RULE else None,
         )
+
+    def _read_cluster(self, since: float) -> Cluster | PlanningResult:
+        """Return a snapshot, or the attempt's result if the pods or the nodes cannot be read."""
+        try:
+            cluster = self.deps.reader.snapshot(since=since)
+        except api.ApiError as error:
+            return PlanningResult(outcome=UNREADABLE, detail=str(error))
+        for kind in (PODS, NODES):
+            if kind in cluster.unreadable:
+                return PlanningResult(outcome=UNREADABLE, detail=f"{kind}: {cluster.unreadable[kind]}")
+        return cluster
 
     def _with_autoscalers(self, context: EvictionContext) -> EvictionContext:
         if self.request.purpose.name not in {RULE, RELIEF}:  # the others place no pending pod
@@ -457,6 +486,11 @@ class RequestSolver:
     def _fresh(self) -> bool:
         """Return whether the request's measurements are still fresh enough to act on."""
         return self.deps.clock.monotonic() <= good_until(self.request, self.loaded.policy)
+
+
+def _has_waiting_resize(cluster: Cluster, policy: Policy) -> bool:
+    """Return whether the kubelet has deferred the resize of a pod for which a plan may make room."""
+    return any(tie_of(pod, policy) for pod in cluster.pods.values() if pod.deferred is not None)
 
 
 def good_until(request: PlanRequest, policy: Policy) -> float:

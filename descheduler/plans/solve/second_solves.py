@@ -25,7 +25,7 @@ _SLOW: Final = 2 * USUAL_GRACE
 def solve_in_stages(built: BuiltProblem, solve: _Solve) -> Solved:
     """Prefer a plan that keeps every node's headroom and waits for no slow pod, unless another places more."""
     first = _admitting(built, solve)
-    plan = first[2]
+    _, _, plan = first
     if isinstance(plan, Refusal) or not is_paced_plan(built.context):
         return first
     timeout = built.context.policy.eviction.landing_timeout
@@ -44,25 +44,28 @@ def _is_slow(pod: Pod, timeout: float) -> bool:
 
 def _admitting(built: BuiltProblem, solve: _Solve) -> Solved:
     first = solve(built)
-    headroom_exceptions = built.headroom_exceptions
-    if headroom_exceptions is None or not (
-        admitted := headroom_exceptions.kept_out(built.problem, first[1].assignment)
-    ):
+    _, first_solution, first_answer = first
+    exceptions = built.headroom_exceptions
+    if exceptions is None:
         return first
-    problem = headroom_exceptions.admitting(built.problem, admitted)
-    for _ in range(_MOST_SOLVES):
+    admitted = exceptions.kept_out(built.problem, first_solution.assignment)
+    if not admitted:
+        return first
+    problem = exceptions.admitting(built.problem, admitted)
+    for _round in range(_MOST_SOLVES):
         second = solve(replace(built, problem=problem))
+        second_built, second_solution, _ = second
         if _placed(second) <= _placed(first):
-            unsure = (first[1].proof, second[1].proof) == (Proof.NOTHING_BETTER, Proof.NOTHING_FOUND)
-            return second if unsure or (second[0].contested and not _has_entries(first)) else first
-        if not (sites := headroom_exceptions.overfilled(built.problem, second[1].assignment, admitted)):
+            unsure = (first_solution.proof, second_solution.proof) == (Proof.NOTHING_BETTER, Proof.NOTHING_FOUND)
+            return second if unsure or (second_built.contested and not _has_entries(first_answer)) else first
+        if not (sites := exceptions.overfilled(built.problem, second_solution.assignment, admitted)):
             return second
         problem = closed_to_moves(problem, sites)
     return first
 
 
-def _has_entries(solved: Solved) -> bool:
-    return isinstance(solved[2], Plan) and bool(solved[2].entries)
+def _has_entries(answer: Plan | Refusal) -> bool:
+    return isinstance(answer, Plan) and bool(answer.entries)
 
 
 def _placed(solved: Solved) -> list[int]:

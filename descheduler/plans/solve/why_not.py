@@ -142,10 +142,10 @@ class _BarrierSearch:
         """Return whether a plan places more pods than the original one, comparing the highest priority first."""
         before = self._gained(self.first)
         after = self._gained(found)
-        return next(
-            (after[priority] > before[priority] for priority in sorted({*before, *after}, reverse=True) if after[priority] != before[priority]),
-            False,
-        )
+        for priority in sorted({*before, *after}, reverse=True):
+            if after[priority] != before[priority]:
+                return after[priority] > before[priority]
+        return False
 
     def _forbidden(
         self, found: ComputedPlan, lifted: Collection[BarrierKind]
@@ -180,7 +180,9 @@ def _no_room(found: ComputedPlan) -> PendingExplanation:
         return PendingExplanation()
     problem = built.problem
     pods = built.context.cluster.pods
-    wanted = {built.nodes[at] for item in problem.items if item.node is None for at in problem.eligibility[item.eligible]}
+    wanted = {
+        built.nodes[at] for item in problem.items if item.node is None for at in problem.eligibility[item.eligible]
+    }
     unheld = built.context.unheld
     notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))
     named = next(

@@ -266,7 +266,9 @@ class _PartialColumns:
     `_record` holds the items that branching chose for each column, as a chain of parent links.
     """
 
-    def __init__(self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, columns_per_node: int) -> None:
+    def __init__(
+        self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, columns_per_node: int
+    ) -> None:
         self._loads = loads
         self._items = items
         self._worth = worth

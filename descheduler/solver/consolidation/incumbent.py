@@ -74,6 +74,8 @@ class Incumbent:
             self.required = self.closed
             weight = min(weight, knapsack.most(knapsack.weights, self.required))
         costs = [
-            -score_reached.saving for score_reached in self._least_costs if score_reached.closed <= score.closed and score_reached.weight <= score.weight
+            -score_reached.saving
+            for score_reached in self._least_costs
+            if score_reached.closed <= score.closed and score_reached.weight <= score.weight
         ]
         self.limit = Score(self.limit.closed, weight, -max([knapsack.cheapest(score.weight, self.required)[0], *costs]))

@@ -99,7 +99,10 @@ class Sizes:
         self._positions = np.concatenate(positions)
         self._group = np.repeat(np.arange(len(groups)), [len(group_positions) for group_positions in positions])
         self._leaving = np.concatenate(
-            [np.array([*self.pods[nodes[0]], -1])[group_positions] for nodes, group_positions in zip(self.groups, positions, strict=True)]
+            [
+                np.array([*self.pods[nodes[0]], -1])[group_positions]
+                for nodes, group_positions in zip(self.groups, positions, strict=True)
+            ]
         )
         node = np.array([nodes[0] for nodes in self.groups])[self._group]
         free = usable_amounts(cluster.free[:, node] + cluster.requests[:, self._leaving].sum(axis=2), cluster.requests)

@@ -15,8 +15,8 @@ from descheduler.solver.arrays import NOWHERE, Bools, Ints
 from descheduler.solver.heuristic.ejections import Movers
 from descheduler.solver.heuristic.state import DrainStep, WorkingPlan
 
-_NODES: Final = 16  # nodes tried in a small cluster, smallest shortfall first
-_OF_MANY: Final = 8  # nodes tried in a large cluster
+_NODES = 16  # nodes tried in a small cluster, smallest shortfall first
+_OF_MANY = 8  # nodes tried in a large cluster
 _MANY = 200
 # at most 10 MB of keys
 _CACHED_STEPS = 2048

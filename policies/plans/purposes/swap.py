@@ -92,7 +92,9 @@ class SwapPods(PlanPurpose):
         partner = cluster.pods.get(swap.partner.pod.uid)
         counted = tallies(plan, cluster)
         own = (
-            counted.get(entry.controller) for entry in plan.entries if entry.uid == swap.leaving.pod.uid and entry.controller
+            counted.get(entry.controller)
+            for entry in plan.entries
+            if entry.uid == swap.leaving.pod.uid and entry.controller
         )
         if partner is None or partner.terminating or not any(tally and tally.strayed for tally in own):
             return None
