@@ -289,11 +289,11 @@ class _SpreadKey(NamedTuple):
 class _Area(NamedTuple):
     """The topology domains that a spread constraint counts.
 
-    `domains` has each node's domain, or -1 if the node is not counted. `each` lists the distinct domains.
+    `domains` has each node's domain, or -1 if the node is not counted. `distinct` lists each domain once.
     """
 
     domains: Domains
-    each: tuple[int, ...]
+    distinct: tuple[int, ...]
 
 
 @dataclass(slots=True)
@@ -346,7 +346,7 @@ def _spread(wish: _SpreadKey, area: _Area, carriers: tuple[int, ...], layout: Pr
         carriers=carriers,
         counted=layout.numbers(_counted(wish, layout.crowd)),
         domains=domains,
-        least_over=area.each,
+        least_over=area.distinct,
         max_skew=constraint.max_skew,
         min_domains=constraint.min_domains,
         fixed=tuple(sorted((domain, count) for domain, count in fixed.items() if domain >= 0)),
