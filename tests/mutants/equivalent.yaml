@@ -27,7 +27,7 @@ policies/eviction/rails/max_in_flight.py::most_at_once:
   "context)) if most [-<=-]{+<+} 1 or candidate.pod.constraints.spread:":
     With 1, the loop does not run, and 1 is returned too.
 policies/plans/targets.py::PlanTargets._judge:
-  "node, before = [-(step.target or '',-]{+(step.target,+} self.due[:self.due.index(step)]) more, less,":
+  "node = step.target [-or ''-] before = self.due[:self.due.index(step)]":
     Both callers pass only steps that have a target.
 policies/surge/state_machine.py::_check_spread:
   "if placed is [-None or not placed.constraints.spread:-]{+None:+} return None occupancy":
