@@ -68,6 +68,7 @@ class _RemovedModuleLoader(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         vars(module)["__getattr__"] = partial(_resolve, self.name)
+        vars(module)["__dir__"] = partial(_old_names, self.name)
         if not any(old.startswith(f"{self.name}.") for old in moved()):
             del module.__path__  # not a package; a package would be asked for each name twice, and warn twice
 

@@ -9,13 +9,19 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from controlplane import objects
+from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.processes import Command
 from controlplane.waiting import http_ok
 
-pytestmark = pytest.mark.together
-
 MIRROR = {"kubernetes.io/config.mirror": "1", "kubernetes.io/config.source": "file"}
 PODS = "/api/v1/namespaces/kube-system/pods"
+
+
+@pytest.fixture
+def plane(binaries):
+    """A control plane of its own: `assess` prints no file if another test has installed Bayplan in the shared one."""
+    with ControlPlane(binaries, ControlPlaneOptions()) as started:
+        yield started
 
 
 def printed_file(plane, flags):
@@ -41,8 +47,6 @@ def settings_in_force(plane, flags):
 def test_the_printed_file_adds_the_extender_and_changes_nothing_else(plane):
     flags = ["--kubeconfig", str(plane.scheduler_kubeconfig), "--profiling=false", "--contention-profiling=false"]
     flags += ["--kube-api-qps=75.5", "--kube-api-burst=150", "--kube-api-content-type=application/json"]
-    # The shared scheduler elects no leader, so this one would schedule other tests' pods if it could get a Lease.
-    flags += ["--leader-elect-resource-namespace=no-such-namespace"]
 
     with_file = [*flags, f"--config={plane.run.write('hardened.yaml', printed_file(plane, flags))}"]
 

@@ -83,6 +83,10 @@ def test_a_module_that_has_moved_whole_is_imported_in_every_form():
     )
 
 
+def test_a_module_that_has_moved_lists_its_names():
+    assert "slack_at_most" in dir(pkgutil.resolve_name("policies.scoring.slack"))
+
+
 def test_a_module_that_has_moved_whole_has_no_lines_for_its_names():
     places = (old.partition(":") for old in moved())
     needless = [

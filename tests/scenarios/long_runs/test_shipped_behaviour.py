@@ -18,7 +18,7 @@ DECISIONS = {
     "policies/rules/slo/gain.py": ("CureGain.check_worth", 200, "surging [objectives]"),
     "policies/eviction/observed_namespaces.py": ("unlisted_proposals", 213, "observed [expectedOverload] blog/"),
     "policies/rules/balance/even_out.py": ("_proposal_for", 202, "surging [evenOut]"),
-    "policies/rules/balance/skew.py": ("Pile.surplus_on", 202, "an even share is"),
+    "policies/rules/balance/skew.py": ("ReplicaSkew.surplus_on", 202, "an even share is"),
     "descheduler/cycle/stuck_nodes.py": ("_still_refused", 203, "cycle as before"),
     "descheduler/plans/pacing.py": ("SearchPace.note_no_move", 203, " solve {"),
     "policies/placement/steering.py": ("preference_for", 205, " steered left-"),

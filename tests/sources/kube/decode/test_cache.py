@@ -12,8 +12,8 @@ def test_a_cache_entry_takes_little_more_memory_than_its_key():
         for number in range(1000):
             cache.of({"app": f"web-{number}"})
         held = tracemalloc.take_snapshot().filter_traces(
-            [tracemalloc.Filter(inclusive=True, filename_pattern="*/decode_fields.py")]
+            [tracemalloc.Filter(inclusive=True, filename_pattern="*/decode/fields.py")]
         )
     finally:
         tracemalloc.stop()
-    assert sum(one.size for one in held.traces) < 1000 * 300
+    assert 0 < sum(trace.size for trace in held.traces) < 1000 * 300
