@@ -254,7 +254,7 @@ class PlanTracker:
             if force is None and self._force is None:
                 return
             over = self._force is not None and (force is None or force.plan.uid != self._force.plan.uid)
-            no_claims = Claims()
+            no_claims = Claims()  # built first, so that nothing runs between the three writes
             self.active_plan.obeyed = obeyed
             self._force = force
             self._claiming.claims = no_claims

@@ -193,7 +193,7 @@ def _score_resource(history: SignalHistory, signal: ResourceSignal, *, name: str
 
     anchors = Anchors(signal.zero, signal.full)
     scores = normalise(raw, anchors)
-    # A fresh reading may still give no score, for example if `full` equals `zero`. It must not be reported as fresh.
+    # A fresh reading may still give no score, for example if it is infinite. It must not be reported as fresh.
     unusable = ~np.isfinite(scores) & (states == Freshness.FRESH)
     whole = np.isfinite(scores) & ~only_lower_bound
     # A node that cannot measure this resource will never have a score. It is judged by its other resources.

@@ -453,25 +453,28 @@ def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tupl
 
 # The order of the checks.
 #
-# Most checks give way if they would leave the pod no node. So an earlier check wins over a later one, and the checks
-# that never give way come first. If you add a check, `special_nodes` must return every node that it may refuse.
+# Most checks give way if they would leave the pod no node. So an earlier check usually wins over a later one, and the
+# checks that never give way come first. If you add a check, `special_nodes` must return every node that it may refuse,
+# or None if it may refuse any.
 
-# A plan has been verified as a whole, and fails if a pod takes another's room. So these may refuse every node. The two
-# about the pod's own part in the plan come first, so that the pod's events name that as the reason.
+# A plan has been verified as a whole, and fails if a pod takes another's room. So these may refuse every node.
+# `check_destination` must see the whole request, because its size tells whether kube-scheduler sent only a sample.
 _PLAN_CHECKS: Final = (check_destination, check_hold, check_reservations, check_plan_anti_affinity)
 # kube-scheduler preempts only if no node passes. So this check never gives way either, and precedes those that do.
 _PLACEHOLDER_CHECKS: Final = (check_placeholders,)
-# A replacement may not start on another architecture. Going back to its old node is better, so this precedes steering.
+# A replacement might fail to start on another architecture. Its old node is better, so this precedes steering.
 _PLATFORM_CHECKS: Final = (_check_platform,)
 # A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology spread
-# is its owner's rule, and so wins over our wish for a measured node. All three precede the load, which may soon change.
+# is its owner's rule, and so wins over our wish for a measured node. These two win over the load, which may soon change.
+# `check_left_out` gives way if only congested nodes would remain.
 _STEERING_CHECKS: Final = (check_steering, check_surge, check_left_out)
 # Only `maxRefusedNodes` may be refused for congestion. Nodes with a bad condition go first, and use up none of those.
+# That check also gives way if only congested nodes would remain.
 _LOAD_CHECKS: Final = (check_conditions, check_congestion)
 # Room is kept for pods that may never come. That must not push a pod onto a congested node, so this follows the load.
 _KEPT_ROOM_CHECKS: Final = (check_kept_room,)
-# The first of these leaves a single node, so it must choose among those that all checks above accept. The second comes
-# last, so that a replacement gets its own destination even if another replacement is expected there too.
+# The first of these leaves a single node, so it must choose among those that all checks above accept. The second is the
+# weakest wish: it only keeps a pod off the nodes that wait for another pod's replacement.
 _RESERVED_NODE_CHECKS: Final = (check_checked_node, check_awaiting)
 
 CHECKS: Final[tuple[Check, ...]] = (

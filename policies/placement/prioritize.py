@@ -49,7 +49,7 @@ def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> st
     if view.gathering is None or view.scope.exemption(pod) is not None or pod.nominated_node or view.steered:
         return None
     claimed = special_nodes(pod, view)
-    if claimed is None:  # any node may have a claim on it
+    if claimed is None:  # the filter may treat any node specially for this pod, so favour none
         return None
     return choose_pinned_node(pod, names, view.gathering, view.ratings, avoid=claimed)
 
@@ -59,7 +59,7 @@ def fullest_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> s
     if view.packing is None or view.scope.exemption(pod) is not None or pod.nominated_node:
         return None
     claimed = special_nodes(pod, view)
-    if claimed is None:  # any node may have a claim on it
+    if claimed is None:  # the filter may treat any node specially for this pod, so favour none
         return None
     return choose_fullest_node(pod, names, view.packing, view.ratings, avoid=claimed)
 
