@@ -75,7 +75,7 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
         ApiError: a request failed for another reason than a missing right.
     """
     likely = sorted({namespace, DEFAULT_NAMESPACE})
-    accounts, leaders, reports = (_list(api, trace) for trace in (_ACCOUNT, _LEADER, _REPORT))
+    accounts, leaders, reports = (_list(api, workload) for workload in (_ACCOUNT, _LEADER, _REPORT))
     ran = {*(leaders or ()), *(reports or ())}
     if leaders is None:
         ran.update(name for name in likely if (_exists(api, _LEADER, name) if read_only else _has_run(api, name)))
@@ -92,7 +92,9 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
 
 def _still_runs(api: KubeApi, namespace: str) -> bool:
     """Return whether an installation without the usual ServiceAccount has a workload, or a leader."""
-    return any(_exists(api, trace, namespace) for trace in _WORKLOADS) or has_leader(api, namespace, SystemClock())
+    return any(_exists(api, workload, namespace) for workload in _WORKLOADS) or has_leader(
+        api, namespace, SystemClock()
+    )
 
 
 def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:

@@ -90,15 +90,15 @@ def _warn_if_acting(api: KubeApi, namespace: str) -> None:
 def _lift_gates(api: KubeApi, *, dry_run: bool) -> bool:
     """Lift the steering webhook's gates, and print the result. Return False if a pod is still gated."""
     done = True
-    for unbound in list_gated(api):
+    for pod in list_gated(api):
         try:
             if not dry_run:
-                lift_gate(api, unbound)
+                lift_gate(api, pod)
         except (ApiError, MalformedObject) as error:
-            echo(f"{unbound.pod} is still gated: {error}")
+            echo(f"{pod.pod} is still gated: {error}")
             done = False
         else:
-            echo(f"the scheduling gate of {unbound.pod} {'would be' if dry_run else 'was'} lifted")
+            echo(f"the scheduling gate of {pod.pod} {'would be' if dry_run else 'was'} lifted")
     return done
 
 

@@ -27,8 +27,10 @@ class ViolationRequests:
     def ask(self, outcomes: Iterable[Outcome], context: EvictionContext, *, at: float) -> None:
         """Request a plan for misplaced pods without a destination, if one is due at `at` (monotonic seconds)."""
         plan = context.policy.plan
-        due = at >= self._asked_at + max(_ASKS_EVERY, plan.interval)
-        misplaced_pods = _without_destination(outcomes, context) if due else ()
+        is_due = at >= self._asked_at + max(_ASKS_EVERY, plan.interval)
+        if not is_due:
+            return
+        misplaced_pods = _without_destination(outcomes, context)
         stuck = {misplaced.candidate.pod.uid: misplaced for misplaced in misplaced_pods}
         if not stuck:
             return

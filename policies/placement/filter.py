@@ -465,7 +465,7 @@ _PLACEHOLDER_CHECKS: Final = (check_placeholders,)
 # A replacement might fail to start on another architecture. Its old node is better, so this precedes steering.
 _PLATFORM_CHECKS: Final = (_check_platform,)
 # A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology spread
-# is its owner's rule, and so wins over our wish for a measured node. These two win over the load, which may soon change.
+# is its owner's rule, and so wins over our wish for a measured node. Both win over the load, which may soon change.
 # `check_left_out` gives way if only congested nodes would remain.
 _STEERING_CHECKS: Final = (check_steering, check_surge, check_left_out)
 # Only `maxRefusedNodes` may be refused for congestion. Nodes with a bad condition go first, and use up none of those.

@@ -119,15 +119,15 @@ WORKING_SETS: Final = {
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
     """Choose a load spike that slows a frontend pod by making its node busy, but not overloaded."""
     here = tuple(pods)
-    pod = next(running for running in here if running.app == IMPORTER.name)
+    pod = next(pod for pod in here if pod.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
     """Choose a load spike that overloads a node that has no frontend pod. One move is enough to end the overload."""
     here = tuple(pods)
-    served = {running.node for running in here if running.app in {FRONTEND.name, IMPORTER.name}}
-    pod = next(running for running in here if running.app == ENCODER.name and running.node not in served)
+    served = {pod.node for pod in here if pod.app in {FRONTEND.name, IMPORTER.name}}
+    pod = next(pod for pod in here if pod.app == ENCODER.name and pod.node not in served)
     return size_surge(pod, _HOT, pods=here, profiles=PROFILES, machine=MACHINE)
 
 

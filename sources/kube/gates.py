@@ -46,7 +46,7 @@ def list_gated(api: KubeApi) -> list[UnboundPod]:
     Raises:
         ApiError: they could not be listed.
     """
-    return [unbound for unbound in listing.list_kind(api, UNBOUND_PODS).values.values() if GATE in unbound.gates]
+    return [pod for pod in listing.list_kind(api, UNBOUND_PODS).values.values() if GATE in pod.gates]
 
 
 def nominate(api: KubeApi, unbound: UnboundPod, node: str | None) -> UnboundPod:

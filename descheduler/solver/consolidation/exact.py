@@ -134,12 +134,12 @@ class ExactModel:
 
     def _add_min_domains(self, area: SpreadArea) -> None:
         gone = Sum()
-        domains = sorted(area.today) if area.needed else []
-        for domain in domains:
-            nodes = [node for node, node_domain in enumerate(area.of) if node_domain == domain]
-            if nodes and all(node in self._emptied for node in nodes):
-                gone.add(self._builder.variable(1))
-                self._builder.any_of([gone.variables[-1], *(-1 - self._emptied[node] for node in nodes)])
+        if area.needed:
+            for domain in sorted(area.today):
+                nodes = [node for node, node_domain in enumerate(area.of) if node_domain == domain]
+                if nodes and all(node in self._emptied for node in nodes):
+                    gone.add(self._builder.variable(1))
+                    self._builder.any_of([gone.variables[-1], *(-1 - self._emptied[node] for node in nodes)])
         self._builder.at_most(gone, len(area.today) - area.needed)
 
     def _add_reduced(self, total: Sum, most: int) -> None:

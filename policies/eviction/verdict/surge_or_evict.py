@@ -105,9 +105,9 @@ def release_for_plan(
 ) -> Victim | Refusal:
     """Return whether the rails let a plan move a pod. The victim surges only if it may not be evicted outright."""
 
-    def check(candidate: Candidate) -> Victim | Refusal:
-        refusal = first_plan_refusal(candidate, context, resting=resting or {})
-        return refusal or Victim(candidate=candidate, destination=None)
+    def check(variant: Candidate) -> Victim | Refusal:
+        refusal = first_plan_refusal(variant, context, resting=resting or {})
+        return refusal or Victim(candidate=variant, destination=None)
 
     return surge_or_evict(candidate, context, check, surge_first=False, asking=asking)
 
@@ -131,10 +131,10 @@ def find_protections(
 def _protection(
     rail: Rail, refusal: Refusal, candidate: Candidate, context: EvictionContext, *, surge_first: bool
 ) -> Protection:
-    def check(candidate: Candidate) -> Victim | Refusal:
-        if not candidate.surge:
+    def check(variant: Candidate) -> Victim | Refusal:
+        if not variant.surge:
             return refusal
-        return rail.check(candidate, context) or Victim(candidate=candidate, destination=None)
+        return rail.check(variant, context) or Victim(candidate=variant, destination=None)
 
     answer = surge_or_evict(candidate, context, check, surge_first=surge_first)
     if isinstance(answer, Victim):

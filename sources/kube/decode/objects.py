@@ -83,8 +83,8 @@ def _reserved(capacity: _Raw, allocatable: Resources) -> Resources:
 def decode_cordoner(raw: _Raw) -> str:
     """Return the field manager of a node's `spec.unschedulable`, or ""."""
     entries = raw["metadata"].get("managedFields") or ()
-    own = (managed for managed in entries if "f:unschedulable" in managed.get("fieldsV1", {}).get("f:spec", ()))
-    return next((managed.get("manager", "") for managed in own), "")
+    own = (entry for entry in entries if "f:unschedulable" in entry.get("fieldsV1", {}).get("f:spec", ()))
+    return next((entry.get("manager", "") for entry in own), "")
 
 
 def _is_notable(condition: _Raw) -> bool:

@@ -61,7 +61,7 @@ class IntervalMeasurement:
     def _one_of_each_job(
         self, narrower: Mapping[str, Sequence[str]], failed: Container[str]
     ) -> dict[str, list[_Labels]]:
-        answers = self._ask({selector: self._top(some) for selector, some in narrower.items() if some}, self._instant)
+        answers = self._ask({selector: self._top(part) for selector, part in narrower.items() if part}, self._instant)
         sampled = self._labels({selector: answer for selector, answer in answers.items() if not _is_unfit(answer)})
         # A job may scrape none of the sampled nodes.
         others = {selector: self._top([_without_jobs(selector, series)]) for selector, series in sampled.items()}
@@ -109,7 +109,7 @@ class IntervalMeasurement:
 
     def _lower(self, found: Mapping[str, JobIntervals], series: Mapping[str, Sequence[_Labels]]) -> None:
         """Lower each job's interval to that of these series."""
-        texts = {selector: _timestamps_query(some) for selector, some in series.items() if some}
+        texts = {selector: _timestamps_query(part) for selector, part in series.items() if part}
         for selector, answer in self._answered(self._ask(texts, self._range)).items():
             jobs = found[selector]
             for labels in series[selector]:
@@ -140,8 +140,8 @@ class IntervalMeasurement:
         with ThreadPoolExecutor(_WORKERS, thread_name_prefix="sampling") as pool:
             found = {
                 selector: answer
-                for some in pool.map(partial(_together, run), groups)
-                for selector, answer in some.items()
+                for answers in pool.map(partial(_together, run), groups)
+                for selector, answer in answers.items()
             }
         refused = {
             selector: texts[selector]
