@@ -6,6 +6,10 @@
 4. `PlanExecutor` carries it out.
 
 Under `plan.blocking`, the plan is stored before it is computed. `blocking.py` has that order.
+
+The "gate" (`EvictionGate`) is a lock within this process. It lets the plan and the eviction cycle take turns, so that
+the safety checks of each see the evictions of the other. The "slot" (`PlanSlotStore`) is the one object in the cluster
+that names the plan in force. The extender's replicas learn from it which plan to follow.
 """
 
 import logging
@@ -159,14 +163,17 @@ class PlanRun:
             executor.run()
         finally:
             memory.current = None
-            memory.finished(executor.carried, self.loaded)
-        execution = executor.carried
+            # `carried` is the result of the execution so far. It is there even if `run` raised an exception.
+            execution = executor.carried
+            memory.finished(execution, self.loaded)
+        # If the cluster changed under the plan before its first eviction, the next attempt may follow sooner.
+        outdated_before_evicting = execution.for_nothing
         return PlanningResult(
             outcome=str(execution.end.phase),
             detail=execution.end.reason,
             plan=execution.plan,
             computed=computed,
-            for_nothing=execution.for_nothing,
+            for_nothing=outdated_before_evicting,
         )
 
     def _repair_for(self, computed: ComputedPlan) -> Repair | None:
@@ -183,7 +190,9 @@ class PlanRun:
         """
         detail = f"the plan could not be created: {error}"
         ended = closed(plan, PlanPhase.ABORTED, detail, at=self.deps.reader.now())
-        self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="unconfirmed"), for_=SETTLES_AFTER)
+        # `word` is the `reason` label under which the metrics count the plan.
+        final_status = UnwrittenResult(plan=ended, word="unconfirmed")
+        self.memory.recovery.queue_status_write(final_status, for_=SETTLES_AFTER)
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 
     def _new_guard(self, plan: Plan) -> PlanGuard:

@@ -8,7 +8,10 @@ An attempt has these steps:
 3. If no plan was found, work out why the pods stay pending.
 4. Record the result in the metrics, the log and the report.
 
-Pending pods whose room no extender can reserve are planned separately, in a second turn with the same steps.
+These steps are one pass of solving, called a "turn". A request for Pending pods may get a second turn, for its
+"unheld" pods. Those are the Pending pods that are scheduled without the extender, so it cannot reserve the room that a
+plan frees for them. An example is a pod whose `schedulerName` names a scheduler that does not call the extender. The
+word is not the opposite of the setting `plan.hold`, which says which other pods must wait while a plan runs.
 """
 
 import logging
@@ -109,7 +112,8 @@ class Planner:
         self._no_plan.expire(pods)
 
     def _take_turns(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
-        """Serve the request. If that gives no plan, try the pending pods whose room no extender can reserve."""
+        """Solve for the request. If that gives no plan, solve a second time for the unheld pods that it left out."""
+        # Under steering by webhook there is no extender. All Pending pods are then unheld, and get the first turn.
         request = request.serving(first_turn(request.purpose, loaded.policy))
         first = self._take_turn(request, loaded, queue)
         if first.plan or first.outcome in _INTERRUPTED or not leaves_unheld_pods(request.purpose, first.computed):
@@ -168,7 +172,7 @@ class Planner:
 
     def _cycle_that_measures_on_demand(self, request: PlanRequest, policy: Policy) -> LastCycle | None:
         """Return the cycle to ask for measurements, if the policy plans for pending pods on demand."""
-        if request.purpose.name == RULE and policy.plans_on_demand:
+        if _is_for_pending_pods(request) and policy.plans_on_demand:
             return self.last_cycle
         return None
 
@@ -262,7 +266,7 @@ class Planner:
             # Earlier observed plans moved no pod, so their records must not count against this plan.
             records = ledger.records.replaced_by(without_observed_plans(ledger.records))
             ledger = replace(ledger, records=records)
-        unhurried = request.purpose.name == RULE and policy.paces_plans and not policy.plan.blocking
+        unhurried = _is_for_pending_pods(request) and policy.paces_plans and not policy.plan.blocking
         return RequestSolver(
             deps=self.deps,
             solver=self.solver,
@@ -324,8 +328,15 @@ class Planner:
         """Ask what could be done outside the list `enforce`, or report the answer to such a request."""
         if request.trigger == KEEP_ROOM and not request.observed:
             self._no_plan.unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
-        elif request.observed and request.purpose.name == RULE and not queue.is_set():
-            self._no_plan.report_unlisted(result, request, loaded)
+        elif request.observed and _is_for_pending_pods(request):
+            solve_was_cancelled = queue.is_set()
+            if not solve_was_cancelled:
+                self._no_plan.report_unlisted(result, request, loaded)
+
+
+def _is_for_pending_pods(request: PlanRequest) -> bool:
+    """Return whether a request asks for room for Pending pods. `RULE` names that purpose, not a descheduling rule."""
+    return request.purpose.name == RULE
 
 
 def _may_solve_again(computed: ComputedPlan, outcome: str) -> bool:

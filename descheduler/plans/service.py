@@ -95,14 +95,11 @@ class PlanLoop:
 
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
         """Wait for a request and serve it; None if there was none or the loop is backing off."""
-        now = self.clock.monotonic()
-        rest = self._rests_until - now
-        if now - self.queue.resize_at < _VPA_WAITS:
-            rest = min(rest, self._rests_since + _BACKOFF_FOR_RESIZE - now)
-        # A plan for pending pods that keeps failing must not hold up a swap or relief.
-        urgent = rest > _WAIT and any(queued.purpose.rank < self._failed_rank for queued in self.queue.in_order())
-        if rest > 0 and not urgent:
-            stop.wait(min(rest, timeout))
+        back_off_left = self._back_off_left()
+        # A plan for pending pods that keeps failing must not hold up a swap or relief. A short back-off is always kept.
+        skips_back_off = back_off_left > _WAIT and self._has_more_urgent_request()
+        if back_off_left > 0 and not skips_back_off:
+            stop.wait(min(back_off_left, timeout))
             return None
         if self.awaits_cycle():
             stop.wait(min(_WAIT, timeout))
@@ -128,6 +125,21 @@ class PlanLoop:
         if result.held_pods:  # the next solve may be due already, and would hold them again before they are scheduled
             self._rests_until = max(self._rests_until, self.clock.monotonic() + _WAIT)
         return result
+
+    def _back_off_left(self) -> float:
+        """Return the seconds until the next attempt may start. Zero or less means that it may start now."""
+        now = self.clock.monotonic()
+        back_off_ends = self._rests_until
+        # The kubelet defers an in-place resize if the node lacks room. The Vertical Pod Autoscaler then waits only a
+        # few minutes before it evicts the pod. The back-off is kept short meanwhile, so that a plan can come first.
+        resize_deferred_at = self.queue.resize_at
+        if now - resize_deferred_at < _VPA_WAITS:
+            back_off_ends = min(back_off_ends, self._rests_since + _BACKOFF_FOR_RESIZE)
+        return back_off_ends - now
+
+    def _has_more_urgent_request(self) -> bool:
+        """Return whether a queued request is more urgent than the one that last failed. A lower rank is more urgent."""
+        return any(queued.purpose.rank < self._failed_rank for queued in self.queue.in_order())
 
     def _attempt(self, request: PlanRequest) -> PlanningResult:
         if not request.waiting:

@@ -1,4 +1,17 @@
-"""Evict the pods of a running plan one by one, and track the plan's progress."""
+"""Evicts the pods of a running plan one by one, and tracks the plan's progress.
+
+`DisruptionRunner` takes the plan's steps in order. A step moves one pod, in one of two ways:
+
+* A plain eviction removes the pod at once. It cannot be undone, so it waits until the surges before it have ended.
+* A surge detaches the pod from its workload, which then starts a replacement. The old pod is evicted once the
+  replacement is Ready. Until then the surge is "open" and can be undone. Several surges may be open together.
+
+A refused step is tried again, skipped or dropped, or it stops the whole plan. After the last step, the runner waits for
+the open surges. If the plan stops early, they are undone.
+
+Most methods return a `StopReason`, or None if all went well. So `first() or second()` runs `second` only if `first`
+succeeded. A reason's `word` is a short code for its cause, such as the name of the safety check that refused.
+"""
 
 import logging
 import math
@@ -38,7 +51,16 @@ from policies.values.surges import NOT_STARTING, Surge
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
-_SPOILED: Final = frozenset({NO_HEADROOM, NO_NODE})
+# The node that was chosen for a pod is now too busy, is gone, or no longer suits the pod.
+_TARGET_UNUSABLE: Final = frozenset({NO_HEADROOM, NO_NODE})
+# Waiting for earlier steps does not help against these refusals of a surge.
+_NOT_WORTH_WAITING: Final = frozenset(
+    {
+        NO_GAIN,  # the step is no longer needed
+        EVICTION_REFUSED,  # the safety checks passed, but the pod could not be detached
+        UNKNOWN_LOAD,  # measurements are missing, and `_await_measurement` has already waited for them
+    }
+)
 _STEP_POLL: Final = 0.25
 _TURN_POLL: Final = 5.0  # each attempt reads the workload anew
 _MEASURED_WITHIN: Final = 120.0  # seconds; several cycles, and two new measurements of a single run
@@ -123,7 +145,12 @@ class PlanProgressMonitor:
         return None if refusal is None else StopReason(word=AUTOSCALER, reason=refusal.message, overtaken=True)
 
     def _stop_reason(self) -> StopReason | None:
-        """Return why a waiting plan must stop. Policy changes are ignored, as all evictions are done."""
+        """Return why a waiting plan must stop. This runs before, between and after the evictions.
+
+        A policy change is not checked here. It only forbids further evictions, so it must not abort a plan that has
+        evicted all its pods and waits for them to be bound. `PlanGuard.check_process` checks the policy instead: before
+        each eviction (through `check_all`), in `PlanSurges.advance`, and in `DisruptionRunner._await_victims`.
+        """
         guard = self.guard
         if (trigger := guard.find_rival(guard, evicted=bool(self.evicted_at))) is not None:
             guard.deps.gate.ask_to_end(guard.plan.name, f"a more urgent plan (trigger {trigger})")
@@ -164,37 +191,56 @@ class DisruptionRunner:
             self._surges.give_back(why)
 
     def _take_steps(self) -> StopReason | None:
-        steps = self._watch.guard.plan.disruptions
-        for step in steps:
-            # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
-            stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._evict_outright(step)
-            if stop_reason is not None and self._ends_only_its_step(stop_reason):
-                if self._drop([step], stop_reason) is None:
-                    continue
-                return stop_reason
-            if stop_reason is not None and stop_reason.word == NO_GAIN:
-                _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, stop_reason.reason)
-                continue
-            if stop_reason is None and not step.surge:
-                progress = self._until_seen(step)
-                self._status.show(progress)
-                unseen = step in progress.standing and step is not steps[-1]
-                stop_reason = retry_transient(self._deps, partial(self._stale_watch, step)) if unseen else None
-            if stop_reason is not None:
-                return stop_reason
+        """Take each step in order, and decide what a refusal means for the rest of the plan."""
+        for step in self._watch.guard.plan.disruptions:
+            refusal = self._take_step(step)
+            if refusal is None:
+                if not step.surge and (stop_reason := self._confirm_eviction(step)) is not None:
+                    return stop_reason
+            elif self._ends_only_its_step(refusal):
+                plan_goes_on = self._go_on_without([step], refusal)
+                if not plan_goes_on:
+                    return refusal
+            elif refusal.word == NO_GAIN:
+                _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, refusal.reason)
+            else:
+                return refusal
         return None
 
-    def _ends_only_its_step(self, why: StopReason) -> bool:
-        """Return whether the rest of a plan goes on. One that has not begun is better solved again."""
-        if why.word == EVICTION_REFUSED or (self._is_unheld and why.word != NO_GAIN and self._surges.open):
-            return bool(self._surges.open)
-        return why.word in _SPOILED and self._has_begun
+    def _take_step(self, step: PlanEntry) -> StopReason | None:
+        if step.surge:
+            return self._begin_surge(step)
+        # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
+        return self._await_surges() or self._evict_outright(step)
+
+    def _confirm_eviction(self, step: PlanEntry) -> StopReason | None:
+        """Wait until the pod watch shows an eviction. The next step must not be checked against a stale watch."""
+        progress = self._until_seen(step)
+        self._status.show(progress)
+        is_last_step = step is self._watch.guard.plan.disruptions[-1]
+        if step not in progress.standing or is_last_step:
+            return None
+        return retry_transient(self._deps, partial(self._stale_watch, step))
+
+    def _ends_only_its_step(self, refusal: StopReason) -> bool:
+        """Return whether the plan should drop a refused step and try to go on with the others."""
+        has_open_surges = bool(self._surges.open)
+        # The call for this one pod failed. Stopping would undo the open surges, whose replacements have already cost a
+        # start. If none is open, stopping undoes nothing.
+        if refusal.word == EVICTION_REFUSED:
+            return has_open_surges
+        # The open surges of an unheld plan may still make room for its other pending pods, whatever refused this step.
+        # A step that is merely no longer needed has not failed, and the caller skips it.
+        if self._is_unheld and has_open_surges and refusal.word != NO_GAIN:
+            return True
+        # An unusable target concerns only this step. But a plan that has not begun is better solved again.
+        return refusal.word in _TARGET_UNUSABLE and self._has_begun
 
     def _evict_outright(self, step: PlanEntry) -> StopReason | None:
         """Evict a step's pod. Its target may have headroom only once the earlier victims have gone."""
         stop_reason = self._evict_in_turn(step)
         if stop_reason is not None and stop_reason.word == NO_HEADROOM and self._watch.evicted_at:
-            return self._await_victims() or self._persist(step)
+            return self._await_victims() or self._evict_with_retries(step)
         return stop_reason
 
     def _evict_in_turn(self, step: PlanEntry) -> StopReason | None:
@@ -203,15 +249,16 @@ class DisruptionRunner:
         pod = self._watch.look()[0].pods.get(step.uid)
         slow_start = 0.0 if pod is None else extra_wait(time_to_start(pod), eviction.landing_timeout)
         ends = self._deps.clock.monotonic() + eviction.landing_timeout + slow_start + eviction.ready_for
-        while (why := self._persist(step)) is not None and why.word in {IN_FLIGHT, PDB} and self._follows_sibling(step):
-            if self._deps.clock.monotonic() >= ends or self._deps.pause(_TURN_POLL):
+        while (refusal := self._evict_with_retries(step)) is not None:
+            awaits_replacement = refusal.word in {IN_FLIGHT, PDB} and self._follows_sibling(step)
+            if not awaits_replacement or self._deps.clock.monotonic() >= ends or self._deps.pause(_TURN_POLL):
                 break
             if (stop_reason := self._watch.check(self._watch.look()[1])) is not None:
                 return stop_reason
-        return why
+        return refusal
 
     def _follows_sibling(self, step: PlanEntry) -> bool:
-        """Return whether a paced plan has begun to move another pod of a step's workload."""
+        """Return whether the plan moves pods like a rolling update, and has begun with another pod of this workload."""
         watch = self._watch
         begun = (
             other for other in watch.plan.disruptions if other.uid in watch.evicted_at or other in self._surges.open
@@ -232,34 +279,55 @@ class DisruptionRunner:
 
     @property
     def _is_unheld(self) -> bool:
+        """Whether the plan is for pending pods whose room no extender can reserve. Such a plan uses only surges."""
         return self._watch.plan.trigger == UNHELD
 
     @property
     def _has_begun(self) -> bool:
         return self._surges.begun or bool(self._watch.evicted_at)
 
-    def _persist(self, step: PlanEntry) -> StopReason | None:
+    def _evict_with_retries(self, step: PlanEntry) -> StopReason | None:
+        """Call `_evict`, and repeat it for a few seconds while the refusal is a temporary one."""
         return retry_transient(self._deps, partial(self._evict, step))
 
     def _begin_surge(self, step: PlanEntry) -> StopReason | None:
         """Start a step's surge by detaching its pod.
 
-        If that is refused, wait for the earlier steps and try again, since they may free capacity or quota.
+        If that is refused, the plan's earlier steps may be in the way. Then wait for them and try again.
         """
-        if self._surges.open or self._watch.evicted_at:
-            in_wave = self._follows_sibling(step)  # then the last replacement may be a moment away
-            stop_reason = self._persist(step) if in_wave else self._evict(step)
-            if in_wave and self._surges.open and stop_reason and stop_reason.word in rails_with(Trait.BEHIND_A_SURGE):
-                return self._await_surges() or self._begin_surge(step)  # the next wave need not await the old pods' end
-            if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED, UNKNOWN_LOAD}:
-                return stop_reason
-            if self._is_unheld and self._surges.open:  # awaiting them would free only a part of the room
-                return self._persist(step) if self._watch.plan.entries else stop_reason
-            if stop_reason.word in _SPOILED and self._watch.guard.purpose.indivisible:
-                return stop_reason
-            if (stop_reason := self._await_surges() or self._await_victims()) is not None:
-                return stop_reason
-        return self._persist(step)
+        has_earlier_steps = bool(self._surges.open or self._watch.evicted_at)
+        if not has_earlier_steps:
+            return self._evict_with_retries(step)
+
+        # The replacement of another pod of this workload may be a moment away, which is worth a few quick retries.
+        follows_sibling = self._follows_sibling(step)
+        refusal = self._evict_with_retries(step) if follows_sibling else self._evict(step)
+        if refusal is None:
+            return None
+        if follows_sibling and self._surges.open and refusal.word in rails_with(Trait.BEHIND_A_SURGE):
+            return self._retry_after_open_surges(step)
+        return self._retry_if_it_can_help(step, refusal)
+
+    def _retry_after_open_surges(self, step: PlanEntry) -> StopReason | None:
+        """Begin a surge anew that was refused because other pods of its workload are surging.
+
+        Their old pods need only be evicted, not gone. No surge is open after the wait, so a step gets here only once.
+        """
+        return self._await_surges() or self._begin_surge(step)
+
+    def _retry_if_it_can_help(self, step: PlanEntry, refusal: StopReason) -> StopReason | None:
+        """Give a refused surge its last try, or return the refusal if that cannot help."""
+        if refusal.word in _NOT_WORTH_WAITING:
+            return refusal
+        # Finishing the open surges of an unheld plan would free only a part of the room, and any pod could take that
+        # part. So try again without waiting for them, unless all the plan's steps have been dropped meanwhile.
+        if self._is_unheld and self._surges.open:
+            return self._evict_with_retries(step) if self._watch.plan.entries else refusal
+        # A swap is only useful as a whole. Waiting would make its first half final, although this half has no target.
+        if refusal.word in _TARGET_UNUSABLE and self._watch.guard.purpose.indivisible:
+            return refusal
+        # Any other refusal may end once the earlier pods are gone, because they free capacity and quota.
+        return self._await_surges() or self._await_victims() or self._evict_with_retries(step)
 
     def _await_surges(self) -> StopReason | None:
         """Wait until the old pod of every open surge is evicted."""
@@ -282,22 +350,30 @@ class DisruptionRunner:
         if (why := overtaken(progress)) is None:
             return None
         steps = overtaken_steps(self._watch.plan, cluster, before=self._watch.validated)
-        return self._drop(steps, why) if steps else why
+        if steps and self._go_on_without(steps, why):
+            return None
+        return why
 
     def _surge_failed(self, step: PlanEntry, surge: Surge, why: StopReason) -> StopReason | None:
-        # The cause may be shared, so no pod goes before its replacement has started.
-        waiting = (step for step in self._watch.plan.disruptions if step.uid not in self._watch.evicted_at)
-        plain = (step for step in waiting if not step.surge and surge.cause in NOT_STARTING)
-        return self._drop([step, *plain], why)
+        """Drop the step of a surge that was undone. Return why the whole plan must stop, if it must."""
+        # If this replacement did not start, others may not start either. A plain eviction would then cause downtime,
+        # so the remaining ones are dropped too.
+        waiting = (other for other in self._watch.plan.disruptions if other.uid not in self._watch.evicted_at)
+        plain_evictions = (other for other in waiting if not other.surge and surge.cause in NOT_STARTING)
+        plan_goes_on = self._go_on_without([step, *plain_evictions], why)
+        return None if plan_goes_on else why
 
-    def _drop(self, steps: Iterable[PlanEntry], why: StopReason) -> StopReason | None:
-        """End these steps and what depends on them. Return `why` if the rest of the plan cannot go on."""
+    def _go_on_without(self, steps: Iterable[PlanEntry], why: StopReason) -> bool:
+        """Drop these steps and what depends on them, and undo their surges. Return whether the rest can go on."""
         self._watch.drop(steps, why)
         plan = self._evictions.plan = self._watch.plan
-        if not plan.entries or not self._surges.give_back(why.reason, keep=plan.entries):
-            return why
+        if not plan.entries:
+            return False
+        all_undone = self._surges.give_back(why.reason, keep=plan.entries)
+        if not all_undone:
+            return False
         _LOG.info("plan %s goes on without some steps: %s", plan.name, why.reason)
-        return None
+        return True
 
     def _await_victims(self) -> StopReason | None:
         """Wait until the pods evicted so far are gone. More evictions would follow, so a halt ends the wait."""
@@ -317,6 +393,7 @@ class DisruptionRunner:
             self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
+        """Check a step against the current cluster, and then evict its pod. For a surge, only detach the pod."""
         if self._is_unheld and self._has_begun and (stop_reason := self._drop_overtaken()) is not None:
             return stop_reason
         if step in self._watch.plan.entries and (stop_reason := self._await_measurement()) is not None:

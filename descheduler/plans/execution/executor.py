@@ -8,6 +8,10 @@
 
 If validation fails because the cluster has changed, the plan may be repaired. Its new revision starts at stage 1.
 Whatever the outcome, the plan is closed and its slot is freed.
+
+The "slot" (`PlanSlotStore`) is the one object in the cluster that names the plan in force. Stage 1 takes it, and the
+extender's replicas learn from it which plan to follow. The "gate" (`EvictionGate`) is a lock within this process. It
+lets the plan and the eviction cycle take turns, so that the safety checks of each see the evictions of the other.
 """
 
 from collections.abc import Callable, Mapping
@@ -158,7 +162,7 @@ class PlanExecutor:
 
     @property
     def carried(self) -> ExecutionResult:
-        """The result of the execution."""
+        """The result of the execution so far: how the plan ended, and which pods it evicted."""
         status = self._status
         evicted = tuple(step for step in status.plan.disruptions if step.uid in self._monitor.evicted_at)
         return ExecutionResult(

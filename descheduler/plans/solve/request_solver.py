@@ -474,7 +474,8 @@ class RequestSolver:
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:
         """Return the plan, or the attempt's result if there is none."""
-        if self.queue.is_set():
+        solve_was_cancelled = self.queue.is_set()
+        if solve_was_cancelled:
             return PlanningResult(outcome=CANCELLED, computed=computed)
         if computed.refusal is not None:
             return PlanningResult(outcome=REFUSED, detail=str(computed.refusal), computed=computed)
