@@ -156,7 +156,8 @@ class ExtenderHandler:
             return decision, None
         # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
         if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
-            return packed
+            whole_decision, checked_part = packed
+            return whole_decision, checked_part
         return decide_filter(pod, names, view), None
 
     def _record_claims(
@@ -164,7 +165,10 @@ class ExtenderHandler:
     ) -> None:
         """Record what the pod is about to take, because the watch shows its binding only later. Needs the lock."""
         state = self._state
-        state.plans.answered(view.plan, pod, checked_part or decision, now=state.clock.monotonic())
+        # Of packed names, every node that matters to the plan was checked one by one. That part is enough for the
+        # plan's tracker, which would otherwise unpack thousands of names.
+        decision_for_plan = checked_part or decision
+        state.plans.answered(view.plan, pod, decision_for_plan, now=state.clock.monotonic())
         # A pod that skips a sample was given no node, but it is still on its way to one.
         skips_sample = Reason.SAMPLE in decision.refused
         if not decision.passed and not skips_sample:
@@ -178,7 +182,9 @@ class ExtenderHandler:
         """Note when kube-scheduler should try the pod again, if the pod may have to wait."""
         # kube-scheduler retries a refused pod when the cluster changes. It cannot see that a node's load has fallen
         # or that a hold has ended, so the retry is up to us.
-        if decision.emptied:
+        # A pod is `asleep` from a refusal until a node passes for it again. Only such pods are retried.
+        no_node_left_due_to_load = decision.emptied
+        if no_node_left_due_to_load:
             self._hold(pod, view, asleep=True)
             self._retry_if_node_recovered(decision)
         elif Reason.SAMPLE in decision.refused:
@@ -190,6 +196,7 @@ class ExtenderHandler:
         elif not decision.passed and _waits_for_headroom(pod, decision, view):
             self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
         elif decision.exempt is None:
+            # The pod no longer waits for us. `awaken` only notes that, and triggers no retry.
             self._state.waiting_pods.awaken(_key(pod))
 
     @property
@@ -287,8 +294,10 @@ class ExtenderHandler:
         if decision.held:
             self._hold(pod, view, asleep=view.emptied)
         # A pod whose preemption we veto must be woken later, so the veto is remembered. That is needless if the filter
-        # has just refused the pod (`passing` or `emptied`), because it is then woken with the other refused pods.
-        if decision.kept or not candidates or view.passing or view.emptied:
+        # has just refused the pod, because it is then woken with the other refused pods.
+        blocked_temporarily = view.passing  # by a plan, a hold or other pods' claims
+        no_node_left_due_to_load = view.emptied
+        if decision.kept or not candidates or blocked_temporarily or no_node_left_due_to_load:
             self._state.vetoes.forget(pod.uid)
         else:
             self._state.vetoes.add(Veto(pod, candidates, at=self._state.clock.monotonic()))
@@ -310,6 +319,7 @@ class ExtenderHandler:
         return replace(
             view,
             plan_first=plan_first and view.preemption is None,
+            # Here "passing" means that the pod is blocked only temporarily, and not that a node passed the filter.
             passing=state.plans.passes(view.plan, pod, candidates, now=state.clock.monotonic()),
             replaces_last=self._replaces_last(pod),
             may_wait_for_load=state.vetoes.can_wake or not state.compiled_policies.current.policy.ranks_by_risk,
@@ -350,6 +360,7 @@ class ExtenderHandler:
             ratings=state.nodes.ratings,
             steered=self._steered(records, compiled),
             hold_over=self._hold_left(pod, compiled) <= 0,
+            # The last filter call left the pod no node, at least partly because of load.
             emptied=waiting is not None and waiting.asleep and waiting.congested,
             plan=plan,
             kept_room=kept_room,

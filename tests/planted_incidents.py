@@ -28,7 +28,7 @@ def run_services(*, source="prometheus", seconds=20):
 
 def crashing_cycles(error=None):
     """During a block, every cycle raises an exception."""
-    return mock.patch.object(Cycle, "_observe", side_effect=error or RuntimeError("planted"))
+    return mock.patch.object(Cycle, "_read_state", side_effect=error or RuntimeError("planted"))
 
 
 def prometheus_down():

@@ -130,8 +130,10 @@ class MoveChooser:
         swaps = swapping.search(urgent + stuck, state, context, open_reader=partial(self._deps.signals, loaded))
         if swaps:
             # The newest samples can call a swap off too. Then the choice starts again from the proposals that remain.
-            if newest and (lasting := newest.call_off(remaining, urgent, swaps)):
-                return self.choose(lasting, state, context, loaded)
+            # `call_off` returns those proposals, or an empty list if it calls nothing off.
+            revised_proposals = newest.call_off(remaining, urgent, swaps) if newest else []
+            if revised_proposals:
+                return self.choose(revised_proposals, state, context, loaded)
             # A swap relieves load, so it comes before the moves that can wait. Those are chosen again, around it.
             if can_wait := [proposal for proposal in remaining if urgency_of(proposal.rule).can_wait]:
                 outcomes = urgent + _choose_around_swap(can_wait, swaps[0], urgent, state, context)
@@ -164,9 +166,13 @@ def _choose_single_moves(
     proposals: Sequence[Proposal], state: CycleState, context: EvictionContext, newest: NewestSamples | None
 ) -> _SingleMoves:
     outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
-    # A move that is called off frees its destination and its place in the limits, so the others are chosen again.
-    while newest and (lasting := newest.call_off(proposals, outcomes)):
-        proposals = lasting
+    # The newest samples may show that a node's load has ended, which calls its move off. That frees a destination and
+    # a place in the limits, so the others are chosen again.
+    while newest:
+        revised_proposals = newest.call_off(proposals, outcomes)
+        if not revised_proposals:
+            break  # nothing was called off, so the outcomes stand
+        proposals = revised_proposals
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
     return _SingleMoves(proposals, outcomes)
 

@@ -135,7 +135,7 @@ class Cycle:
         `patience` caps the seconds spent retrying temporarily refused evictions, so that the next cycle is not held up.
         `surge_wait` is how many seconds a `--once` run waits for its surges to end.
         """
-        run = self._observe_and_decide(loaded)
+        run = self._read_and_decide(loaded)
         self._publish_measurements(run)
         self._evict(run, patience)
         self._request_plans(run)
@@ -144,15 +144,15 @@ class Cycle:
         self._await_surges(run, surge_wait)
         return self._conclude(run)
 
-    # ------------------------------------------------------------------ observe and decide
+    # ------------------------------------------------------------------ read and decide
 
-    def _observe_and_decide(self, loaded: LoadedPolicy) -> _Run:
+    def _read_and_decide(self, loaded: LoadedPolicy) -> _Run:
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would take time and free nothing.
         with self._signals.turn(), COLLECTOR.paused():
             # The planner may reuse the last cycle's state. Drop it first, or two large states would be in memory.
             self.shared.offered = None
-            state = self._observe(loaded)
+            state = self._read_state(loaded)
             with self._timed("verify"):
                 state, landed = record_landings(self._deps, state)
                 state, judged = record_benefits(self._deps, state, loaded)
@@ -160,7 +160,7 @@ class Cycle:
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
         return _Run(loaded=loaded, began=began, state=state, choice=choice, landed=landed, judged=judged)
 
-    def _observe(self, loaded: LoadedPolicy) -> CycleState:
+    def _read_state(self, loaded: LoadedPolicy) -> CycleState:
         """Read the ledger of earlier moves, the cluster, and the signals."""
         deps = self._deps
         policy = loaded.policy
@@ -296,6 +296,7 @@ class Cycle:
         with self._timed("unlisted"):
             with self._signals.turn(), COLLECTOR.paused():
                 choice = self._chooser.choose(real.unlisted_proposals, state, context, run.loaded, stuck)
+            # `start` evicts nothing here. A state that is `for_unlisted` makes it a dry run, which only records moves.
             run.unlisted_attempts = self._starter.start(choice.outcomes, state, run.loaded, at=run.began, patience=0.0)
             with self._signals.turn():
                 self._serve_plans(choice, state, run.loaded, at=run.began)

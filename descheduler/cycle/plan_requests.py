@@ -1,7 +1,9 @@
 """Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
+from typing import Final, TypeAlias
 
 from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
@@ -17,6 +19,12 @@ from policies.model.policy import Policy
 from policies.rules.registry import rules_for
 from policies.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
 from policies.values.evictions import Outcome, Victim
+from policies.values.signals import Grid
+
+# The pods that lack a destination, by the name of their rule. Each tuple has the UIDs of one node's pods.
+_StuckPods: TypeAlias = dict[str, list[tuple[str, ...]]]
+# The rules that set no limits of their own share one relief plan. This stands in for their names.
+_RULES_WITHOUT_LIMITS: Final = ""
 
 
 class PlanRequester:
@@ -48,23 +56,50 @@ class PlanRequester:
         stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
         if observed and not (swaps or stuck or policy.plan.violations):
             return
-        wanted = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
+        planner_needs_load = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
         swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
-        known, workloads = self._shared.end_cycle(
-            replace(state, for_unlisted=False), loaded, at=at, wanted=wanted, confirmation=confirmation
+        scored_state, workload_use = self._shared.end_cycle(
+            replace(state, for_unlisted=False), loaded, at=at, wanted=planner_needs_load, confirmation=confirmation
         )
         if swaps:
-            valid_from = at if confirmation is None else confirmation.at
-            redated = replace(state, cluster=replace(state.cluster, now=state.cluster.now + valid_from - at))
-            self._ask(swapping.swap_request(swaps, redated, at=valid_from), observed=observed)
+            self._request_swap(swaps, state, confirmation, at=at)
         if policy.plan.violations:
             self._violations[observed].ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if stuck:
-            rule = [*stuck][turn_at(at, policy) % len(stuck)]  # they take turns
-            use = self._signals.additive_use(known, loaded)
-            if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
-                measured = collect_measurements(known, pods=use, workloads=workloads)
-                self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
+            self._request_relief(stuck, scored_state, workload_use, loaded, at=at, observed=observed)
+
+    def _request_swap(
+        self, swaps: tuple[Swap, ...], state: CycleState, confirmation: Confirmation | None, *, at: float
+    ) -> None:
+        """Ask for a plan that carries out one of the swaps."""
+        # After a slow cycle, the swaps were confirmed on newer load. Their age then counts from that moment, so the
+        # snapshot's time moves forward by as much.
+        valid_from = at if confirmation is None else confirmation.at
+        cluster = replace(state.cluster, now=state.cluster.now + valid_from - at)
+        request = swapping.swap_request(swaps, replace(state, cluster=cluster), at=valid_from)
+        self._ask(request, observed=state.for_unlisted)
+
+    def _request_relief(
+        self,
+        stuck: _StuckPods,
+        state: CycleState,
+        workload_use: Mapping[str, Grid],
+        loaded: LoadedPolicy,
+        *,
+        at: float,
+        observed: bool,
+    ) -> None:
+        """Ask for a plan that makes room for the pods that lack a destination."""
+        # A plan keeps to the limits of one rule, so the rules take turns.
+        rules = list(stuck)
+        rule = rules[turn_at(at, state.policy) % len(rules)]
+        pod_use = self._signals.additive_use(state, loaded)
+        # Without measurements, the planner would assume that each pod uses what it requests. It could then overload
+        # another node, so no plan is asked for.
+        if not self._signals.was_read(pod_use, state, loaded):
+            return
+        measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
+        self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
 
     def _confirm(
         self, swaps: tuple[Swap, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
@@ -92,16 +127,15 @@ class PlanRequester:
         self._deps.ask(replace(request, observed=True) if observed else request)
 
 
-def _stuck_pods(
-    outcomes: tuple[Outcome, ...], swaps: tuple[Swap, ...], policy: Policy
-) -> dict[str, list[tuple[str, ...]]]:
+def _stuck_pods(outcomes: tuple[Outcome, ...], swaps: tuple[Swap, ...], policy: Policy) -> _StuckPods:
     """Return the candidates for relief plans, by the rule whose own limits apply, if it has any."""
     swapped = {swap.leaving.node for swap in swaps}
-    stuck: dict[str, list[tuple[str, ...]]] = {}
+    stuck: _StuckPods = {}
     for outcome in outcomes:
         rule = outcome.proposal.rule
         settings = policy.rules.get(outcome.proposal.rule)
         for_load = not policy.serves_every_scheduler(rule)
         if for_load and outcome.proposal.node not in swapped and (uids := without_destination(outcome)):
-            stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
+            limiting_rule = rule if settings and settings.limits else _RULES_WITHOUT_LIMITS
+            stuck.setdefault(limiting_rule, []).append(uids)
     return stuck

@@ -168,6 +168,8 @@ class CycleSignals:
         self._all_nodes = cluster.nodes
         if not policy.needs_steering:
             return without_signals(cluster, ledger, policy)
+
+        # First read the load of the nodes, and find those that are overloaded.
         scope = history_scope(cluster, ledger, policy) if self._scoped else None
         goals = find_goals(cluster, policy) if policy.has_one_line_objectives else None
         reader = self._reader(cluster, loaded, scope=scope, age=age, goals=goals)
@@ -175,27 +177,56 @@ class CycleSignals:
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
             state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
+
+        # Querying pods is expensive, so leave out those that cannot move in this cycle.
         if not (misses and unlisted_misses) and state.analysis is not None:
             paced = replace(state.analysis, examines_misses=misses, examines_unlisted_misses=unlisted_misses)
             state = replace(state, analysis=paced)
         if pass_over is not None and self._scoped:
             with self._timed("decide"):
                 state = pass_over(state)
+
+        # A pod that has left still shows in its node's samples. Its load must not cause another eviction.
         state = self._without_gone(state, loaded)
+
+        # Then read what the remaining pods use, and what the safety checks need to know.
         with self._timed("signals"):
-            state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)
-            state = self._with_past_cpu(state, loaded).with_failures(
-                reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
-            )
-            state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
-            samples = Samples(failure=self._outages.note(state), overloading=self._overloading(state, loaded))
-            state = replace(state, samples=samples)
+            state, pod_use = self._read_pod_use(state, reader, loaded)
+            state = self._detect_mixed_clusters(state, loaded)
+            state = self._with_use_history(state, loaded)
+            state = self._with_outage_and_overloading_surges(state, loaded)
         with self._timed("evaluate"):
-            state = replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
-            state = self._learn(state) if policy.learns_tolerances else state
+            state = self._analyse_pod_use(state, pod_use, loaded)
         state = self._with_pod_pressure(state, loaded)
+
         # metrics-server has no past to ask for later, so workers are sampled in every cycle.
-        return self.with_recent_cpu(state, loaded) if policy.signals.source == "metrics-server" else state
+        if policy.signals.source == "metrics-server":
+            return self.with_recent_cpu(state, loaded)
+        return state
+
+    def _read_pod_use(
+        self, state: CycleState, reader: SignalReader, loaded: LoadedPolicy
+    ) -> tuple[CycleState, Mapping[str, Grid]]:
+        """Query the pods that may move. Return the state, which notes failed queries, and their use by resource."""
+        pod_use = self._pod_use(state, loaded)
+        state, pod_use = self._with_memory(state, pod_use, loaded)
+        state = self._with_past_cpu(state, loaded)
+        failures = reader.failures()
+        queries = (f"{resource}.{query}" for resource in pod_use for query in ("pod", "pod_age"))
+        return state.with_failures(failures, queries), pod_use
+
+    def _with_outage_and_overloading_surges(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Note whether a signal has just gone missing, and which surges have overloaded their destination."""
+        outage = self._outages.note(state)
+        overloading = self._overloading(state, loaded)
+        return replace(state, samples=Samples(failure=outage, overloading=overloading))
+
+    def _analyse_pod_use(self, state: CycleState, pod_use: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
+        """Add the pods' use to the analysis, list the top users for the report, and learn what services tolerate."""
+        analysed = state.with_pod_use(pod_use)
+        top_users = tuple(self._top_users(state, pod_use, loaded))
+        analysed = replace(analysed, top_users=top_users)
+        return self._learn(analysed) if loaded.policy.learns_tolerances else analysed
 
     def with_recent_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the recent CPU usage of all pods with a sign of work in progress, since any might be chosen."""

@@ -237,13 +237,22 @@ class _PendingEviction:
         return None
 
     def _check(self, done: tuple[Victim, ...]) -> Victim | Refusal:
-        recorded = self._record is not None
-        with self._deps.lock() as refusal:
-            checked = refusal or self._claim(done)
-        if recorded or self._record is None:
+        """Check the victim and record its eviction. If the record is new, wait until the extender knows of it."""
+        was_recorded_before = self._record is not None
+        checked = self._claim_under_lock(done)
+        if was_recorded_before or self._record is None:
             return checked
-        # A surge is checked again before its eviction anyway.
-        return self._check(done) if self._options.announce(self._record) and not self._surges() else checked
+
+        # This waits on the network, so it happens outside the lock.
+        waited_for_extender = self._options.announce(self._record)
+        # The cluster may have changed during the wait. A surge is checked again before its eviction anyway.
+        if waited_for_extender and not self._surges():
+            return self._claim_under_lock(done)
+        return checked
+
+    def _claim_under_lock(self, done: tuple[Victim, ...]) -> Victim | Refusal:
+        with self._deps.lock() as refusal:
+            return refusal or self._claim(done)
 
     def _claim(self, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""

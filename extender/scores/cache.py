@@ -139,12 +139,16 @@ class NodeScoreCache:
         return known[1]
 
     def turn(self, node: str) -> None:
-        """Recompute a node's scores after a pod was bound to it or terminated."""
+        """Recompute a node's scores after a pod was bound to it or terminated.
+
+        A "turn" is such an event: one pod arriving on a node or leaving it.
+        """
         with self._lock:
             computed = self._computed
             if computed is None or node not in computed.standings.row:
                 return
-            assumed = computed.expected.of_node(node, self._cache.turns(node))
+            arrivals_and_departures = self._cache.turns(node)
+            assumed = computed.expected.of_node(node, arrivals_and_departures)
             standing = computed.standings.after(node, assumed)
             if (ranking := self.ratings.ranking) is not None:
                 ranking.update(node, assumed, *self._cache.workloads_on([node], ranking.tolerances))

@@ -8,7 +8,11 @@ For example, a node with CPU at 0.7 and memory at 0.4 has a headroom of 0.3. If 
 its buoyancy is 0.1. An unknown value is left out of the minimum, and never counts as zero.
 
 A node has two buoyancies. The one for scoring uses every reading. The one for the filter can refuse a node, so it uses
-only verified readings, which are those whose age is known.
+only verified readings, which are those whose age is known. By default (`includeSlack: score`) the filter also ignores
+slack, and goes by headroom alone. Slack can refuse a node only with `includeSlack: filter`.
+
+"Score" has two meanings. A resource's score is its saturation, where high is bad: 1 means full. A node's score is its
+priority for kube-scheduler, from 0 to 4, where high is good.
 
 `score_nodes` computes all nodes at once, as arrays. Binding a pod changes only one node, which `Standings.after`
 recomputes.
@@ -208,18 +212,19 @@ def score_nodes(
     newest = _newest(saturation, slacks, include_slack)
     assumed = np.zeros(newest.scores.shape) if loads is None else loads
     # A pod that was just bound does not show in the measurements yet, so its expected load is added.
-    scores = with_load(newest.scores, assumed)
-    all_headroom = headroom(scores)
-    verified_scores = np.where(saturation.verified[:, None], scores, np.nan)
-    verified_headroom = headroom(verified_scores)
+    saturations = with_load(newest.scores, assumed)  # high is bad
+    all_headroom = headroom(saturations)
+    verified_saturations = np.where(saturation.verified[:, None], saturations, np.nan)
+    verified_headroom = headroom(verified_saturations)
     by_score = score_buoyancy(all_headroom, newest.slack, include_slack)
+    priorities = node_scores(by_score)  # high is good
     return Standings(
         nodes=newest.nodes,
         row=newest.row,
         headroom=all_headroom,
         filter_buoyancy=filter_buoyancy(verified_headroom, newest.verified_slack, include_slack),
         score_buoyancy=by_score,
-        scores=node_scores(by_score),
+        scores=priorities,
         full=newest.whole.all(axis=0) & np.isfinite(all_headroom),
         known=np.isfinite(by_score),
         loads=assumed,

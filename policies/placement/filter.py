@@ -252,12 +252,21 @@ def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     if plan is None or not plan.planned:
         return Reason.PLANNED, []
     destination = plan.destination(nodes.left)
-    may_go_elsewhere = destination is None and (plan.spare or view.hold_over or plan.left_out(len(nodes.left)) is None)
-    if not may_go_elsewhere:
+    if destination is not None:
         return Reason.PLANNED, [name for name in nodes.left if name != destination]
-    undoes_move = set(plan.no_way_back(nodes.left))
+
+    # No planned node is on offer. The pod is surplus if enough pods like it already wait for the planned places.
+    is_surplus = plan.spare
+    if not is_surplus and not view.hold_over:
+        # In a large cluster, kube-scheduler offers only a sample of the nodes. The next one may have the planned node.
+        node_outside_sample = plan.left_out(offered=len(nodes.left))
+        if node_outside_sample is not None:
+            return Reason.PLANNED, [*nodes.left]
+
+    # The pod may go elsewhere. But a replacement must not use its source, a closed node or an unchecked platform.
+    forbidden = set(plan.no_way_back(nodes.left))
     minds_load = plan.is_replacement and not view.hold_over
-    refused = [name for name in nodes.left if name in undoes_move or (minds_load and view.congests(pod, name))]
+    refused = [name for name in nodes.left if name in forbidden or (minds_load and view.congests(pod, name))]
     return Reason.PLANNED, refused
 
 
