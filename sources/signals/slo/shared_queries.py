@@ -120,12 +120,10 @@ class SharedQueryRunner:
             is_large = 2 * pod_count > _MOST_PODS
             try:
                 with self._open if is_large else nullcontext():
-                    if (
-                        is_large
-                        and len(late := [failure for failure in errors.values() if failure and _is_timeout(failure)])
-                        > 1
-                    ):
-                        raise late[0]  # the portions still queued would each wait as long
+                    if is_large:
+                        timeouts = [failure for failure in errors.values() if failure and _is_timeout(failure)]
+                        if len(timeouts) > 1:
+                            raise timeouts[0]  # the portions still queued would each wait as long
                     return self._run(text, by_text[text])
             except QueryError as error:
                 errors[text] = error
