@@ -291,6 +291,14 @@ output_option = click.option(
     show_default=True,
     help="Output format.",
 )
+wide_output_option = click.option(
+    "--output",
+    "-o",
+    type=click.Choice(["table", "wide", "json"], case_sensitive=False),
+    default="table",
+    show_default=True,
+    help="Output format. `wide` is the table with every detail.",
+)
 
 policy_option = click.option(
     "--policy",
