@@ -18,6 +18,8 @@ _SCRIPTS: Final = (
     "consolidation.js",
     "drains.js",
     "services.js",
+    "attention.js",
+    "figures.js",
     "details.js",
     "app.js",
 )

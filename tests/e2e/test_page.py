@@ -116,8 +116,8 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
     expect(panel(page, "Active plan")).to_contain_text("move from n0 to n1")
     expect(panel(page, "Workloads")).to_contain_text(re.compile(r"\d s.*threshold \d+ ms"))
     expect(panel(page, "Key figures")).to_contain_text(re.compile(r"Worst latency[\d.]+ s"))
-    expect(panel(page, "Budgets in use")).to_contain_text("0 of 1")
-    expect(panel(page, "Refusals")).to_contain_text("cool-down")
+    expect(panel(page, "Rate limits in use")).to_contain_text("0 of 1")
+    expect(panel(page, "Blocked moves")).to_contain_text("cool-down")
     expect(panel(page, "Warnings")).to_contain_text("missing for 1 of 3 nodes")
     page.get_by_role("slider").press("Home")
     expect(page.get_by_role("slider")).to_have_attribute("aria-valuetext", "0:15")
@@ -182,14 +182,16 @@ def test_services_have_their_latency_and_a_node_its_limit(page, memory, width):
 
 
 @pytest.mark.parametrize("width", [390, 1360])
-def test_the_figures_of_the_report_come_first(page, memory, width):
+def test_the_figures_of_the_report_follow_the_nodes_and_leave_out_zeros(page, memory, width):
     clock = ManualClock()
     memory.reports.put(decode_report(report_with(month(clock.now()))))
     memory.plans.active_plan.plan(None, replace(PLAN, trigger="unheld"))
     page.set_viewport_size({"width": width, "height": 800})
     with served(live_app(memory, clock)) as url:
         page.goto(url)
-        expect(page.get_by_role("region").first).to_contain_text(re.compile(r"ended5est. 6.5 node-hours.*12 moves"))
+        expect(panel(page, "What Bayplan did")).to_contain_text(re.compile(r"ended5est. 6.5 node-hours.*12 moves"))
+        expect(page.get_by_role("region").first).to_have_attribute("aria-label", "Nodes")
+        assert "0" not in page.locator(".gains b").all_text_contents()
         expect(panel(page, "would have done")).to_contain_text("4 moves")
         expect(panel(page, "Active plan")).to_contain_text("pending pods")
         assert page.evaluate("document.documentElement.scrollWidth") == width
@@ -202,33 +204,66 @@ def test_newer_refusals_do_not_crowd_out_a_move(page, show, recording):
     refusals = [refused | {"id": f"r{at}", "pod": f"shop/p{at}"} for at in range(200)]
     show(recording | {"runs": [run | {"decisions": [*run["decisions"], *refusals]}]})
     expect(button(page, "Evicted")).to_be_visible()
-    assert button(page, "Evicted").bounding_box()["y"] < button(page, "Refused").bounding_box()["y"]
+    assert button(page, "Evicted").bounding_box()["y"] < button(page, "Blocked").bounding_box()["y"]
 
 
 def test_panels_and_figures_with_nothing_to_say_give_way(page, memory):
     memory.cache.nodes["n1"] = make_node("n1")
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
-        expect(page.get_by_role("heading", level=2)).to_have_text(["Pending pods", "Would move", "Nodes"])
-        expect(page.get_by_role("main")).to_contain_text("No refusals are reported. No budget is in use.")
+        expect(page.get_by_role("heading", level=2)).to_have_text(["Nodes"])
+        expect(page.locator("main > *").first).to_have_text("Nothing needs attention.")
+        expect(page.get_by_role("main")).to_contain_text("No move was reported as blocked. No rate limit is in use.")
         assert panel(page, "Nodes").bounding_box()["width"] == page.get_by_role("main").bounding_box()["width"]
 
 
-def test_a_file_begins_with_the_totals_and_warnings_of_the_run(page, show, recording):
+@pytest.mark.parametrize(("width", "scheme"), [(390, "dark"), (1360, "light")])
+def test_the_live_page_opens_with_what_bayplan_is_waiting_for(page, memory, width, scheme):
+    memory.cache.nodes["n1"] = make_node("n1")
+    memory.cache.put(make_pod("large", node=None), now=0)
+    waiting = [
+        {"kind": "node", "name": "n1", "message": "n1 is overloaded. A pod moves in about 4 min.", "inSeconds": 240},
+        {"kind": "pod", "name": "shop/large", "message": f"shop/large is Pending. {MARKUP}", "inSeconds": None},
+        {"kind": "policy", "name": "", "message": "The new policy is on its way.", "inSeconds": 60},
+    ]
+    app = live_app(memory, ManualClock())
+    frame = app.test_client().get("/page/frame").json | {"waiting": waiting}
+    page.route("**/frame", lambda route: route.fulfill(json=frame))
+    page.set_viewport_size({"width": width, "height": 800})
+    page.emulate_media(color_scheme=scheme)
+    with served(app) as url:
+        page.goto(url)
+        expect(page.get_by_role("region").first.locator("li p")).to_have_text([entry["message"] for entry in waiting])
+        expect(page.get_by_role("main")).not_to_contain_text("Nothing needs attention")
+        expect(page.locator(".key-figure h2")).to_have_text(["Pending pods"])
+        expect(page.locator(".trend")).to_have_count(0)
+        assert page.evaluate("document.documentElement.scrollWidth") == width
+        assert_accessible(page)
+        button(panel(page, "Needs attention"), "n1").click()
+        expect(page.get_by_role("dialog")).to_contain_text("Node n1")
+
+
+def test_a_file_lists_what_needs_attention_then_the_nodes_then_the_totals(page, show, recording):
     show(recording)
-    expect(page.get_by_role("region").first).to_contain_text(re.compile(r"One hot node.*above 100%1\.08\.0"))
+    expect(panel(page, "Needs attention")).to_contain_text(
+        re.compile(r"shop/frontend misses its objective: [\d.]+ s against.*n0 is overloaded: its cpu load is \d+%")
+    )
+    names = ("Needs attention", "Nodes", "Key figures", "Whole run")
+    tops = [panel(page, name).bounding_box()["y"] for name in names]
+    assert tops == sorted(tops)
+    expect(panel(page, "Whole run")).to_contain_text(re.compile(r"One hot node.*above 100%1\.08\.0"))
     expect(panel(page, "Whole run")).not_to_contain_text("plans")
     expect(panel(page, "Warnings about the run")).to_contain_text("io is not simulated")
     expect(panel(page, "Moves for load")).to_contain_text("Helped")
     button(page, "n1, cpu").click()
-    expect(page.get_by_role("dialog")).to_contain_text("above the threshold of 0.1")
+    expect(page.get_by_role("dialog")).to_contain_text("below the threshold of 90%")
 
 
 def test_a_phone_shows_wide_charts_then_nodes_and_moves_and_the_plan_in_words(page, show, recording):
     page.set_viewport_size({"width": 390, "height": 800})
     show(recording)
     assert page.locator(".trend").first.bounding_box()["width"] > 120
-    tops = [panel(page, name).bounding_box()["y"] for name in ("Nodes", "Moves", "Active plan", "Refusals")]
+    tops = [panel(page, name).bounding_box()["y"] for name in ("Nodes", "Moves", "Active plan", "Blocked moves")]
     assert tops == sorted(tops)
     assert page.get_by_text("move from n0 to n1").bounding_box()["width"] > 200
     assert_accessible(page)
@@ -283,6 +318,7 @@ def test_stale_signals_give_no_headroom_and_a_silent_descheduler_is_named(page):
         expect(panel(page, "Warnings")).to_contain_text(
             re.compile(r"stale for 3 of 3 nodes.*last reported 1\d min ago")
         )
+        expect(page.get_by_role("main")).not_to_contain_text("Nothing needs attention")
         expect(button(page, "n0, stale")).to_have_class("heat-none")
 
 
@@ -319,7 +355,7 @@ def test_markup_in_names_stays_text_and_fits_a_phone(page, show, recording):
     text = re.sub("n0|frontend|ours|cpu", lambda name: name[0] + json.dumps(MARKUP)[1:-1], json.dumps(recording))
     page.set_viewport_size({"width": 400, "height": 800})
     show(json.loads(text), title=MARKUP)
-    for name in ("Nodes", "Workloads", "Moves", "Active plan", "Budgets in use"):
+    for name in ("Nodes", "Workloads", "Moves", "Active plan", "Rate limits in use"):
         expect(panel(page, name)).to_contain_text(MARKUP)
     assert page.evaluate("document.documentElement.scrollWidth") == 400
     button(panel(page, "Nodes"), "n0").click()
@@ -373,7 +409,7 @@ def test_a_fresh_start_is_not_called_blind(page, memory):
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         expect(page.get_by_role("banner")).to_contain_text("Descheduler: starting")
-        expect(page.locator("#app")).not_to_contain_text("blind")
+        expect(page.locator("#app")).not_to_contain_text(re.compile("blind|lacks data"))
 
 
 def test_5000_nodes_are_drawn_and_searched(page, memory):
@@ -407,12 +443,12 @@ def test_consolidation_of_5000_nodes_fits_a_phone_and_marks_the_closed_ones(page
         shown = panel(page, "Consolidation")
         expect(shown).to_contain_text("300 of 5,000 nodes could go, for 900 moves. The upper bound is 310 nodes.")
         expect(shown).to_contain_text(MARKUP)
-        expect(page.locator(".cells .closed")).to_have_attribute("aria-label", "n0, no data, closed")
+        expect(page.locator(".cells .closed")).to_have_attribute("aria-label", "n0, no data, being emptied")
         assert (page.evaluate("document.documentElement.scrollWidth"), page.locator("img").count()) == (400, 0)
         button(shown, "veto (700)").click()
         expect(shown).to_contain_text("1 of 700 are listed")
         button(shown, "n1").click()
-        expect(page.locator("dialog")).to_contain_text("Pinned byshop/db-0")
+        expect(page.locator("dialog")).to_contain_text("Blocked byshop/db-0")
 
 
 def test_the_wheel_has_the_assets_and_their_licences(tmp_path):
@@ -438,7 +474,7 @@ def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
 
     with closing(site.cluster), served(service.admin) as url:
         look()
-        expect(page.get_by_role("main")).to_contain_text("No eviction is held")
+        expect(page.get_by_role("main")).to_contain_text("No eviction is delayed")
         expect(panel(page, "Drains")).to_have_count(0)
         site.drain(user=f"system:serviceaccount:kube-system:upgrader{MARKUP}")
         expect(look()).to_contain_text(re.compile(r"held, 8\d s left.*is not Ready"))
@@ -461,7 +497,7 @@ def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
         expect(panel(page, "Nodes")).to_contain_text("The scheduler still places other new pods on overloaded nodes")
         assert_accessible(page)
         button(panel(page, "Nodes"), "hot").click()
-        expect(page.get_by_role("dialog")).to_contain_text("other new pods may land here")
+        expect(page.get_by_role("dialog")).to_contain_text("other new pods may be scheduled here")
         expect(page.locator("body")).not_to_contain_text(re.compile("extender|filterBelow"), use_inner_text=True)
 
 
@@ -482,4 +518,4 @@ def test_live_page_says_where_bayplan_acts_and_marks_what_it_observes(page, list
             expect(page.locator(".reach")).to_have_text(words)
             expect(page.locator(".badge.observed").first).to_contain_text("Would")
             expect(page.locator(".key-figure", has_text="Would move")).to_have_count(1)
-            expect(page.locator(".key-figure", has_text="Recent moves")).to_have_count(len(listed))
+            expect(page.locator(".key-figure", has_text="Recent moves")).to_have_count(0)

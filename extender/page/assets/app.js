@@ -4,7 +4,6 @@ const REFRESH_MS = 5000;
 const TIMEOUT_MS = 15000;
 const PLAY_MS = 250;
 const MAX_TREND = 720; // an hour of refreshes
-const CYCLE_OVERDUE = 600; // seconds; five runs of the shipped CronJob
 
 function Header({ onSearch, children }) {
   const [dark, setDark] = useState(matchMedia("(prefers-color-scheme: dark)").matches);
@@ -27,46 +26,14 @@ function Header({ onSearch, children }) {
   </header>`;
 }
 
-const isHalted = ({ state }) => Boolean(state) && state !== "acting" && state !== "observing";
-const stateOf = ({ state, starting }) => (starting ? "starting" : state);
-
-/** A pause of Bayplan itself, as the descheduler has reported it. */
-function PauseNotice() {
-  const { cycle } = useContext(View);
-  return cycle.state === "paused" && html`<p class="notice paused" role="status">
-    <b>Evictions are paused.</b> Scheduling continues. ${cycle.cause.replace(/^paused/, "Paused")}
-  </p>`;
-}
-
-function Warnings() {
-  const { warnings, nodes, policy, cycle, at } = useContext(View);
-  const counted = nodes.filter((node) => !node.leftOut);
-  const lacking = ["stale", "missing"].map((state) => {
-    const number = policy.resources.length && counted.filter((node) => node.signals === state).length;
-    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: their load is unknown.`;
-  });
-  const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
-  const all = [
-    isHalted(cycle) && !["stale", "paused"].includes(cycle.state) && `The descheduler's state is ${stateOf(cycle)}: ${cycle.cause}`,
-    ...lacking,
-    overdue && `The descheduler last reported ${duration(at - cycle.at)} ago.`,
-    ...warnings,
-    ...Object.entries(cycle.troubles).map(([step, text]) => `Descheduler, ${step}: ${text}`),
-  ];
-  const [shown, more] = useFirst(all.filter(Boolean), 3);
-  return shown.length > 0 && html`<section class="notice" aria-label="Warnings">
-    ${shown.map((text) => html`<p>${text}</p>`)}${more}
-  </section>`;
-}
-
 /** One line in place of the panels that have nothing to say. */
 function Quiet() {
   const { decisions, rails, budgets, drains } = useContext(View);
   const sentences = [
     !decisions.some(isMove) && "No moves are on record.",
-    !rails.length && !decisions.some(isRefusal) && "No refusals are reported.",
-    !budgets.some(isInUse) && (budgets.length ? "No budget is in use." : "The policy has no limits."),
-    drains && !showsDrains(drains) && "No eviction is held.",
+    !rails.length && !decisions.some(isRefusal) && "No move was reported as blocked.",
+    !budgets.some(isInUse) && (budgets.length ? "No rate limit is in use." : "The policy has no rate limits."),
+    drains && !showsDrains(drains) && "No eviction is delayed.",
   ].filter(Boolean);
   return sentences.length > 0 && html`<p>${sentences.join(" ")}</p>`;
 }
@@ -74,9 +41,8 @@ function Quiet() {
 function Footer({ notes }) {
   const { policy, cycle, consolidation, installed, time } = useContext(View);
   const terms = [
-    policy.resources.length > 0 && "Pressure is the share of time in which tasks wait. A node's load is its use plus its pressure.",
+    policy.resources.length > 0 && "Pressure is the share of time in which tasks wait. A node's load is its usage plus its pressure.",
     ...Object.entries(policy.fullAt).map(([name, full]) => `For the colours, ${name} is full at ${share(full)}.`),
-    policy.slos.length > 0 && "Slack is the margin to an objective, as a fraction of it.",
   ];
   const reported = cycle.at == null ? "The descheduler has not reported." : `Last cycle at ${time(cycle.at)}.`;
   return html`<footer class="muted">
@@ -89,7 +55,7 @@ function Footer({ notes }) {
 }
 
 /** Draws a frame. `source` has the fields of `View` that depend on where frames come from. */
-function Dashboard({ frame, source, tools, notes = [], installed = true, outdated, children }) {
+function Dashboard({ frame, source, tools, totals, notes = [], installed = true, outdated, children }) {
   const [trail, setTrail] = useState([]);
   const open = (kind, id) => setTrail((before) => [...before, { kind, id }]);
   const nodes = useMemo(() => decodeNodes(frame).sort((a, b) => compareNames(a.name, b.name)), [frame.nodes]);
@@ -98,26 +64,27 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open, installed }}>
     <${Header} onSearch=${(text) => open("search", text)}>
       ${installed && !policy.reach && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
-      ${installed && byWebhook(policy) && html`<${Badge} tone="neutral">Steering: webhook<//>`}
+      ${installed && byWebhook(policy) && html`<${Badge} tone="neutral">Layout: webhook<//>`}
       ${installed && isHalted(cycle) && html`<${Badge} tone=${["paused", "resting", "starting"].includes(stateOf(cycle)) ? "warn" : "bad"}>
-        ${cycle.state === "paused" ? "Evictions paused" : `Descheduler: ${stateOf(cycle)}`}
+        ${cycle.state === "paused" ? "Evictions paused" : `Descheduler: ${stateText(cycle)}`}
       <//>`}
       ${tools}
     <//>
     <main class=${outdated && "outdated"}>
       ${children}
+      <${Attention} outdated=${outdated} />
       ${installed && policy.reach && html`<p class="reach">${policy.reach.text}.</p>`}
-      <${PauseNotice} />
-      <${Warnings} />
-      <${Balances} />
+      <${Nodes} />
       <${KeyFigures} />
+      ${totals}
       <div class="columns">
         <div>
-          <${Nodes} /><${ServicesPanel} /><${Workloads} />
+          <${ServicesPanel} /><${Workloads} />
           ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Budgets} />`}
         </div>
         <div><${Moves} /><${Benefits} /><${Refusals} /></div>
       </div>
+      <${Balances} />
       ${installed && html`<${Quiet} />`}
     </main>
     <${Footer} notes=${notes} />
@@ -224,12 +191,12 @@ function TimeSlider({ run, index, onChange }) {
         onInput=${(event) => onChange(event.target.valueAsNumber)} />
     </div>
     <p class="legend" aria-hidden="true">
-      ${["event", "moved", "refused", "plan"].map((kind) => html`<span><i class="dot ${KINDS[kind].tone}" />${kind}</span>`)}
+      ${["event", "moved", "refused", "plan"].map((kind) => html`<span><i class="dot ${KINDS[kind].tone}" />${KINDS[kind].label}</span>`)}
     </p>
   </div>`;
 }
 
-/** The results of the whole runs. Everything below the slider shows one moment only. */
+/** The results of the whole runs. Every other panel shows one moment only. */
 function Totals({ runs, description, totals, warnings }) {
   const telling = totals.filter(([, ...values], index) => !index || values.some((value) => Number(value) !== 0));
   const half = Math.ceil(telling.length / 2);
@@ -263,8 +230,8 @@ function RecordedApp({ runs, notes, description, totals = [], warnings = [] }) {
   const tools = other
     ? html`<${Switch} label="Run" options=${runs.map((one) => [one, one.name])} value=${run} onChange=${setRun} />`
     : html`<${Badge} tone="neutral">${run.name}<//>`;
-  return html`<${Dashboard} frame=${frame} source=${source} tools=${tools} notes=${notes} installed=${run.installed}>
-    <${Totals} runs=${runs} description=${description} totals=${totals} warnings=${warnings} />
+  const results = html`<${Totals} runs=${runs} description=${description} totals=${totals} warnings=${warnings} />`;
+  return html`<${Dashboard} frame=${frame} source=${source} tools=${tools} totals=${results} notes=${notes} installed=${run.installed}>
     <${TimeSlider} run=${run} index=${index} onChange=${(at) => setOffset(run.frames[at].at - run.start)} />
   <//>`;
 }

@@ -12,7 +12,6 @@ const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 const clamp = (value, low, high) => Math.min(high, Math.max(low, value));
 const count = (value) => value.toLocaleString("en");
 const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
-const decimal = (value, digits = 2) => (value == null ? UNKNOWN : value.toFixed(digits).replace("-", "−"));
 const figure = (value) => (value == null ? UNKNOWN : String(+value.toFixed(3)).replace("-", "−"));
 const percent = (fraction) => `${100 * clamp(fraction, 0, 1)}%`;
 

@@ -21,7 +21,7 @@ function ClosedNodes() {
     one.pods == null ? UNKNOWN : one.pods ? count(one.pods) : "none, awaits removal",
     deadlineText(one, view),
   ]);
-  return rows.length > 0 && html`<${Table} head=${["Closed", "Pods left", "Until"]} rows=${rows} step=${5} />`;
+  return rows.length > 0 && html`<${Table} head=${["Tainted for removal", "Pods left", "Until"]} rows=${rows} step=${5} />`;
 }
 
 /** The report lists only some nodes of a large cluster, but counts all. */
@@ -52,7 +52,7 @@ function StayingNodes({ finding }) {
   return options.length > 0 && html`<div class="staying">
     <${Switch} label="Why nodes stay" value=${reason} onChange=${setReason}
       options=${[[null, `All that stay (${count(total(finding.reasons))})`], ...options]} />
-    ${rows.length > 0 && html`<${Table} key=${reason} head=${["Node", "Reason, or rail and pinning pod"]} rows=${rows} step=${5} />`}
+    ${rows.length > 0 && html`<${Table} key=${reason} head=${["Node", "Why it stays"]} rows=${rows} step=${5} />`}
     ${listedOnly(listed.length, total(reason == null ? finding.reasons : chosen))}
   </div>`;
 }
@@ -80,9 +80,9 @@ function consolidationFacts(name, view) {
   const { closed, finding } = view.consolidation;
   const [shut, going, staying] = [closed, finding?.removable, finding?.staying].map((all) => all?.find((one) => one.name === name));
   return {
-    "Closed until": shut && deadlineText(shut, view),
+    "Tainted until": shut && deadlineText(shut, view),
     "Could go": going && `for ${plural(going.moves, "move")}`,
     Stays: staying && [staying.reason, staying.message].filter(Boolean).join(": "),
-    "Pinned by": link("pod", staying?.pod),
+    "Blocked by": link("pod", staying?.pod),
   };
 }

@@ -54,12 +54,12 @@ function PodTable({ by, value }) {
     head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", ...(policy.slos.length ? ["Measured"] : [])]} rows=${rows} />`;
 }
 
-/** A value, and on which side of a threshold it is. */
-function against(value, threshold, setting) {
-  if (value == null) return "unknown";
-  const side = value < threshold ? "below" : value > threshold ? "above" : "at";
-  return html`<span class=${side === "below" && "bad"}>${decimal(value, 3)}</span>, ${side} the threshold of
-    ${" "}${figure(threshold)} <span class="muted">(${setting})</span>`;
+/** The load that leaves this much spare capacity, and on which side of a setting's threshold it is. */
+function loadAgainst(spare, threshold, setting) {
+  if (spare == null) return "unknown";
+  const side = spare < threshold ? "above" : spare > threshold ? "below" : "at";
+  return html`<span class=${side === "above" && "bad"}>${share(1 - spare)}</span>, ${side} the threshold of
+    ${" "}${share(1 - threshold)} <span class="muted">(from ${setting})</span>`;
 }
 
 function NodeDetails({ id }) {
@@ -76,19 +76,19 @@ function NodeDetails({ id }) {
     const tone = load.score > overloadedAbove(policy) + TOLERANCE ? "bad" : "accent";
     return [name, html`<${Bar} tone=${tone} fraction=${load.use} />${usageText(load)}`, share(load.assumed)];
   });
-  const newPods = byWebhook(policy) ? "other new pods may land here" : "new pods go elsewhere if they can";
+  const newPods = byWebhook(policy) ? "other new pods may be scheduled here" : "new pods go elsewhere if they can";
   const facts = {
     [node.overloaded ? "Overloaded" : "Avoided"]: node.avoided && `takes no moved pods; ${newPods}`,
     Suspect: suspectOf(view.objectives, id)?.message,
-    Headroom: against(node.headroom, policy.descheduleBelow, "descheduleBelow"),
-    Buoyancy: !byWebhook(policy) && against(node.buoyancy, policy.filterBelow, "filterBelow"),
+    "Load, as moves count it": loadAgainst(node.headroom, policy.descheduleBelow, "descheduleBelow"),
+    "Load, as scheduling counts it": !byWebhook(policy) && loadAgainst(node.buoyancy, policy.filterBelow, "filterBelow"),
     "Worst pod": node.slack != null && `${share(Math.abs(node.slack))} ${node.slack < 0 ? "worse" : "better"} than its objective`,
-    Signals: !node.leftOut && node.signals,
+    Metrics: !node.leftOut && node.signals,
     "Left out": node.leftOut,
     Unusable: node.unusable,
     ...consolidationFacts(id, view),
   };
-  return html`<div class="wrap"><${Section} title="Resources" head=${["Resource", "Load", "Assumed on top"]} rows=${rows} /></div>
+  return html`<div class="wrap"><${Section} title="Resources" head=${["Resource", "Load", "Expected from new pods"]} rows=${rows} /></div>
     <${Facts} facts=${facts} />
     <${PodTable} by="node" value=${id} />${related}`;
 }
@@ -147,21 +147,24 @@ function DecisionDetails({ id }) {
     Destination: link("node", one.destination),
     Rule: one.rule,
     Reason: one.reason ?? one.trouble,
-    Rail: link("rail", one.rail),
-    Refusal: one.message,
-    Surge: one.surge,
+    "Safety check": link("rail", one.rail),
+    "Blocked because": one.message,
+    "New pod first": one.surge,
     "Eviction API": one.answer,
     Outcome: outcome.landing,
-    Verdict: [outcome.verdict, outcome.benefit].filter(Boolean).join(": "),
+    Result: [outcome.verdict, outcome.benefit].filter(Boolean).join(": "),
     Replacement: outcome.pod && html`${link("pod", outcome.pod)} on ${link("node", outcome.node) ?? "no node"}`,
   };
+  const evidence = Object.entries(one.evidence ?? {}).map(([name, value]) => [name, figure(value)]);
+  const effect = Object.keys(after).map((name) => [name, figure(before[name]), figure(after[name])]);
   return html`<${Facts} facts=${facts} />
     ${one.steps && html`<${PlanMoves} plan=${one} />`}
-    <${Section} title="Evidence" head=${["Figure", "Value"]}
-      rows=${Object.entries(one.evidence ?? {}).map(([name, value]) => [name, figure(value)])} />
-    <${Section} title="Effect" head=${["Figure", "Before", "After"]}
-      rows=${Object.keys(after).map((name) => [name, figure(before[name]), figure(after[name])])} />
-    <${Section} title="Also refused" head=${["Pod and refusal"]}
+    ${evidence.length + effect.length > 0 && html`<details>
+      <summary>The numbers behind it</summary>
+      <${Section} title="Evidence" head=${["Figure", "Value"]} rows=${evidence} />
+      <${Section} title="Effect" head=${["Figure", "Before", "After"]} rows=${effect} />
+    </details>`}
+    <${Section} title="Also blocked" head=${["Pod and reason"]}
       rows=${(one.others ?? []).map((other) => [html`${link("pod", other.pod)}<small class="muted">${other.message}</small>`])} />`;
 }
 
@@ -176,7 +179,7 @@ const DETAILS = {
   node: [(id) => `Node ${id}`, NodeDetails],
   pod: [(id) => `Pod ${id}`, PodDetails],
   workload: [(id) => `Workload ${id}`, WorkloadDetails],
-  rail: [(id) => `Rail ${id}`, RailDetails],
+  rail: [(id) => `Safety check ${id}`, RailDetails],
   decision: [() => "Decision", DecisionDetails],
   search: [(id) => `Names containing “${id}”`, SearchResults],
   pending: [() => "Pending pods", () => html`<${PodTable} by="node" value="" />`],

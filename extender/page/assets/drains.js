@@ -13,10 +13,10 @@ function DrainsPanel() {
   ]);
   return html`<${Panel} title="Drains" hint="other people's evictions">
     <div class="drains wrap">
-      ${unreadable && html`<p class="notice">Held evictions could not be read: ${unreadable}</p>`}
+      ${unreadable && html`<p class="notice">Delayed evictions could not be read: ${unreadable}</p>`}
       ${rows.length > 0
         ? html`<div><${Table} head=${["Node", "Pod, and what it waits for"]} rows=${rows} step=${5} /></div>`
-        : !unreadable && html`<${Empty}>No eviction is held.<//>`}
+        : !unreadable && html`<${Empty}>No eviction is delayed.<//>`}
       ${openCount > rows.length &&
       html`<small class="muted">${count(rows.length)} of ${count(openCount)} are listed; bayplan status -o json lists all.</small>`}
       ${ended && html`<p><b>Ended:</b> ${ended}.</p>`}

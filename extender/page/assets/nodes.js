@@ -57,7 +57,9 @@ function usageText(one) {
 
 const loadText = (node) => node.loads.map((one) => `${one.resource} ${usageText(one)}`).join(", ") || nodeGroup(node);
 const nodeRemark = (node) =>
-  node.unusable ?? ["closed", "overloaded", "suspect", "avoided"].find((state) => node[state]) ?? (node.signals === "partial" && "partial data");
+  node.unusable ??
+  (node.closed ? "being emptied" : ["overloaded", "suspect", "avoided"].find((state) => node[state])) ??
+  (node.signals === "partial" && "partial data");
 const nodeLabel = (node) => [node.name, loadText(node), node.leftOut, nodeRemark(node)].filter(Boolean).join(", ");
 
 function tileContent(node) {
@@ -116,7 +118,7 @@ function HeatLegend() {
     ${nodes.some((node) => node.loads.length) &&
     bands.map(([bound, heat], at) => html`<span><i class=${heat} />${text(bound, at)}${heat === "heat-1" && ": overloaded"}</span>`)}
     ${nodes.some((node) => !node.loads.length) && html`<span><i class="heat-none" />unknown</span>`}
-    ${nodes.some((node) => node.closed) && html`<span><i class="closed" />closed</span>`}
+    ${nodes.some((node) => node.closed) && html`<span><i class="closed" />being emptied</span>`}
   </p>`;
 }
 
@@ -133,7 +135,7 @@ function Nodes() {
   const size = named.length <= MAX_TILES ? "tiles" : named.length <= MAX_LARGE_CELLS ? "cells" : "cells small";
   const orders = [["name", "By name"], ["load", "By load"]];
   const filters = [...groups.keys()].sort().map((name) => [name, `${name} (${count(groups.get(name).length)})`]);
-  return html`<${Panel} title="Nodes" hint="use of the busiest resource; colours include pressure"
+  return html`<${Panel} title="Nodes" hint="usage of the busiest resource; colours include pressure"
     tools=${html`<${Switch} label="Order of nodes" options=${orders} value=${order} onChange=${setOrder} />`}>
     ${size !== "tiles" &&
     html`<small class="muted">Busiest</small>

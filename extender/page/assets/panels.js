@@ -1,76 +1,5 @@
-// The panels beside the heat map: key figures, workloads, moves, refusals, budgets and the plan.
+// The panels below the totals: workloads, moves, blocked moves, rate limits and the plan.
 // A panel that has nothing to say is not drawn.
-
-// ---------------------------------------------------------------- key figures
-
-/** The figures of `bayplan report`. */
-function Balances() {
-  const { balances, time, at, recorded } = useContext(View);
-  const hint = (since) => (recorded ? `by its own count, up to ${time(at)}` : `since ${time(since)}; bayplan report has more`);
-  return balances.map(({ title, since, gains, costs }) => html`<${Panel} title=${title} hint=${hint(since)}>
-    <ul class="gains">
-      ${gains.map(([name, amount, lasting]) => html`<li>
-        ${name}<b class=${amount === "0" ? "muted" : "good"}>${amount}</b><small class="muted">${lasting}</small>
-      </li>`)}
-    </ul>
-    <p><b>Cost:</b> ${costs}</p>
-  <//>`);
-}
-
-/** One field of each run's summaries over time; the first run is the one shown. Unknown values leave gaps. */
-function Trend({ field }) {
-  const { trends, at } = useContext(View);
-  const valueOf = (one) => (field === "slack" ? 1 - (one.slack ?? 1) : (one[field] ?? 0)); // up is worse, as in the others
-  const [start, end] = [trends[0][0].at, trends[0].at(-1).at];
-  const x = (time) => (100 * (time - start)) / (end - start || 1);
-  const values = trends.flat().map(valueOf);
-  const [low, high] = [Math.min, Math.max].map((pick) => values.reduce((a, b) => pick(a, b), 0));
-  const y = (value) => 95 - (90 * (value - low)) / (high - low || 1);
-  const point = (one, index, all) =>
-    one[field] == null ? "" : `${all[index - 1]?.[field] == null ? "M" : "L"}${x(one.at)} ${y(valueOf(one))}`;
-  const lines = trends.map((run, index) => html`<path class=${index ? "other" : "shown"} d=${run.map(point).join("")} />`);
-  return html`<svg class="trend" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-    <path class="axis" d="M0 ${y(0)}H100" />
-    ${lines.reverse()} ${at < end && html`<path class="cursor" d="M${x(at)} 0V100" />`}
-  </svg>`;
-}
-
-function KeyFigures() {
-  const { summary, other, nodes, policy, workloads, benefits, objectives, recorded } = useContext(View);
-  const observing = policy.reach ? !policy.reach.moves : policy.mode === "observe";
-  const measured = nodes.filter((node) => node.loads.length);
-  const overloaded = measured.filter((node) => node.overloaded).length;
-  const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
-  const total = (verdict) => count(benefits.reduce((sum, one) => sum + one[verdict], 0));
-  const card = (label, field, format, bad, note, extra = () => "") => html`<div class="panel key-figure">
-    <h2>${label}</h2>
-    <b class=${bad && "bad"}>${format(summary[field], summary)}</b>
-    <${Trend} field=${field} />
-    ${extra(summary) && html`<p class=${bad && "bad"}>${extra(summary)}</p>`}
-    <p class="muted">
-      ${other?.summary?.[field] != null
-        ? html`<i class="dashes" />${other.name}: ${format(other.summary[field], other.summary)}${extra(other.summary)}`
-        : summary[field] == null ? "not measured" : note}
-    </p>
-  </div>`;
-  const pending = html`<${Link} kind="pending" id="Pending pods" />`;
-  const verdicts = benefits.length ? `${total("Helped")} helped, ${total("InVain")} in vain` : "on record";
-  const [label, field] = observing ? ["Would move", "observed"] : [recorded ? "Moves" : "Recent moves", "evicted"];
-  const worst = sloOf(policy, summary);
-  const measuredIn = (slack, one) => indicatorText(sloOf(policy, one), slack);
-  return html`<section class="key-figures" aria-label="Key figures">
-    ${policy.resources.length > 0 &&
-    card("Busiest node", "use", share, overloaded > 0, `${count(overloaded)} of ${plural(measured.length, "node")} overloaded`, pressureText)}
-    ${objectives &&
-    card("Slow services", "missed", figure, summary.missed > 0, `of ${count(serviceCount(objectives))} with an objective`)}
-    ${policy.slos.length > 0 &&
-    card(worst?.seconds ? "Worst latency" : "Worst objective", "slack", measuredIn, missed > 0,
-      worst && `${objectiveText(worst)}; ${plural(missed, "workload")} in trouble`)}
-    ${card(pending, "pending", count, summary.pending > 0, `of ${plural(summary.pending + summary.pods, "pod")} in all`)}
-    ${card(label, field, count, false, observing ? "only observed; no pod was moved" : verdicts)}
-    ${policy.reach?.mixed && card("Would move", "observed", count, false, "with more namespaces in enforce")}
-  </section>`;
-}
 
 // ---------------------------------------------------------------- workloads
 
@@ -123,10 +52,10 @@ const KINDS = {
   moved: { label: "Moved", tone: "accent" },
   evicted: { label: "Evicted", tone: "accent" },
   observed: { label: "Would evict", tone: "accent" },
-  surging: { label: "Surging", tone: "good" },
-  undone: { label: "Surge undone", tone: "warn" },
+  surging: { label: "Starting new pod", tone: "good" },
+  undone: { label: "Rolled back", tone: "warn" },
   unconfirmed: { label: "Unconfirmed", tone: "warn" },
-  refused: { label: "Refused", tone: "warn" },
+  refused: { label: "Blocked", tone: "warn" },
   plan: { label: "Plan", tone: "plan" },
   event: { label: "Event", tone: "neutral" },
 };
@@ -141,8 +70,8 @@ function decisionText(one) {
   if (one.kind === "plan") return [planProgress(one), [!one.observing && one.phase, one.reason].filter(Boolean).join(": ")];
   const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
   if (one.kind === "surging" || one.kind === "undone") return [subject, one.surge];
-  if (one.kind !== "refused") return [subject, `${one.rule}: ${one.reason}`];
-  return [subject, one.rail ? `${one.rail}: ${one.message?.replace(`${one.pod}: `, "")}` : one.answer];
+  if (one.kind !== "refused") return [subject, one.reason];
+  return [subject, one.rail ? (one.message?.replace(`${one.pod}: `, "") ?? one.rail) : one.answer];
 }
 
 function DecisionList({ decisions, step = 6 }) {
@@ -187,8 +116,8 @@ function Refusals() {
     html`<${Bar} tone="warn" fraction=${one.total / rails[0].total} />${count(one.total)}`,
     count(one.last),
   ]);
-  return rows.length + refusals.length > 0 && html`<${Panel} title="Refusals" hint="why pods stay">
-    ${rows.length > 0 && html`<${Table} head=${["Rail", "All cycles", "Last cycle"]} rows=${rows} step=${5} />`}
+  return rows.length + refusals.length > 0 && html`<${Panel} title="Blocked moves" hint="why pods stay">
+    ${rows.length > 0 && html`<${Table} head=${["Safety check", "All cycles", "Last cycle"]} rows=${rows} step=${5} />`}
     <${DecisionList} step=${3} decisions=${refusals} />
   <//>`;
 }
@@ -202,7 +131,7 @@ function Benefits() {
     count(one.Unknown),
   ]);
   return rows.length > 0 && html`<${Panel} title="Moves for load" hint="compared with leaving each pod where it was">
-    <div class="wrap"><${Table} head=${["Rule", "Helped", "In vain", "Not known"]} rows=${rows} /></div>
+    <div class="wrap"><${Table} head=${["Rule", "Helped", "Did not help", "Not known"]} rows=${rows} /></div>
   <//>`;
 }
 
@@ -222,9 +151,9 @@ function Budgets() {
       <span class=${!one.left && "bad"}>${one.left} of ${one.max}</span>
       <small class="muted">${one.freesAt && `one more in ${duration(one.freesAt - at)}`}</small>`,
   ];
-  return section && html`<${Panel} title="Budgets in use"
+  return section && html`<${Panel} title="Rate limits in use"
     tools=${sections.size > 1 && html`<${Switch} label="Limits of" options=${options} value=${section} onChange=${setSection} />`}>
-    <${Table} head=${["Limit (highest usage)", "Left"]} rows=${sections.get(section).map(row)} />
+    <${Table} head=${["Limit, and who used most of it", "Left"]} rows=${sections.get(section).map(row)} />
   <//>`;
 }
 
@@ -255,7 +184,7 @@ function PlanMoves({ plan }) {
     </div>`)}
   </div>`;
   const pod = (step) => html`<li class=${tone(step)}>
-    ${link("pod", step.pod)}${step.surge ? " (surge)" : step.tie ? ` (${step.tie})` : ""}
+    ${link("pod", step.pod)}${step.surge ? " (new pod first)" : step.tie ? ` (${step.tie})` : ""}
     <span class="route">${step.tie === "resize" ? "resize on" : `${step.action} from ${step.source ?? "Pending"} to`} ${step.target ?? "no node"}</span>
   </li>`;
   const curve = (step, row) => {
