@@ -117,7 +117,7 @@ def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
         return replace(
             victim, candidate=replace(candidate, reason=f"{candidate.reason}; no more evictions should be needed")
         )
-    reason = f"{candidate.reason}, and {count - 1} more may follow"
+    reason = f"{candidate.reason}; {count - 1} more may follow"
     return replace(victim, candidate=replace(candidate, reason=reason).noting(outstanding=outstanding))
 
 

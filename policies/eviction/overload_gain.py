@@ -133,9 +133,9 @@ class OverloadGain:
         relief = max(0.0, self.at_most([candidate], forecast)[0] + price)
         return Refusal(
             NOT_WORTH_MOVING,
-            f"{candidate.node} is expected to be above {format_share(self.model.limit)} for {before} of the time, and "
-            f"for {after} without the pod; that gains {relief:.3f}, "
-            f"but a move must gain {price:.3f}",
+            f"the move would help too little: {candidate.node} is expected to be above "
+            f"{format_share(self.model.limit)} for {before:.0%} of the time, and for {after:.0%} without this pod. "
+            f"That is {format_share(relief / price if price else 0.0)} of the gain that a move needs",
         )
 
     def shortfall(self, candidate: Candidate, forecast: "ClusterForecast") -> float | None:
@@ -150,22 +150,22 @@ class OverloadGain:
         return float(max(nodes.load[row, 0], np.median(nodes.load[row]))) - self.model.limit + self.model.error
 
     def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
-        """Return the victim with the deciding numbers in its reason and evidence."""
+        """Return the victim with the deciding numbers in its evidence."""
         candidate = victim.candidate
         rows = forecast.occupancy.rows.row
         if victim.destination is None:
             return victim
         gain = float(self._gains(candidate, forecast)[rows[victim.destination]])
         price = self.price(candidate, forecast)
-        here = " to ".join(self._time_over(candidate, forecast, candidate.node, sign=-1))
-        there = " to ".join(self._time_over(candidate, forecast, victim.destination, sign=1))
-        known = forecast.context.expected.has_history(workload_of(candidate.pod), self.resource)
-        reason = (
-            f"{candidate.reason}; the expected time above {format_share(self.model.limit)} goes from {here} on "
-            f"{candidate.node} and from {there} on {victim.destination}{'' if known else ' (no history of its use)'}"
+        source = self._time_over(candidate, forecast, candidate.node, sign=-1)
+        destination = self._time_over(candidate, forecast, victim.destination, sign=1)
+        candidate = candidate.noting(
+            overload_gain=gain,
+            overload_price=price,
+            time_overloaded=time_overloaded(source, destination),
+            lacks_history=not forecast.context.expected.has_history(workload_of(candidate.pod), self.resource),
         )
-        candidate = candidate.noting(overload_gain=gain, overload_price=price)
-        return replace(victim, candidate=replace(candidate, reason=reason))
+        return replace(victim, candidate=candidate)
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
@@ -189,15 +189,17 @@ class OverloadGain:
 
         return context.view.memo((type(self), context.observing, context.hypothetical), find)
 
-    def _time_over(self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int) -> tuple[str, str]:
-        """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1), as text."""
+    def _time_over(
+        self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int
+    ) -> tuple[float, float]:
+        """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1)."""
         nodes = self.nodes(forecast)
         row = forecast.occupancy.rows.row[node]
         change = sign * self.use(candidate, forecast) / nodes.capacity[row]
         before, after = expected_overload.time_over_limit(
             np.stack([nodes.load[row], nodes.load[row] + change]), self.model
         )
-        return f"{before:.0%}", f"{after:.0%}"
+        return float(before), float(after)
 
     def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         def compute() -> Floats:
@@ -255,6 +257,12 @@ class OverloadGain:
             deviation=context.expected.resident_deviations(self.resource, [node.name for node in nodes]),
             pods=np.array([len(residents.get(node.name, ())) for node in nodes], np.intp),
         )
+
+
+def time_overloaded(source: Sequence[float], destination: Sequence[float]) -> dict[str, float]:
+    """Return, as evidence, the share of time for which each node is expected to be overloaded before and after."""
+    names = ("source.before", "source.after", "destination.before", "destination.after")
+    return {name: round(share, 2) for name, share in zip(names, (*source, *destination), strict=True)}
 
 
 def _has_gain(record: EvictionRecord) -> bool:

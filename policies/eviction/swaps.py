@@ -14,7 +14,7 @@ from policies.buoyancy import expected_overload
 from policies.buoyancy.headroom import lacks_headroom
 from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.overload_gain import OverloadGain, time_overloaded
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
 from policies.eviction.spreading import rate_move, spread_of
@@ -27,7 +27,7 @@ from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.model.policy import Policy, swapping_rules
 from policies.values.evictions import Candidate, Outcome, Proposal, Refusal, Victim, as_evidence
-from policies.values.formatting import format_share
+from policies.values.formatting import format_resource
 from policies.values.pods import Pod
 from policies.values.resources import CPU, NOTHING
 
@@ -281,16 +281,13 @@ class _SwapSearch:
         forecast = self._forecast
         loads = self._loads
         shift = gain.use(leaving, forecast) - gain.use(partner, forecast)
-        changes = []
+        changes: list[list[float]] = []
         for node, sign in ((leaving.node, -1), (partner.node, 1)):
             load = loads.load[self._rows.row[node]]
             capacity = loads.capacity[self._rows.row[node]]
-            before, after = expected_overload.time_over_limit(
-                np.stack([load, load + sign * shift / capacity]), gain.model
-            )
-            changes.append(f"from {before:.0%} to {after:.0%} on {node}")
-        effect = f"the expected time above {format_share(gain.model.limit)} goes {' and '.join(changes)}"
-        share = format_share(partner.scores[gain.resource])
+            before_and_after = np.stack([load, load + sign * shift / capacity])
+            changes.append(expected_overload.time_over_limit(before_and_after, gain.model).tolist())
+        on_busy_node, on_other_node = changes
         proposed = next(candidate for candidate in self._candidates if candidate.pod.uid == leaving.pod.uid)
         # The partner's move is judged by the oversubscribed node's resource and headroom, not by its own node's.
         on_node = {name: score for name, score in partner.node_scores.items() if name == gain.resource}
@@ -298,15 +295,18 @@ class _SwapSearch:
         return Swap(
             leaving=replace(
                 proposed,
-                reason=f"{proposed.reason}; it swaps with {partner.pod}, which uses {share}: {effect}",
+                reason=f"{proposed.reason}; it trades places with {partner.pod}, which uses less",
                 evidence={**leaving.evidence, **proposed.evidence, **both},
                 scores=leaving.scores,
-            ),
+            ).noting(time_overloaded=time_overloaded(on_busy_node, on_other_node)),
             partner=replace(
                 partner,
-                reason=f"it swaps with {leaving.pod} to relieve {gain.resource} on {leaving.node}: {effect}",
+                reason=(
+                    f"{leaving.node}'s {format_resource(gain.resource)} is overloaded. "
+                    f"This pod trades places with {leaving.pod}, which runs there and uses more"
+                ),
                 evidence={**own, **both},
-            ),
+            ).noting(time_overloaded=time_overloaded(on_other_node, on_busy_node)),
             surge_only=frozenset(
                 candidate.pod.uid for candidate in (leaving, partner) if first_plan_refusal(candidate, forecast.context)
             ),

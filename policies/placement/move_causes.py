@@ -9,7 +9,7 @@ from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF, RULE, SWAP, 
 # By the type of a rule, or the purpose of a plan.
 _CAUSES: Final = {
     "expectedOverload": "the node was overloaded",
-    "buoyancy": "the node had too little headroom",
+    "buoyancy": "the node was overloaded",
     "memory": "the node was about to run out of memory",
     "soft-slo": "the pod missed its objective there",
     "objectives": "the pod missed its objective there",

@@ -163,6 +163,8 @@ class _Facts:
     excess_use = _Figure("use.excess")  # the share of the node's CPU that neighbours must free
     overload_gain = _Figure("overload.gain")
     overload_price = _Figure("overload.price")
+    time_overloaded = _Figures("overload.time.")  # expected, as shares: `source.before` to `destination.after`
+    lacks_history = _Flag("overload.noHistory")  # the pod's present usage is expected to last
     destination_headroom = _Figure("destination.headroom")  # of the best destination, after the move
     preempts_up_to = _Figure("destination.preemptsUpTo")  # the highest priority that the replacement may preempt
     reserved_for = _Figure("destination.reservedSeconds")

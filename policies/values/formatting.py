@@ -79,6 +79,11 @@ def format_quantity(resource: str, amount: int) -> str:
     return str(amount)
 
 
+def format_resource(resource: str) -> str:
+    """Format a resource's name as a sentence has it: `CPU`, `IO`, `memory`."""
+    return resource.upper() if resource in {CPU, "io"} else resource
+
+
 def format_count(count: int, noun: str) -> str:
     """Format a count with a noun whose plural ends in "s": `1 pod`, `3 pods`."""
     return f"{count} {noun}{'' if count == 1 else 's'}"

@@ -102,6 +102,6 @@ def test_the_neighbour_of_a_slow_service_moves_despite_another_bad_annotation(sc
     assert [*map(node_of, scene.wait_ready("search", 1))] == [idle]
     told = scene.events("SurgeStarted")[0]["message"]
     assert f"{pods['web']} has p99 between 250 and 500 ms against 250" in told
-    assert "its neighbour" in told
+    assert "Its neighbour" in told
     assert {one["involvedObject"]["name"] for one in ignored} == {"typo"}
     assert "expected a latency in ms or s" in ignored[0]["message"]

@@ -12,6 +12,7 @@ from controlplane import objects
 from controlplane.nodes import machine
 from controlplane.nodes.namespaced import NamespacedShape
 from controlplane.waiting import never
+from policies.values.formatting import format_resource
 from tests.e2e.placing import SCHEDULER
 from tests.e2e.services import preset
 from tests.nodes.sites import FAST_KUBELET, wait, watched
@@ -93,7 +94,7 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
             site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
 
         event = site.scene.events("Evicted")[0]
-        assert f"% of {resource} (limit 100%)" in event["message"]
+        assert f"{HOT}'s {format_resource(resource)} was overloaded for " in event["message"]
         assert record["status"]["node"] == OTHER
         assert site.scene.evicted() == [taker]
         record_property("event", event["message"])

@@ -78,7 +78,10 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     rise = (expected - score) * signal.full * 60 / MOVE_TAKES
     exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
     lasts = max(0.0, exhausted - score) * MOVE_TAKES / (expected - score) if rise >= _NOTABLE_RISE else None
-    since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
+    if rise >= _NOTABLE_RISE:
+        since = f"and rising by {format_share(rise)} a minute"
+    else:
+        since = f"and has been too full for {format_duration(after)}"
     proposal = overloaded_nodes.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in (*leaking, *caching)}
     candidates = (

@@ -34,6 +34,7 @@ from policies.rules.analysis import (
     use_without_pressure,
 )
 from policies.rules.load.throttling import OWN_LIMIT, explain_pressure
+from policies.rules.load.wording import describe_lasting_overload, describe_load, describe_usage
 from policies.scope import excluded_nodes, unmeasurable_kind
 from policies.slo.evaluation import slack_by_pod
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
@@ -56,7 +57,7 @@ class _Trouble(NamedTuple):
 
     node: str
     resource: str
-    since: str  # ends the sentence about the node's score, such as "for 5m"
+    summary: str  # the first sentence of each reason, such as "node-1's CPU was full for 3 min"
     rise: float = 0.0  # how much the score is expected to grow before a move takes effect
 
 
@@ -82,10 +83,10 @@ def propose_for(
     if (refusal := _check_coverage(analysis)) is not None:
         return tuple(_refused(analysis, node, refusal) for node in overloaded)
     slack = slack_by_pod(analysis.objectives)
-    since = f"for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
     proposals: list[Proposal] = []
     for node, resource in overloaded.items():
-        proposal = _propose_for_node(analysis, _Trouble(node, resource, since), slack, cheapest_first=cheapest_first)
+        trouble = _Trouble(node, resource, describe_lasting_overload(analysis, node, resource))
+        proposal = _propose_for_node(analysis, trouble, slack, cheapest_first=cheapest_first)
         proposals.extend(without_slow_followers(analysis, proposal, resource))
     return tuple(proposals)
 
@@ -94,7 +95,8 @@ def relieve(analysis: SignalAnalysis, node: str, resource: str, *, since: str, r
     """Return the proposal for one resource of a node, whose score is expected to `rise` before a move takes effect."""
     if (refusal := _check_coverage(analysis)) is not None:
         return _refused(analysis, node, refusal, resource)
-    return _propose_for_node(analysis, _Trouble(node, resource, since, rise), {}, cheapest_first=True)
+    summary = f"{describe_load(analysis, node, resource)} {since}"
+    return _propose_for_node(analysis, _Trouble(node, resource, summary, rise), {}, cheapest_first=True)
 
 
 def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Refusal | None:
@@ -161,7 +163,7 @@ def _propose_for_node(
     candidates = _order_to_try(analysis, trouble, overload, cheapest_first=cheapest_first)
     return Proposal(
         rule=NAME,
-        trouble=_describe_load(analysis, trouble.node, trouble.resource),
+        trouble=describe_load(analysis, trouble.node, trouble.resource),
         node=trouble.node,
         candidates=candidates,
         overload=overload if has_minimum else None,
@@ -186,13 +188,12 @@ def _largest_first(
     """Return a candidate for each pod, sorted by its use of the contended resource."""
     scores = analysis.pod_scores[trouble.resource]
     ranked = sorted(pods, key=lambda pod: _sort_key(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
-    load = f"{_describe_load(analysis, trouble.node, trouble.resource)} {trouble.since}"
     return tuple(
         build_candidate(
             analysis,
             pod,
             rule=NAME,
-            reason=f"{load}; {pod} uses {format_share(scores[str(pod)])}",
+            reason=f"{trouble.summary}. This pod {describe_usage(analysis, pod, trouble.resource)}",
             slack=slack.get(pod.uid),
         )
         for pod in ranked
@@ -280,7 +281,7 @@ def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy:
     def with_reason(candidate: Candidate) -> Candidate:
         largest = enough[0].pod
         if costs[candidate.pod.uid] < costs[largest.uid]:
-            return replace(candidate, reason=f"{candidate.reason}, and costs less to move than {largest}")
+            return replace(candidate, reason=f"{candidate.reason}; it costs less to move than {largest}")
         return candidate
 
     by_cost = sorted(map(with_reason, enough), key=lambda candidate: costs[candidate.pod.uid])
@@ -336,25 +337,9 @@ def _sort_key(pod: Pod, *, score: float, slack: float | None) -> tuple[float, fl
     return -round_to_tolerance(score), math.inf if slack is None else slack, pod.priority, str(pod)
 
 
-def _describe_load(analysis: SignalAnalysis, node: str, resource: str) -> str:
-    """Return a phrase such as "node-1 is at 95% of cpu (limit 90%)"."""
-    score = analysis.contention.scores_on(node)[resource]
-    threshold = analysis.policy.buoyancy.deschedule_below
-    signal = analysis.policy.signals.resources[resource]
-    if signal.node_per == "allocatable" and not signal.zero:
-        # Users compare this message with `kubectl top`, so it gives the share that they see there instead of the score.
-        used = format_share(score * signal.full)
-        limit = format_share((1 - threshold) * signal.full)
-        return f"{node} is at {used} of its allocatable {resource} (limit {limit})"
-    pressure, _ = analysis.contention.pressure_on(node, resource)
-    kind = "pressure estimated from use" if node in analysis.saturation.by_use else "pressure"
-    part = f"{format_share(pressure)} of it due to {kind}; " if round(pressure, 2) > 0 else ""
-    return f"{node} is at {format_share(score)} of {resource} ({part}limit {format_share(1 - threshold)})"
-
-
 def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal, resource: str | None = None) -> Proposal:
     resource = resource or analysis.contention.contested_on(node) or ""
-    return Proposal(rule=NAME, trouble=_describe_load(analysis, node, resource), node=node, refusal=refusal)
+    return Proposal(rule=NAME, trouble=describe_load(analysis, node, resource), node=node, refusal=refusal)
 
 
 def _check_fresh_sample(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:

@@ -52,11 +52,10 @@ class CureGain(OverloadGain):
         return candidate.excess_use
 
     def explain(self, victim: Victim, forecast: ClusterForecast) -> Victim:
-        """Return the victim with its gain and price as evidence, and a reason that says who moves."""
+        """Return the victim with its gain and price as evidence, and say if more pods may follow."""
         noted = super().explain(victim, forecast).candidate
-        who = f"its neighbour {noted.pod}, which uses {noted.scores[CPU]:.0%}" if noted.sufferers else "it"
-        more = "" if noted.outstanding is None else ", and more may follow"
-        return replace(victim, candidate=replace(noted, reason=f"{victim.candidate.reason}; moving {who}{more}"))
+        more = "" if noted.outstanding is None else "; more pods may follow"
+        return replace(victim, candidate=replace(noted, reason=f"{noted.reason}{more}"))
 
     def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
         """Give a neighbour that is too small its share of the cure."""

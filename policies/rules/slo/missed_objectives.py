@@ -18,6 +18,7 @@ from policies.rules.base import Rule, RuleInput
 from policies.rules.load import overloaded_nodes
 from policies.rules.load.expected_overload import pressure_by_node
 from policies.rules.load.throttling import OWN_LIMIT, describe_throttling, describe_unknown_use
+from policies.rules.load.wording import describe_usage
 from policies.rules.slo.backoff import MOST_NEIGHBOURS, service_keys
 from policies.rules.slo.gain import CureGain, cure_model
 from policies.rules.slo.replicas import (
@@ -195,7 +196,10 @@ def _proposal(seen: SignalAnalysis, misses: Sequence[_Miss], gain: CureGain) -> 
 
 def _candidate(seen: SignalAnalysis, pod: Pod, miss: _Miss, gain: CureGain) -> Candidate:
     sufferer = miss.replica
-    reason = f"{sufferer.pod} has {sufferer}; {_describe_cause(seen, miss)}"
+    # The web UI finds the service of a neighbour's move by the first pod that the reason names.
+    reason = f"{sufferer.pod} has {sufferer}: {_describe_cause(seen, miss)}"
+    if pod.uid != sufferer.pod.uid:
+        reason += f". Its neighbour {pod} {describe_usage(seen, pod, CPU)}"
     candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)
     return candidate.noting(
         for_services=service_keys(service_of(sufferer.pod, seen.tolerances)),
@@ -210,11 +214,11 @@ def _describe_cause(seen: SignalAnalysis, miss: _Miss) -> str:
     use = f"{miss.replica.use:.0%}"
     match miss.cause:
         case _Cause.LOAD:
-            return f"this service does well on nodes below {_limit(seen, miss):.0%} CPU, and {node} is at {use}"
+            return f"{node} is at {use} CPU, and this service does well below {_limit(seen, miss):.0%}"
         case _Cause.MAYBE_LOAD:
             return f"{node} is at {use} CPU, and only a trial of one pod can show whether that is the cause"
         case _Cause.SUSPECT_NODE:
-            return f"{node} is suspect, as several services miss there at {use} CPU"
+            return f"several services are slow on {node} at {use} CPU, so the node may be at fault"
         case _Cause.ODD_NODE:
             return f"this service is fast on other nodes, and {node}'s {use} CPU does not explain it"
         case _Cause.LAST_MOVE:

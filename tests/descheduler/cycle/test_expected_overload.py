@@ -36,12 +36,16 @@ def test_pod_that_fits_well_goes_before_the_largest_that_barely_fits():
     (line,) = decide(site)
 
     assert (line.rule, line.pod.name, line.destination) == ("expectedOverload", "mid-0", "n2")
-    assert line.reason.endswith(
-        "uses 30%; the expected time above 90% goes from 100% to 0% on n1 and from 0% to 0% on n2 "
-        "(no history of its use)"
-    )
+    assert line.reason == "n1's CPU was full for 3 min. This pod uses 1.2 cores and requests 0.1"
     (record,) = site.process().keeper.read().records
     assert record.overload_gain > record.overload_price > 0
+    assert record.time_overloaded == {
+        "source.before": 1,
+        "source.after": 0,
+        "destination.before": 0,
+        "destination.after": 0,
+    }
+    assert record.lacks_history
 
 
 @pytest.mark.parametrize(("past", "destination"), [({}, "n2"), ({"batch": sometimes(2.5)}, "n3")])
@@ -108,7 +112,9 @@ def test_move_must_be_worth_its_price_and_only_the_best_pod_is_reported():
     (line,) = decide(site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, pods, rule={"price": 2}))
 
     assert (line.pod.name, line.rail) == ("web-0", "not-worth-moving")
-    assert line.message.startswith("n1 is expected to be above 90% for 100% of the time, and for 0% without the pod")
+    assert line.message.startswith(
+        "the move would help too little: n1 is expected to be above 90% for 100% of the time, and for 0% without this"
+    )
 
 
 @pytest.mark.parametrize(("hours_ago", "moved"), [(23, False), (25, True)])

@@ -42,7 +42,11 @@ def test_refusal_of_the_single_move_names_the_swap():
 
     swap = process.queue.peek(SWAP).purpose.swap_of("uid-big-0")
     assert line.message.startswith("a swap with default/small-0 on n2 is planned; alone, the pod fits on 2 of")
-    assert swap.partner.reason.startswith("it swaps with default/big-0 to relieve cpu on n1: the expected time above")
+    assert (
+        swap.partner.reason
+        == "n1's CPU is overloaded. This pod trades places with default/big-0, which runs there and uses more"
+    )
+    assert swap.partner.time_overloaded["destination.after"] < swap.partner.time_overloaded["destination.before"]
 
 
 def change(site, plural, name, patch):

@@ -45,7 +45,7 @@ def test_a_person_sees_victims_refusals_and_the_sum() -> None:
     text = printed(refusing().process().run())
 
     assert "refused buoyancy default/web-0 n1 - pdb: " in text
-    assert "evicted buoyancy default/api-0 n1 n2 n1 is at 115% of cpu" in text
+    assert "evicted buoyancy default/api-0 n1 n2 n1's CPU was full for 3 min" in text
     assert "enforce: 1 of 2 evictable" in text
 
 

@@ -57,7 +57,7 @@ def test_pod_that_takes_a_quarter_of_its_node_is_no_bystander():
 def test_first_pod_of_a_sufficient_set_goes():
     (found,) = outcomes([HOG, *small(5)])
 
-    assert found.victim.candidate.reason.endswith("and 2 more may follow")
+    assert found.victim.candidate.reason.endswith("; 2 more may follow")
     assert found.victim.candidate.evidence["set.outstanding"] == pytest.approx(0.09)
 
 

@@ -146,7 +146,7 @@ def test_pressure_is_told_apart_from_use() -> None:
         analyse_signals(cluster, make_history({"cpu": readings}), records=(), policy=policy)
     )
 
-    assert proposal.trouble == "n1 is at 150% of cpu (60% of it due to pressure; limit 100%)"
+    assert proposal.trouble == "n1's CPU is at 150% (90% usage + 60% pressure)"
 
 
 def test_fc_052_after_an_eviction_pressure_is_looked_at_for_a_full_window_first() -> None:

@@ -25,8 +25,8 @@ def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_
         (record,) = shop.records()
         known = decode_tolerances(*shop.server.all("deschedulerreports")).services["shop/db"]
         assert record.tolerated_use == pytest.approx(0.7, abs=0.02)
-        limit = f"this service does well on nodes below {record.tolerated_use:.0%} CPU"
-        assert f"ms against 180; {limit}, and n1 is at 81%; moving its neighbour" in record.reason
+        limit = f"this service does well below {record.tolerated_use:.0%}"
+        assert f"ms against 180: n1 is at 81% CPU, and {limit}. Its neighbour" in record.reason
         told = {(one["reason"], one["involvedObject"]["name"]) for one in shop.server.all("events")}
         assert ("MovingNeighbour", "db") in told
         assert verdict_of(record) is Verdict.HELPED

@@ -80,18 +80,18 @@ def moves(outcomes):
     ("share", "reason"),
     [
         (0.94, None),
-        (0.96, "n1 is at 96% of its allocatable memory (limit 95%) for 45 s"),
+        (0.96, "n1's memory is 96% full and has been too full for 45 s"),
         (lambda at: 0.99 if at == NOW - 15 else 0.96 if at == NOW else 0.5, None),
         (lambda at: None if at == NOW - 15 else 0.96, None),
         (rising(0.92, per_minute=0.02), None),
-        (rising(0.92, per_minute=0.05), "n1 is at 92% of its allocatable memory (limit 95%) and rising by 5% a minute"),
+        (rising(0.92, per_minute=0.05), "n1's memory is 92% full and rising by 5% a minute"),
         (rising(0.85, per_minute=0.1), None),
     ],
 )
 def test_one_pod_moves_if_the_node_stays_full_or_is_about_to_run_out(share, reason):
     outcomes = decide({"n1": share, "n2": 0.3}, [(pod("web-0", "n1"), 20)])
 
-    assert [one.victim.candidate.reason.partition(";")[0] for one in outcomes] == ([reason] if reason else [])
+    assert [one.victim.candidate.reason.partition(". ")[0] for one in outcomes] == ([reason] if reason else [])
 
 
 @pytest.mark.parametrize(

@@ -43,16 +43,30 @@ def test_the_pod_that_takes_most_of_the_contested_resource_is_proposed_first() -
 
     assert proposal.node == "n1"
     assert names(proposal) == ["big", "small"]
-    assert proposal.trouble == "n1 is at 115% of cpu (limit 100%)"
+    assert proposal.trouble == "n1's CPU is at 115%"
 
 
 def test_a_candidate_carries_the_numbers_that_decided() -> None:
     candidate = hot().proposals()[0].candidates[0]
 
-    assert candidate.reason == ("n1 is at 115% of cpu (limit 100%) for 3 min; default/big uses 30%")
+    assert candidate.reason == "n1's CPU was full for 3 min. This pod uses 1.2 cores and requests 1"
     assert candidate.evidence == pytest.approx({"headroom": -0.15, "node.cpu": 1.15, "pod.cpu": 0.3})
     assert candidate.scores == pytest.approx({"cpu": 0.3})
     assert str(candidate.workload) == "Deployment default/web"
+
+
+@pytest.mark.parametrize(
+    ("cores", "request_millicores", "words"),
+    [
+        (0.44, 50, "uses 0.44 cores and requests 0.05"),
+        (1.0, 0, "uses 1 core and requests none"),
+        (0.001, 2000, "uses under 0.01 cores and requests 2"),
+    ],
+)
+def test_a_reason_compares_usage_with_the_request(cores, request_millicores, words):
+    (proposal,) = hot(pods=(make_pod("big", cpu=request_millicores),), use={"cpu": {"big": cores}}).proposals()
+
+    assert proposal.candidates[0].reason == f"n1's CPU was full for 3 min. This pod {words}"
 
 
 def test_victim_on_n6() -> None:

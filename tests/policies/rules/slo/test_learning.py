@@ -18,7 +18,7 @@ def test_the_pod_and_the_neighbours_that_matter_are_offered():
     proposals = proposed(look([0.81, 0.25], web=[-1.0, 0.74], batch=[0.01, 0.3, 0.05]))
 
     assert victims(proposals) == [["web-0", "batch-1", "batch-2"]]
-    assert "well on nodes below 70% CPU, and n0 is at 81%" in proposals[0].candidates[1].reason
+    assert "n0 is at 81% CPU, and this service does well below 70%" in proposals[0].candidates[1].reason
 
 
 def test_replicas_are_found_once_for_the_same_signals():
