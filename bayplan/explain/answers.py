@@ -12,7 +12,7 @@ from bayplan.explain.drains import explain_drain
 from bayplan.explain.if_enrolled import explain_if_enrolled
 from bayplan.explain.inputs import Inputs, Json, LiveInputs
 from bayplan.explain.listed import as_judged_in, explain_listing, why_plans_are_shown
-from bayplan.explain.load import full_shares, measured_scores, reported_users
+from bayplan.explain.load import estimates_pressure, full_shares, measured_scores, reported_users
 from bayplan.explain.namespaced import choose_workload
 from bayplan.explain.namespaced_printing import describe_past
 from bayplan.explain.replacement import replacement_differences
@@ -140,6 +140,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     return answer | {
         "load": load,
         "pressure": findings.pressure_of(name),
+        "pressureEstimated": estimates_pressure(policy.signals.source),
         "objectives": explain_services(inputs, cluster, pods, node=name),
         "overloaded": above(load[resource], 1 - policy.buoyancy.filter_below) if load else None,
         "fullAt": full_shares(policy),

@@ -254,7 +254,8 @@ def _node_state(answer: _Json) -> str | None:
 def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
     """Yield a node's load, who causes it, and what Bayplan can do about it."""
     if answer["load"]:
-        load = describe_load(answer["load"], answer["fullAt"], pressure=answer.get("pressure"))
+        estimated = answer.get("pressureEstimated", False)
+        load = describe_load(answer["load"], answer["fullAt"], pressure=answer.get("pressure"), estimated=estimated)
         after = describe_load(answer["loadWithoutEvicted"], answer["fullAt"])
         yield "load", load + (f"; without the evicted pods, {after}" if after else "")
     users = columns([(user["pod"], describe_user(user)) for user in answer["topUsers"]])

@@ -4,7 +4,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import describe_load, full_shares, measured_pressure, measured_scores, newest_pressure
+from bayplan.explain.load import (
+    describe_load,
+    estimates_pressure,
+    full_shares,
+    measured_pressure,
+    measured_scores,
+    newest_pressure,
+)
 from policies.eviction.rails.limits import LIMITS
 from policies.explain.evaluation import EvictionCase
 from policies.rules.registry import RuleInput, rules_for
@@ -88,8 +95,10 @@ class ServiceFindings:
         ]
 
     def _why(self, node: str) -> str:
+        policy = self._case.context.policy
+        estimated = estimates_pressure(policy.signals.source)
         load = describe_load(
-            self.load_of(node), full_shares(self._case.context.policy), pressure=self.pressure_of(node)
+            self.load_of(node), full_shares(policy), pressure=self.pressure_of(node), estimated=estimated
         )
         seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
         return (

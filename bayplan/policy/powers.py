@@ -224,10 +224,26 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
         return [*lines, f"  {'rights needed':<14}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
     lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
     lines += _fence(powers)
-    lacking = [needed for needed in powers["rightsNeeded"] if not any(_covers(given, needed) for given in granted)]
-    if lacking:
+    if lacking := _lacking_rights(powers):
         lines.append(f"  {'rights lacking':<14}  {_describe_rights(lacking)}")
     return lines
+
+
+def describe_power_troubles(powers: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a sentence for each thing in the cluster that keeps the policy from acting as it says."""
+    if absent := powers.get("absent"):
+        yield f"The policy lists a namespace that does not exist: {', '.join(absent)}"
+    if lacking := _lacking_rights(powers):
+        yield f"Bayplan lacks permission to {_describe_rights(lacking)}"
+    for disagreement in (powers.get("fence") or {}).get("disagreements", ()):
+        yield f"The admission policy differs: {disagreement}"
+
+
+def _lacking_rights(powers: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the permissions that the policy needs and that Bayplan is known not to have."""
+    if (granted := powers.get("rightsGranted")) is None:
+        return []
+    return [needed for needed in powers["rightsNeeded"] if not any(_covers(given, needed) for given in granted)]
 
 
 def _fence(powers: Mapping[str, Any]) -> list[str]:

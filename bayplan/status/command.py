@@ -10,7 +10,7 @@ import orjson
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.exits import ClusterUnreachable
-from bayplan.options import kubeconfig_option, namespace_option, output_option
+from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
 from bayplan.status.printing import render
 from bayplan.status.reading import StatusReader
 from bayplan.terminal import echo, echo_document
@@ -22,9 +22,11 @@ _PARALLEL_REQUESTS: Final = 16
 @click.command()
 @kubeconfig_option
 @namespace_option
-@output_option
+@wide_output_option
 def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
-    """Show the state, gains, objectives, overloaded nodes, moves, held evictions, budgets, refusals and what may act.
+    """Show on one screen what needs attention, and what Bayplan is doing about it.
+
+    With `-o wide`, nothing is shortened, and you also see the budgets, what may act, and Bayplan's permissions.
 
     Read-only; lists what your credentials cannot read. Exits with status 0 in every state, and with 5 if the cluster
     is unreachable or Bayplan is not installed.
@@ -41,4 +43,4 @@ def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
     if output == "json":
         echo_document(orjson.dumps(found, option=orjson.OPT_INDENT_2))
     else:
-        echo(*render(found))
+        echo(*render(found, wide=output == "wide"))

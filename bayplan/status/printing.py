@@ -1,133 +1,113 @@
-"""Renders a status: in at most 25 lines the state and what a person on call asks next, then what may act."""
+"""Says what a status means: the state, then the troubles, then the rest. `layout` fits that on one screen."""
 
+import textwrap
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS
-from bayplan.explain.load import describe_load, describe_user
-from bayplan.explain.printing import columns, service_cells
-from bayplan.policy.powers import describe_powers
+from bayplan.explain.load import describe_load, describe_user, estimates_pressure
+from bayplan.explain.printing import service_cells
+from bayplan.policy.powers import describe_power_troubles, describe_powers
+from bayplan.status import layout
+from bayplan.status.layout import Entry, Section
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.totals.wording import Balance
-from policies.values.formatting import format_count, format_duration, format_share, name_some
+from policies.values.formatting import format_count, format_duration, format_share, name_some, printable
 from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
 
 _Json: TypeAlias = Mapping[str, Any]
-MOST_LINES: Final = 25
+MOST_LINES: Final = layout.MOST_LINES
 _MOST_REASONS: Final = 3
-_MOST_ROWS: Final = 3
-_PART_TITLES: Final = {"hot nodes": "overloaded nodes"}  # programs read the key
+_LONGEST_REASON: Final = 170  # characters, or two lines
+# Programs read the words on the left in the JSON, so only the text has the plainer ones.
+_PART_TITLES: Final = {"hot nodes": "overloaded nodes"}
+_OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
-def render(status: _Json) -> list[str]:
-    """Return the lines of a status."""
-    powers = status.get("mayAct")
-    return [*_fitted(status), *(("", *describe_powers(powers)) if powers else ()), *status.get("next", ())]
-
-
-def _fitted(status: _Json) -> list[str]:
-    """Shorten the lists until they fit. Blank lines go last."""
-    for most in range(_MOST_ROWS, 0, -1):
-        for users in range(most, 0, -1):
-            if len(lines := _lines(status, most, users)) <= MOST_LINES:
-                return lines
-    return [*filter(None, _lines(status, 1, 1))][:MOST_LINES]
-
-
-def _lines(status: _Json, most: int, users: int) -> list[str]:
-    """Return the lines with at most `most` entries in each list, and `users` pods for each overloaded node."""
-    sections = filter(None, _sections(status, most, users))
-    return [line.rstrip() for section in sections for line in ("", *section)][1:]
-
-
-def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
+def render(status: _Json, *, wide: bool = False) -> list[str]:
+    """Return the lines of a status. With `wide`, nothing is shortened, and what never changes is added."""
     now = unix_seconds(status["at"])
-    yield [*_head(status, now)]
-    yield _faults(status.get("faults") or (), most)
-    yield _objectives(status.get("objectives"), most)
-    too_early = status.get("starting") and (load := status["load"]) and load["source"] and not load["measured"]
-    yield ["Overloaded nodes: not measured yet"] if too_early else _overloaded_nodes(status["load"], most, users)
-    yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
-    yield _held_evictions(status, most)
-    yield _consolidation(status.get("consolidation"), now, most)
-    yield [*_budgets(status["budgets"], now, most), *_refusals(status["refusals"], most)]
-    causes: dict[str, list[str]] = {}
-    for part, cause in status["missing"].items():
-        causes.setdefault(cause, []).append(_PART_TITLES.get(part, part))
-    if unreachable := status.get("unreachablePods"):
-        causes[
-            f"{name_some(unreachable)} cannot be reached, or you may use neither pods/proxy nor pods/portforward"
-        ] = ["failing tasks"]
-    yield _section("Could not read", [(f"{', '.join(parts)}: {cause}",) for cause, parts in causes.items()], None)
-
-
-def _section(title: str, rows: Sequence[Sequence[str]], most: int | None) -> list[str]:
-    if not rows:
-        return []
-    more = f" ({len(rows) - most} more in -o json)" if most is not None and len(rows) > most else ""
-    return [title + more, *(f"  {line}" for line in columns(rows[:most]))]
+    head = [*_head(status, now, wide=wide)]
+    sections = [
+        *_faults(status.get("faults")),
+        *_objectives(status),
+        *_overloaded_nodes(status, wide=wide),
+        *_pending_pods(status, wide=wide),
+        *_other_waits(status),
+        *_held_evictions(status),
+        *_unreadable(status),
+        *_under_way(status, now, wide=wide),
+        *_last_moves(status["moves"], now, wide=wide),
+        *_consolidation(status.get("consolidation"), now),
+        *_refusals(status["refusals"], wide=wide),
+        *_budgets(status["budgets"], now, wide=wide),
+        *map(_next_step, status.get("next", ())),
+        *_totals(status.get("totals") or {}, now),
+    ]
+    sections.sort(key=lambda section: not section.is_trouble)
+    if not wide:
+        return layout.on_one_screen(head, sections)
+    lines = layout.in_full(head, sections)
+    if powers := status.get("mayAct"):
+        lines += ["", *describe_powers(powers)]
+    return lines
 
 
 def _age(at: str, now: float) -> str:
     return format_duration(max(0, round(now - unix_seconds(at))))
 
 
-def _head(status: _Json, now: float) -> Iterator[str]:
+def _waits(status: _Json, kind: str) -> list[_Json]:
+    return [wait for wait in status.get("waiting") or () if wait["kind"] == kind]
+
+
+def _wait_messages(status: _Json, kind: str, name: str) -> list[str]:
+    return [wait["message"] for wait in _waits(status, kind) if wait["name"] == name]
+
+
+def _about(subject: str | None, message: str) -> str:
+    """Put the subject before a message, unless the message names it already."""
+    return message if not subject or naming(subject).search(message) else f"{subject}: {message}"
+
+
+def _head(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
+    if idle := status.get("idle"):
+        yield Section(title=idle["message"].removesuffix(idle["command"]).rstrip(), command=idle["command"])
+    yield Section(title=_state(status), notes=[wait["message"] for wait in _waits(status, "policy")])
+
+    services = status["services"]
+    advice = "; run `bayplan doctor`" if status["state"] in _HEALTHY else ""  # in other states, the state line says so
+    if unready := [_service(service) for service in services or () if _lacks_pods(service)]:
+        yield Section(title=f"Not Ready: {', '.join(unready)}{advice}")
+    if powers := status.get("mayAct"):
+        yield from (Section(title=trouble + advice) for trouble in describe_power_troubles(powers))
+    if wide and services is not None:
+        nothing = f"no Deployment, DaemonSet or CronJob in {status['namespace']}"
+        yield Section(title=f"Runs as: {'; '.join(map(_service, services)) or nothing}")
+    if wide and status.get("leftOut"):
+        yield Section(title=status["leftOut"])
+    if status["lastRun"]:
+        yield Section(title=_last_cycle(status, now))
+
+
+def _state(status: _Json) -> str:
     state = status["state"]
     cause = status["cause"]
-    run = status["lastRun"]
-    if idle := status.get("idle"):
-        yield idle["message"]
     if state == State.PAUSED and status["pause"]:
-        yield f"State: {status['pause']}; end it with `bayplan resume`"
-    elif status.get("starting"):
-        yield f"State: starting (the descheduler {status['starting']})"
-    else:
-        advice = "; run `bayplan doctor`" if state not in _HEALTHY and cause else ""
-        paused = f"; evictions are {status['pause']}" if status["pause"] else ""
-        yield f"State: {state or 'unknown'}{f' ({cause})' if cause else ''}{paused}{advice}"
-    yield from _totals(status.get("totals") or {}, now)
-    if status["services"] is not None:
-        nothing = f"no Deployment, DaemonSet or CronJob in {status['namespace']}"
-        yield f"Runs as: {'; '.join(map(_service, status['services'])) or nothing}"
-    if status.get("leftOut"):
-        yield status["leftOut"]
-    if run:
-        # The example of a refusal has a section of its own.
-        counts = (
-            f"{run['evictable']} of {run['candidates']} evictable"
-            if run.get("candidates")
-            else "no pod may move, see the refusals"
-            if any(refusal["lastCycle"] and refusal["rail"] in RAIL_NAMED for refusal in status["refusals"] or ())
-            else "no rule proposed a pod"
-        )
-        summary = (run["summary"] or "no summary") if run.get("candidates") is None else counts
-        failed = [*(run["troubles"] or {}).items()]
-        errors = f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}" if failed else ""
-        when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
-        yield f"Last cycle: {when}, {summary}{'' if state == STALE else errors}"
+        return f"State: {status['pause']}; end it with `bayplan resume`"
+    if status.get("starting"):
+        return f"State: starting (the descheduler {status['starting']})"
+    advice = "; run `bayplan doctor`" if state not in _HEALTHY and cause else ""
+    paused = f"; evictions are {status['pause']}" if status["pause"] else ""
+    return f"State: {state or 'unknown'}{f' ({cause})' if cause else ''}{paused}{advice}"
 
 
-def _faults(faults: Sequence[_Json], most: int) -> list[str]:
-    if not faults:
-        return []
-    rows = [(fault["message"],) for fault in faults]
-    advice = f"  Please report this with the traceback from `{faults[0]['logs']}`."
-    if faults[0]["restartedAt"] is None:
-        advice += " The kubelet will restart the container."
-    return [*_section("Faults of Bayplan", rows, most), advice]
-
-
-def _totals(totals: _Json, now: float) -> Iterator[str]:
-    """Yield the figures of `bayplan report`."""
-    for key, title in (("done", "Done"), ("observed", "Would have done (estimated)")):
-        if totals.get(key):
-            balance = Balance(key == "observed", totals[key]["total"])
-            yield f"{title} in {_age(totals['since'], now)}: {balance.gains}; cost: {balance.costs}"
+def _lacks_pods(service: _Json) -> bool:
+    return "ready" in service and service["ready"] < max(1, service["wanted"])
 
 
 def _service(service: _Json) -> str:
@@ -136,102 +116,198 @@ def _service(service: _Json) -> str:
     return f"{service['workload']} ({service['ready']}/{service['wanted']} Ready)"
 
 
-def _objectives(found: _Json | None, most: int) -> list[str]:
-    if found is None:
-        return []
-    counts = ", ".join(f"{count} {state}" for state, count in found["counts"].items() if count)
-    age = f", as of {format_duration(found['age'])} ago" if found["stale"] else ""
-    lines = _section(f"Objectives: {counts}{age}", [*map(service_cells, found["services"])], most)
-    if suspects := [suspect["node"] for suspect in found["suspects"]]:
-        lines.append(f"  Suspect: {name_some(suspects)}, where services miss their objectives at low load")
-    return lines
+def _last_cycle(status: _Json, now: float) -> str:
+    run = status["lastRun"]
+    if run.get("candidates") is None:
+        summary = run["summary"] or "no summary"
+    elif run["candidates"]:
+        summary = f"{run['evictable']} of {format_count(run['candidates'], 'pod')} passed the safety checks"
+    elif any(refusal["lastCycle"] and refusal["rail"] in RAIL_NAMED for refusal in status["refusals"] or ()):
+        summary = "safety checks let no pod move"
+    else:
+        summary = "nothing to move"
+    failed = [*(run["troubles"] or {}).items()]
+    if failed and status["state"] != STALE:
+        summary += f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}"
+    when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
+    return f"Last cycle: {when}, {summary}"
 
 
-def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
+def _faults(faults: Sequence[_Json] | None) -> Iterator[Section]:
+    if not faults:
+        return
+    advice = [f"Please report this with the traceback from `{faults[0]['logs']}`."]
+    if faults[0]["restartedAt"] is None:
+        advice.append("The kubelet will restart the container.")
+    entries = [Entry((fault["message"],)) for fault in faults]
+    yield Section(title="Faults of Bayplan", entries=entries, notes=advice, is_trouble=True)
+
+
+def _objectives(status: _Json) -> Iterator[Section]:
+    if (found := status.get("objectives")) is None:
+        return
+    counts = {state: count for state, count in found["counts"].items() if count}
+    title = "Objectives: " + ", ".join(f"{count} {state}" for state, count in counts.items())
+    if found["stale"]:
+        title += f", as of {format_duration(found['age'])} ago"
+    entries = []
+    for service in found["services"]:
+        name, state, _ = service_cells(service)
+        notes = [service["message"], service["action"], *_wait_messages(status, "objective", name)]
+        entries.append(Entry((name, state), notes))
+    suspects = name_some([suspect["node"] for suspect in found["suspects"]])
+    notes = [f"Suspect: {suspects}, where services miss their objectives at low load"] if suspects else []
+    yield Section(title=title, entries=entries, notes=notes, is_trouble=bool(counts.keys() - {"met"}))
+
+
+def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
+    load = status["load"]
     if load is None:
-        return ["Overloaded nodes: unknown"]
-    if load["source"] is None:
-        return ["Overloaded nodes: this policy measures no load; `bayplan assess` does"]
-    if not load["measured"]:
-        return ["Overloaded nodes: unknown, because no node has fresh samples; run `bayplan doctor`"]
+        yield Section(title="Overloaded nodes: unknown")
+    elif load["source"] is None:
+        if wide:
+            yield Section(title="Overloaded nodes: this policy measures no load; `bayplan assess` does")
+    elif load["measured"]:
+        yield _measured_nodes(status, wide=wide)
+    elif status.get("starting"):
+        yield Section(title="Overloaded nodes: not measured yet")
+    else:
+        title = "Overloaded nodes: unknown, because no node has fresh samples; run `bayplan doctor`"
+        yield Section(title=title, is_trouble=True)
+
+
+def _measured_nodes(status: _Json, *, wide: bool) -> Section:
+    load = status["load"]
     hot = load["hot"]
-    limit = format_share(load["hotAbove"])
-    title = f"Overloaded nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
-    title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
+    title = f"Overloaded nodes: {len(hot) or 'none'} of {load['measured']} above {format_share(load['hotAbove'])}"
+    if load["unmeasured"]:
+        title += f", {load['unmeasured']} more not measured"
+
+    def describe(node: _Json) -> str:
+        scores = node["scores"] if wide else {node["resource"]: node["scores"][node["resource"]]}
+        estimated = estimates_pressure(load["source"])
+        return describe_load(scores, load["fullAt"], pressure=node.get("pressure"), estimated=estimated)
+
     if not hot:
         busiest = load["busiestOther"]
-        figures = describe_load(busiest["scores"], load["fullAt"], pressure=busiest.get("pressure"))
-        return [f"{title}; the busiest is {busiest['node']} ({figures})"]
-    rows = []
-    for node in hot[:most]:
-        score = {node["resource"]: node["scores"][node["resource"]]}
-        head = node["node"], describe_load(score, load["fullAt"], pressure=node.get("pressure"))
-        tails = [(user["pod"], describe_user(user)) for user in (node["topUsers"] or ())[:users]] or [("", "")]
-        rows += [(*(("", "") if at else head), *tail) for at, tail in enumerate(tails)]
-    return _section(title + (f" ({len(hot) - most} more in -o json)" if len(hot) > most else ""), rows, None)
+        return Section(title=f"{title}; the busiest is {busiest['node']} ({describe(busiest)})")
+    most_users = None if wide or len(hot) == 1 else 1
+    entries = []
+    for node in hot:
+        users = [f"{user['pod']} {describe_user(user)}" for user in node["topUsers"] or ()]
+        notes = [*_wait_messages(status, "node", node["node"]), *users[:most_users]]
+        entries.append(Entry((node["node"], describe(node)), notes))
+    return Section(title=title, entries=entries, is_trouble=True)
 
 
-def _move_cells(move: _Json, now: float) -> tuple[str, ...]:
-    path = move["from"] + (f" -> {move['to']}" if move["to"] else "")
-    return f"{_age(move['at'], now)} ago", move["pod"], path, move["rule"]
+def _wait_entry(wait: _Json) -> Entry:
+    return Entry((_about(wait["name"], wait["message"]),))
 
 
-def _move_details(move: _Json, outcome: str = "") -> str:
-    """Return how a move is going or went, and why it was made."""
-    said = ": ".join(filter(None, (outcome, move["message"])))
-    reason = move.get("reason")
-    return f"{said}; reason: {reason}" if reason and reason not in said else said
+def _pending_pods(status: _Json, *, wide: bool) -> Iterator[Section]:
+    waits = _waits(status, "pod")
+    if waits:
+        yield Section(title="Pending pods", entries=[*map(_wait_entry, waits)], is_trouble=True)
+    if status["noPlan"] and not status["plan"] and (wide or not waits):
+        yield Section(title=f"No plan for the waiting pods: {status['noPlan']['reason']}", is_trouble=True)
 
 
-def _under_way(status: _Json, now: float, most: int) -> Iterator[str]:
-    if plan := status["plan"]:
-        cause = plan.get("cause", plan["trigger"])
-        yield f"Plan {plan['name']} ({cause}): {plan['phase']}, {plan['done']} of {plan['steps']} steps done"
-    elif why := status["noPlan"]:
-        yield f"No plan for the waiting pods: {why['reason']}"
-    if status["moves"] is None:
-        yield "Moves: unknown"
-        return
-    rows = [(*_move_cells(move, now), _move_details(move)) for move in status["moves"]["underWay"]]
-    yield from _section(f"Moves under way: {len(rows)}", rows, most) or ["Moves under way: none"]
+def _other_waits(status: _Json) -> Iterator[Section]:
+    """Show the waits of nodes and services that have no row, as when the load cannot be read from here."""
+    nodes = {node["node"] for node in (status["load"] or {}).get("hot", ())}
+    services = {service["name"] for service in (status.get("objectives") or {}).get("services", ())}
+    waits = [wait for wait in _waits(status, "node") if wait["name"] not in nodes]
+    waits += [wait for wait in _waits(status, "objective") if wait["name"] not in services]
+    if waits:
+        yield Section(title="Waiting", entries=[*map(_wait_entry, waits)], is_trouble=True)
 
 
-def _held_evictions(status: _Json, most: int) -> list[str]:
+def _held_evictions(status: _Json) -> Iterator[Section]:
     """Give each node a row, with the pod that it may wait longest for."""
     if (holds := status.get("heldEvictions")) is None:
-        return ["Held evictions: unknown"] if HELD_EVICTIONS in status["missing"] else []
+        if HELD_EVICTIONS in status["missing"]:
+            yield Section(title="Held evictions: unknown")
+        return
     nodes: dict[str, list[_Json]] = {}
     for hold in sorted(holds["open"], key=lambda hold: not hold["held"]):
         nodes.setdefault(hold["node"], []).append(hold)
-    rows = [
-        (
-            node,
-            f"by {first['caller']}",
-            first["pod"] + (f" and {len(others)} more" if others else ""),
-            f"{first['state']}: {first['message']}",
-        )
-        for node, (first, *others) in nodes.items()
-    ]
+    entries = []
+    for node, (first, *others) in nodes.items():
+        pods = first["pod"] + (f" and {len(others)} more" if others else "")
+        entries.append(Entry((node, f"by {first['caller']}", pods), [f"{first['state']}: {first['message']}"]))
     held = sum(hold["held"] for hold in holds["open"])
     passing = len(holds["open"]) - held
     title = f"Held evictions: {held or 'none'}" + (f", {passing} let through" if passing else "")
-    ended = [f"  Ended: {holds['ended']['message']}"] if holds["ended"] else []
-    return [*(_section(title, rows, most) or [title]), *ended]
+    ended = [f"Ended: {holds['ended']['message']}"] if holds["ended"] else []
+    if entries or ended:
+        yield Section(title=title, entries=entries, notes=ended, is_trouble=bool(entries))
 
 
-def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:
+def _unreadable(status: _Json) -> Iterator[Section]:
+    parts_by_cause: dict[str, list[str]] = {}
+    for part, cause in status["missing"].items():
+        parts_by_cause.setdefault(cause, []).append(_PART_TITLES.get(part, part))
+    if unreachable := status.get("unreachablePods"):
+        cause = f"{name_some(unreachable)} cannot be reached, or you may use neither pods/proxy nor pods/portforward"
+        parts_by_cause[cause] = ["failing tasks"]
+    if notes := [f"{', '.join(parts)}: {cause}" for cause, parts in parts_by_cause.items()]:
+        yield Section(title="Could not read", notes=notes, is_trouble=True)
+
+
+def _under_way(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
+    if plan := status["plan"]:
+        cause = plan.get("cause", plan["trigger"])
+        progress = f"{plan['phase']}, {plan['done']} of {plan['steps']} steps done"
+        yield Section(title=f"Plan {plan['name']} ({cause}): {progress}")
+    if status["moves"] is None:
+        yield Section(title="Moves: unknown")
+    elif moves := status["moves"]["underWay"]:
+        entries = [_move(move, now, outcome="", wide=wide) for move in moves]
+        yield Section(title=f"Moves under way: {len(moves)}", entries=entries)
+
+
+def _last_moves(moves: _Json | None, now: float, *, wide: bool) -> Iterator[Section]:
+    if not moves or not moves["last"]:
+        return
+    outcomes = ", ".join(f"{count} {_plain(outcome)}" for outcome, count in moves["outcomes"].items())
+    entries = [_move(move, now, outcome=_plain(move["outcome"]), wide=wide) for move in moves["last"]]
+    yield Section(title=f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", entries=entries)
+
+
+def _plain(outcome: str) -> str:
+    return _OUTCOMES.get(outcome, outcome)
+
+
+def _move(move: _Json, now: float, *, outcome: str, wide: bool) -> Entry:
+    """Return a move's row, and below it how the move is going or went, and why it was made."""
+    path = move["from"] + (f" -> {move['to']}" if move["to"] else "")
+    rule = [move["rule"]] if wide else []
+    row = (f"{_age(move['at'], now)} ago", move["pod"], path, *rule, outcome)
+    notes = [move["message"]]
+    if move.get("reason") and move["reason"] not in move["message"]:
+        notes.append(f"reason: {move['reason']}")
+    return Entry(row, notes if wide else [*map(_shortened, notes)])
+
+
+def _shortened(note: str) -> str:
+    """Keep the start of a long reason. Those that older releases stored end with the numbers behind them."""
+    return textwrap.shorten(
+        printable(note), _LONGEST_REASON, placeholder=" ...", break_long_words=False, break_on_hyphens=False
+    )
+
+
+def _consolidation(found: _Json | None, now: float) -> Iterator[Section]:
     if found is None:
-        return []
+        return
     count = found["nodeCount"]
     moves = format_count(found["moves"], "move")
     answer = f"{format_count(count, 'node')} could go, for {moves}" if count else "no node could go"
+    entries = [Entry((node["name"], _describe_closed(node, now))) for node in found["closed"]]
+    notes = [f"Waiting: {found['waiting']}"] if found["waiting"] else []
+    if not count:
+        notes += _staying(found)
     title = f"Consolidation ({found['mode']}, {_age(found['at'], now)} ago): {answer}"
-    rows = [(node["name"], _describe_closed(node, now)) for node in found["closed"]]
-    return [
-        *(_section(title, rows, most) or [title]),
-        *([f"  Waiting: {found['waiting']}"] if found["waiting"] else []),
-        *([] if count else _staying(found)),
-    ]
+    yield Section(title=title, entries=entries, notes=notes)
 
 
 def _staying(found: _Json) -> Iterator[str]:
@@ -239,7 +315,7 @@ def _staying(found: _Json) -> Iterator[str]:
     for reason, count in Counter(found.get("stayingByReason") or {}).most_common(_MOST_REASONS):
         node = next((staying for staying in found.get("staying", ()) if staying["reason"] == reason), None)
         example = ", such as " + ": ".join(filter(None, map(node.get, ("name", "pod", "message")))) if node else ""
-        yield f"  {format_count(count, 'node')} kept ({reason}){example}"
+        yield f"{format_count(count, 'node')} kept ({reason}){example}"
 
 
 def _describe_closed(node: _Json, now: float) -> str:
@@ -248,24 +324,34 @@ def _describe_closed(node: _Json, now: float) -> str:
     return f"closed, {state}; " + (f"opens again in {format_duration(left)}" if left > 0 else "past its deadline")
 
 
-def _last_moves(moves: _Json | None, now: float, most: int) -> list[str]:
-    if moves is None:
-        return []
-    if not moves["last"]:
-        return ["Last moves: none on record"]
-    outcomes = ", ".join(f"{count} {outcome}" for outcome, count in moves["outcomes"].items())
-    rows = [(*_move_cells(move, now), _move_details(move, move["outcome"])) for move in moves["last"]]
-    return _section(f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", rows[:most], None)
+def _refusals(refusals: Sequence[_Json] | None, *, wide: bool) -> Iterator[Section]:
+    if refusals is None:
+        yield Section(title="Blocked moves: unknown")
+        return
+    if entries := [Entry((_refusal(refusal),)) for refusal in refusals if refusal["lastCycle"]]:
+        yield Section(title="Blocked in the last cycle", entries=entries)
+    if wide and refusals:
+        totals = ", ".join(f"{refusal['rail']} ({refusal['total']})" for refusal in refusals)
+        yield Section(title=f"Blocked in all cycles: {totals}")
 
 
-def _budgets(budgets: Sequence[_Json] | None, now: float, most: int) -> list[str]:
-    if not budgets:
-        return [f"Budgets: {'unknown' if budgets is None else 'no limits'}"]
-    used = [budget for budget in budgets if budget["left"] < budget["max"] or not budget["max"]]
-    rows = [(_limit(budget), budget["member"] or "", _left(budget, now)) for budget in used]
-    return _section("Budgets in use", rows, most) or [
-        f"Budgets: none of {format_count(len(budgets), 'limit')} is in use"
-    ]
+def _refusal(refusal: _Json) -> str:
+    """Return an example in words, and then the name of the check, which the reader can search for."""
+    check = f"{refusal['rail']}, {format_count(refusal['lastCycle'], 'time')}"
+    if (example := refusal["example"]) is None:
+        return check
+    subject = example.get("pod") or example.get("workload") or example.get("node")
+    return f"{_about(subject, example.get('message', ''))} ({check})"
+
+
+def _budgets(budgets: Sequence[_Json] | None, now: float, *, wide: bool) -> Iterator[Section]:
+    if budgets is None:
+        yield Section(title="Budgets: unknown")
+        return
+    # By default, only the budgets that hold back the next ordinary move.
+    shown = [budget for budget in budgets if wide or budget["left"] <= budget.get("kept", 0)]
+    if entries := [Entry((_limit(budget), budget["member"] or "", _left(budget, now))) for budget in shown]:
+        yield Section(title="Budgets" if wide else "Budgets in use", entries=entries)
 
 
 def _limit(budget: _Json) -> str:
@@ -283,21 +369,15 @@ def _left(budget: _Json, now: float) -> str:
     return f"{budget['left']} left" + (", only for urgent moves" if 0 < budget["left"] <= budget.get("kept", 0) else "")
 
 
-def _refusals(refusals: Sequence[_Json] | None, most: int) -> list[str]:
-    if not refusals:
-        return [f"Refusals: {'unknown' if refusals is None else 'none'}"]
-    rows = [
-        (refusal["rail"], str(refusal["lastCycle"]), _example(refusal["example"]))
-        for refusal in refusals
-        if refusal["lastCycle"]
-    ]
-    earlier = ", ".join(f"{refusal['rail']} ({refusal['total']})" for refusal in refusals[:_MOST_ROWS])
-    return _section("Refused in the last cycle", rows, most) or [f"Refusals: none in the last cycle; before, {earlier}"]
+def _next_step(step: str) -> Section:
+    sentence, helm, arguments = step.partition("helm upgrade ")
+    return Section(title=sentence.rstrip(), command=helm + arguments)
 
 
-def _example(decision: _Json | None) -> str:
-    if decision is None:
-        return ""
-    subject = decision.get("pod") or decision.get("workload") or decision.get("node")
-    message = decision.get("message", "")
-    return message if not subject or naming(subject).search(message) else f"{subject}: {message}"
+def _totals(totals: _Json, now: float) -> Iterator[Section]:
+    """Yield the figures of `bayplan report`."""
+    for key, title in (("done", "Done"), ("observed", "Would have done (estimated)")):
+        if totals.get(key):
+            balance = Balance(key == "observed", totals[key]["total"])
+            figures = f"{balance.gains}; cost: {balance.costs}"
+            yield Section(title=f"{title} in {_age(totals['since'], now)}: {figures}", is_extra=True)

@@ -127,5 +127,5 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
     enforcing = screen.splitlines()[-1]
     assert checkout.attempt(enforcing)[0], "pasted unchanged, it must not enforce"
     checkout.run(enforcing.replace("NAMESPACE", SHOP))
-    status = checkout.run("bayplan status")
+    status = checkout.run("bayplan status -o wide")
     assert (f"What may act, in {SHOP};" in status, "rights lacking" in status) == (True, False)

@@ -122,7 +122,8 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     with serving(Relay, ports["extender"]):
         as_viewer = f"--kubeconfig={viewer(placing.scene.plane)}"
         seen = read_status(binaries, as_viewer)  # from Prometheus, since the extender refuses
-        assert f"{hot} cpu 120% {pod} uses 3 CPU" in seen
+        assert f"{hot} cpu 120%" in seen
+        assert f"{pod} uses 3 CPU" in seen
         assert "state: you may not get deschedulerreports" in seen
         refused = explain("pod", pod, as_viewer)["missing"]["node verdicts"]
         assert "the extender serves this only through a forwarded port" in refused
@@ -153,7 +154,7 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     api.delete(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets/web")
     placing.services.once(policy | {"eviction": {"minPodAge": "0s", "minReadyReplicas": 2, "mode": "enforce"}})
     assert f"{pod} from {hot}: Accepted" in text("eviction", answer["placement"]["uid"])
-    seen = read_status(binaries)
+    seen = read_status(binaries, "-owide")
     assert f"{hot} cpu 120%" in seen
     assert "Moves under way: 1" in seen
     assert f"{pod} {hot} -> {cool} buoyancy" in seen

@@ -114,7 +114,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     reader.install(layout)
     with subtests.test("it shows what would move, and moves nothing"):
         observed = (rf"{node} -> .*only observed" for node in (OVERLOADED, UNLISTED, "node-[67]"))
-        reader.look(STATUS, "State: observing", *observed, within=TO_OBSERVE)
+        reader.look(f"{STATUS} -o wide", "State: observing", *observed, within=TO_OBSERVE)
         assert {namespace: reader.pods_in(namespace) for namespace in at_first} == at_first
     with subtests.test("doctor is clean while it observes"):
         reader.check_doctor()

@@ -98,7 +98,7 @@ def test_both_commands_name_the_service_pod_task_and_error(tmp_path, service, ch
     assert f"error [{check}] {seen}\n   fix: this is a fault of Bayplan" in report
     assert logs in report
     assert f"Faults of Bayplan\n  {seen}\n  Please report this with the traceback from `{logs}`" in "\n".join(
-        render(status)
+        render(status, wide=True)
     )
     (fault,) = status["faults"]
     assert (fault["service"], fault["pod"], fault["task"], fault["ongoing"]) == (service, "broken", "poll", True)

@@ -123,7 +123,7 @@ def test_status_shows_the_answer_and_the_closed_nodes(api):  # the fixture
         "Consolidation (enforce, 30 s ago): 3 nodes could go, for 12 moves\n"
         "n2 closed, 2 pods left; opens again in 10 min\n"
         "n3 closed, empty, waits for the autoscaler; past its deadline\n"
-        "Waiting: n1 was added\n"
+        "Waiting: n1 was added"
     ) in status()
 
 
@@ -132,7 +132,7 @@ def test_status_says_why_no_node_could_go(api):  # the fixture
     found = ConsolidationReport(at=NOW, mode="observe", staying=(node,), staying_by_reason={"pdb": 2, "margin": 1})
     api.answers["deschedulerreports"] = {"status": REPORT | {"consolidation": encode_consolidation(found)}}
 
-    assert "2 nodes kept (pdb), such as n2: logs/agent: it allows 0\n1 node kept (margin)\n" in status()
+    assert "2 nodes kept (pdb), such as n2: logs/agent: it allows 0\n1 node kept (margin)" in status()
 
 
 class Consolidating(FakeInstallation):

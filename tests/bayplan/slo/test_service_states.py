@@ -52,8 +52,9 @@ def api(monkeypatch):
 def test_status_lists_the_most_pressing_first_and_keeps_text_as_text():
     text, found = status(), status("-ojson")["objectives"]
 
-    assert f"Objectives: 1 missed, 1 disabled, 1 met\ndefault/web missed by 1 of 3 {WEB_TEXT}\n" in text
-    assert "default/cart disabled expected one objective, got '<b>\\x1b[2J\\nfast'\n" in text
+    assert "Objectives: 1 missed, 1 disabled, 1 met\ndefault/web missed by 1 of 3\n" in text
+    assert WEB_TEXT.replace("; ", " ") in " ".join(text.replace("; ", " ").split())
+    assert "default/cart disabled\nexpected one objective, got '<b>\\x1b[2J\\nfast'\n" in text
     assert "Suspect: n2, where" in text
     assert [one["tolerates"] for one in found["services"]] == [0.7, None, 0.3]
 

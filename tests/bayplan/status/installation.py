@@ -7,7 +7,6 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.status.printing import MOST_LINES
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.explain.commands import Api
 from tests.builders import NOW
@@ -45,7 +44,18 @@ def api(monkeypatch):
 def status(*options, code=0):
     result = CliRunner().invoke(main, ["status", *options], catch_exceptions=False)
     assert result.exit_code == code, result.output
-    if options:
+    if "-ojson" in options:
         return json.loads(result.output)
-    assert len(result.output.partition("\nWhat may act")[0].splitlines()) <= MOST_LINES
-    return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
+    lines = result.output.splitlines()
+    if not options and not code:
+        assert_fits_one_screen(lines)
+    return "\n".join(" ".join(line.split()) for line in lines)
+
+
+def wide_status():
+    return status("-owide")
+
+
+def assert_fits_one_screen(lines):
+    assert len(lines) <= 24
+    assert [line for line in lines if len(line) > 100] == []

@@ -22,7 +22,7 @@ from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import encode_pause
 from sources.kube.listing import LEADER
 from tests.bayplan.explain.commands import OWN
-from tests.bayplan.status.installation import CRON_JOB, DEPLOYMENT, REPORT, listed, status
+from tests.bayplan.status.installation import CRON_JOB, DEPLOYMENT, REPORT, listed, status, wide_status
 from tests.builders import NOW
 from tests.manifests import DEPLOY, documents, rendered
 from tests.policies.rules.worlds import make_record
@@ -59,30 +59,32 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
         list(trial.steps())
         text = status()
         monkeypatch.setattr(LoadReader, "pod_use", lambda *_, **__: {})
-        assert "n1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
+        assert "n1 cpu 120%\ndefault/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
 
     assert text.startswith("State: acting")
-    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text
-    assert "Refused in the last cycle\nready-floor 1 default/web-0: 2 Ready replicas" in text
+    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120%\ndefault/web-0 uses 2 CPU, requests 0.1\n" in text
+    assert "Blocked in the last cycle\ndefault/web-0: 2 Ready replicas" in text
+    assert "(ready-floor, 1 time)" in " ".join(text.split())
     assert "Could not read" not in text
     assert all(query.keys() & {"fieldSelector", "labelSelector"} for path, query in api.asked if path.endswith("/pods"))
 
 
 @pytest.mark.usefixtures("api")
 def test_the_descheduler_alone_lacks_nothing():
-    text = status()
+    text = wide_status()
 
-    assert "Runs as: cronjob/d (*/5 * * * *)\nLast cycle: 20 s ago, no rule proposed a pod" in text
+    assert "Runs as: cronjob/d (*/5 * * * *)\nLast cycle: 20 s ago, nothing to move" in text
     assert "this policy measures no load" in text
     assert not any(word in text for word in ("extender", "Prometheus", "unknown", "Could not read"))
 
 
-def test_the_figures_of_the_report_follow_the_state(api):
+def test_the_figures_of_the_report_are_shown(api):
     assert status("-ojson")["totals"] is None
     api.answers["deschedulerreports"] = report_with(month(NOW), **REPORT)
 
-    _, done, observed, *_ = status().splitlines()
+    done, observed = (line for line in wide_status().splitlines() if "; cost: " in line)
 
+    assert done in " ".join(status().split())
     assert "5 overloads ended (est. 6.5 node-hours)" in done
     assert done.endswith("cost: 12 moves, 1 of them in vain, 1 gap (20 s), 5 min added to drains")
     assert observed.startswith("Would have done (estimated)")
@@ -101,11 +103,12 @@ def test_moves_are_shown_with_their_progress_or_effect(api):
 
     text, moves = status(), status("-ojson")["moves"]
 
-    assert "default/waits n1 -> n3 buoyancy evicted; waiting for a Ready replacement" in text
-    assert "default/surges n1 buoyancy not Ready yet" in text
-    assert "default/good n1 -> n2 buoyancy helped: cut cpu overload by 6.7% of a node over 1 h" in text
-    assert "in vain: removed no overload in 1 h" in text
-    assert "in vain: the replacement came back to the same node" in text
+    assert "default/waits n1 -> n3\nevicted; waiting for a Ready replacement" in text
+    assert "default/surges n1\nnot Ready yet" in text
+    assert "default/good n1 -> n2 helped\ncut cpu overload by 6.7% of a node over 1 h" in text
+    assert "did not help\nremoved no overload in 1 h" in text
+    assert "did not help\nthe replacement came back to the same node" in text
+    assert "default/good n1 -> n2 buoyancy helped\n" in wide_status()
     assert (len(moves["underWay"]), moves["outcomes"]) == (2, {"in vain": 2, "helped": 1})
 
 
@@ -115,7 +118,8 @@ def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
     api.answers["configmaps"] = {"data": {"policy.yaml": text}}
     put_moves(api, one={"rule": "nodeTaints"}, other={})
 
-    assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in status()
+    assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in wide_status()
+    assert status().endswith("Budgets in use\n1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h")
 
 
 def test_the_last_places_of_a_limit_are_said_to_be_for_urgent_moves(api):
@@ -140,7 +144,7 @@ def test_a_descheduler_that_does_not_work_is_not_said_to_act(api, report, first)
     text = status()
 
     assert text.startswith(first)
-    assert "deployment/d (1/2 Ready)" in text
+    assert "Not Ready: deployment/d (1/2 Ready)" in text
 
 
 @pytest.mark.parametrize(
@@ -193,14 +197,15 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review, "enrolments": enrolment}
     api.server.put(*(raw_namespace(name, {"bayplan.dev/enroll": "true"}) for name in ("shop", "unlisted")))
 
-    assert "What may act, only in shop\nmoves for load enforce" in status()
-    assert "enrolled now: shop\n" in status()
-    assert status().endswith(
+    assert "What may act, only in shop\nmoves for load enforce" in wide_status()
+    assert "enrolled now: shop\n" in wide_status()
+    assert wide_status().endswith(
         "rights granted evict pods in shop; patch nodes cluster-wide\nrights lacking patch pods, delete pods in shop"
     )
+    assert "Bayplan lacks permission to patch pods, delete pods in shop; run `bayplan doctor`" in status()
 
     api.answers["accessreviews"] = denied("create", "subjectaccessreviews")
-    assert status().endswith("rights needed evict pods, patch pods, delete pods in shop")
+    assert wide_status().endswith("rights needed evict pods, patch pods, delete pods in shop")
     assert status("-ojson")["mayAct"]["rightsGranted"] is None
 
 
@@ -212,7 +217,7 @@ def test_fence_that_is_set_to_observe_is_shown(api, mode, state):
     del fence["spec"]["matchConditions"]  # this CronJob runs under another account
     api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
 
-    assert status().endswith("fenced these rights can only undo Bayplan's own changes")
+    assert wide_status().endswith("fenced these rights can only undo Bayplan's own changes")
     assert status("-ojson")["state"] == state
 
 
@@ -232,7 +237,8 @@ def test_rights_and_fence_are_shown_by_the_list(api):
     assert (
         "rights granted evict pods in shop\nfenced to moves in shop; elsewhere to undoing\n"
         "fence differs the policy moves pods in blog, but the fence bayplan-reach refuses that\n"
-    ) in status()
+    ) in wide_status()
+    assert "The admission policy differs: the policy moves pods in blog" in status()
 
 
 @pytest.mark.parametrize(("where", "line"), [("bayplan-system", "rights granted"), ("shop", "rights lacking")])
@@ -246,7 +252,8 @@ def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
 
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
 
-    (found,) = (one for one in status().splitlines() if "create keeper Jobs in Bayplan's namespace" in one)
+    powers = wide_status().partition("What may act")[2]
+    (found,) = (one for one in powers.splitlines() if "create keeper Jobs in Bayplan's namespace" in one)
     assert found.startswith(line)
 
 
@@ -271,7 +278,8 @@ def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
 
     text = status()
 
-    assert all(f"{part}: unknown" in text for part in ("State", "Overloaded nodes", "Moves", "Budgets", "Refusals"))
+    parts = ("State", "Overloaded nodes", "Moves", "Budgets", "Blocked moves")
+    assert all(f"{part}: unknown" in text for part in parts)
     assert "moves: you may not list evictionrecords" in text
     assert "overloaded nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
     assert "hot nodes" in status("-ojson")["missing"]
@@ -304,9 +312,9 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
     text = status()
 
     assert "Overloaded nodes: 99 of 199 above 90%" in text
-    assert "n1 cpu 189% default/web-0 uses 1.5 CPU" in text
+    assert "n1 cpu 189%\ndefault/web-0 uses 1.5 CPU" in text
     assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
-    assert "rail-8 8" in text
+    assert "rail-8, 8 times" in text
     pod_lists = [path for path, _ in api.asked if path.endswith("/pods")]
     assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 3]
 
@@ -324,7 +332,7 @@ def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
         "accessreviews": lambda body: {"status": {"allowed": body["spec"]["user"].endswith(account)}},
     }
 
-    assert f"rights {line} patch pods, patch pods/status cluster-wide for gates" in status()
+    assert f"rights {line} patch pods, patch pods/status cluster-wide for gates" in wide_status()
 
 
 @pytest.mark.parametrize(("enforce", "first"), [("[default]", "helped"), ("[]", "only observed")])
@@ -341,9 +349,9 @@ def test_a_move_keeps_its_reason_whatever_became_of_it(api):
     moves = {"waits": {}, "new": landed, "good": judged(Verdict.HELPED, {}), "seen": {"state": RecordState.OBSERVED}}
     put_moves(api, **{name: changes | {"reason": f"{name} uses 75%"} for name, changes in moves.items()})
 
-    text = status()
+    text = wide_status()
 
-    assert "not judged: moved, but its effect is not measured so far; reason: new uses 75%" in text
+    assert "not judged\nmoved, but its effect is not measured so far\nreason: new uses 75%" in text
     assert [text.count(f"{name} uses 75%") for name in moves] == [1] * 4
 
 
@@ -379,7 +387,7 @@ def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, 
     api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended\nsignals: {source: kubelet}"}}
     api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
 
-    assert f"\nfenced {said}" in status()
+    assert f"\nfenced {said}" in wide_status()
 
 
 @pytest.mark.parametrize("once", [True, False])
@@ -393,4 +401,4 @@ def test_single_runs_say_what_they_leave_out(api, once):
         "cronjobs": listed(),
     }
 
-    assert ("a living process: moves for load and objectives, holding drains" in status()) == once
+    assert ("a living process: moves for load and objectives, holding drains" in wide_status()) == once

@@ -166,8 +166,10 @@ def run(command, fake, monkeypatch, *options):
 
 @pytest.mark.parametrize("command", ["status", "doctor"])
 def test_it_is_the_first_line_and_its_command_reaches_the_same_cluster(command, monkeypatch):
-    first = run(command, unused(), monkeypatch, "--context=prod").splitlines()[0]
+    text = run(command, unused(), monkeypatch, "--context=prod")
 
+    # `status` wraps the sentence and the command, and then gives the state.
+    first = " ".join(text.partition("\nState: ")[0].split()) if command == "status" else text.splitlines()[0]
     assert first.startswith("Bayplan can do nothing: ")
     assert first.endswith(" --kube-context prod")
 
@@ -181,7 +183,7 @@ def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
     fake = Fake("overlays/webhook", **STEERED, enforce=names)
     fake.objects.append(raw_namespace("default"))
 
-    text = run(command, fake, monkeypatch)
+    text = run(command, fake, monkeypatch, *["-owide"] * (command == "status"))
 
     assert said in text
     assert [one for one in ("can do nothing", "label namespace", "labelled", "could ever be") if one in text] == []

@@ -141,12 +141,12 @@ def test_an_installation_is_advised_the_value_only_where_it_gains(new_site, desk
 def test_a_held_eviction_is_shown_until_it_has_ended(new_site, desk_at):
     site = new_site().add().start()
     run, (pod,) = desk_at(site), site.names()
-    assert "Held evictions: none\n" in run("status")
+    assert "Held evictions" not in run("status")
     site.drain()
     site.run(4)
     waits = f"held, 4.9 min left: its replacement {site.hold().replacement} is not Ready"
 
-    assert f"Held evictions: 1\nn1 by admin default/{pod} {waits}" in run("status")
+    assert f"Held evictions: 1\nn1 by admin default/{pod}\n{waits}" in run("status")
     for subject in (f"pod default/{pod}", "node n1", "workload default/web"):
         assert f"Held evictions\ndefault/{pod} n1 by admin {waits}" in run(f"explain {subject}")
     assert run(f"explain pod default/{pod}").startswith(f"pod default/{pod} on n1: admin is evicting it (held")

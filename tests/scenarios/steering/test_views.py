@@ -70,7 +70,7 @@ def hot(observed, monkeypatch):
     ("command", "expected"),
     [
         ("status", "Overloaded nodes: 1 of 3"),
-        ("status", "steering observe steering.by: a replacement gets a preferred node; enrolled now: shop"),
+        ("status -owide", "steering observe steering.by: a replacement gets a preferred node; enrolled now: shop"),
         ("assess", "1 node is overloaded now"),
         ("explain node hot", "Bayplan moves no pod here, but the scheduler may place new ones"),
         ("explain workload shop/web", "its replacement would prefer the checked node"),

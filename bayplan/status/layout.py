@@ -1,0 +1,131 @@
+"""Fits sections of text on one screen. It knows nothing about what they say, and never cuts a name."""
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from bayplan.explain.printing import columns
+from policies.values.formatting import printable
+
+MOST_LINES: Final = 24
+_WIDTH: Final = 100
+_MOST_ENTRIES: Final = 3
+_LINES_PER_SENTENCE: Final = 4  # so that one long error cannot fill the screen
+_INDENT: Final = "  "
+_CUT: Final = " ..."
+_MORE: Final = "There is more: run `bayplan status -o wide`"
+# A word with the spaces after it. A command in backticks counts as one word, so that it can be copied.
+_WORD: Final = re.compile(r"(?:`[^`]{1,90}`|[^ ])+ *")
+_FLAG: Final = re.compile(r".+?(?: (?=--)|$)")
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """One item of a list, such as a node: its row of cells, and the sentences that go below it."""
+
+    cells: Sequence[str]
+    notes: Sequence[str | None] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Section:
+    """A title with a list that may be shortened. The `notes` and the shell `command` after the list always show.
+
+    An `is_extra` section gets only the space that the others leave.
+    """
+
+    title: str
+    entries: Sequence[Entry] = ()
+    notes: Sequence[str] = ()
+    command: str = ""
+    is_trouble: bool = False
+    is_extra: bool = False
+
+
+def in_full(head: Sequence[Section], sections: Sequence[Section]) -> list[str]:
+    """Return every entry of every section, without wrapping any line."""
+    lines = [line for section in head for line in _section_lines(section, len(section.entries), wrap=False)]
+    for section in sections:
+        lines += ["", *_section_lines(section, len(section.entries), wrap=False)]
+    return lines
+
+
+def on_one_screen(head: Sequence[Section], sections: Sequence[Section]) -> list[str]:
+    """Return the head, and then as much of the sections as fits. Earlier sections get their space first."""
+    top = [line for section in head for line in _section_lines(section, _MOST_ENTRIES)]
+    troubles = {index: 1 for index, section in enumerate(sections) if section.is_trouble}
+    # With many troubles, the blank lines between sections are the first thing to give up.
+    spaced = len(top) + len(_screen(sections, troubles, spaced=True)) <= MOST_LINES
+
+    # Every section gets its first entry before any gets a second.
+    attempts = [(index, count) for count in range(1, _MOST_ENTRIES + 1) for index in range(len(sections))]
+    attempts.sort(key=lambda attempt: sections[attempt[0]].is_extra)
+    shown: dict[int, int] = {}  # how many entries each section shows, by its index
+    for index, count in attempts:
+        longer = shown | {index: count}
+        if len(top) + len(_screen(sections, longer, spaced=spaced)) <= MOST_LINES:
+            shown = longer
+
+    lines = [*top, *_screen(sections, shown, spaced=spaced)]
+    return lines if len(lines) <= MOST_LINES else [*lines[: MOST_LINES - 1], _MORE]
+
+
+def _screen(sections: Sequence[Section], shown: Mapping[int, int], *, spaced: bool) -> list[str]:
+    lines = []
+    for index, count in sorted(shown.items()):
+        if spaced:
+            lines.append("")
+        lines += _section_lines(sections[index], count)
+    if len(shown) < len(sections):
+        lines.append(_MORE)
+    return lines
+
+
+def _section_lines(section: Section, count: int, *, wrap: bool = True) -> list[str]:
+    entries = section.entries[:count]
+    hidden = len(section.entries) - len(entries)
+    lines = [section.title + (f" ({hidden} more with -o wide)" if hidden else "")]
+
+    rows = [[*map(printable, entry.cells)] for entry in entries]
+    aligned = [line.rstrip() for line in columns(rows)]
+    if wrap and any(len(_INDENT + line) > _WIDTH for line in aligned):
+        # One long name would push every other row over the edge too.
+        aligned = ["  ".join(row).rstrip() for row in rows]
+    for entry, row in zip(entries, aligned, strict=True):
+        lines.append(_INDENT + row)
+        lines += [2 * _INDENT + note for note in entry.notes if note]
+    lines += [_INDENT + note for note in section.notes]
+
+    if wrap:
+        lines = [part for line in lines for part in _wrap_sentence(printable(line))]
+    if section.command:
+        lines += _wrap_command(section.command) if wrap else [_INDENT + section.command]
+    return lines
+
+
+def _wrap_sentence(line: str) -> list[str]:
+    text = line.lstrip(" ")
+    indent = line.removesuffix(text)
+    parts = _fill(_WORD.findall(text), indent, _WIDTH)
+    if len(parts) > _LINES_PER_SENTENCE:
+        parts = _fill(_WORD.findall(text), indent, _WIDTH - len(_CUT))[:_LINES_PER_SENTENCE]
+        parts[-1] += _CUT
+    return parts
+
+
+def _wrap_command(command: str) -> list[str]:
+    """Break a command only before a flag, and end the line with a backslash, so that it can still be pasted."""
+    continuation = " \\"
+    *parts, last = _fill(_FLAG.findall(command), _INDENT, _WIDTH - len(continuation))
+    return [*(part + continuation for part in parts), last]
+
+
+def _fill(words: Sequence[str], indent: str, width: int) -> list[str]:
+    """Put the words on lines, and indent all but the first further. A word that is too long gets a line of its own."""
+    lines = [indent]
+    for word in words:
+        if lines[-1].strip() and len((lines[-1] + word).rstrip()) > width:
+            lines.append(indent + _INDENT)
+        lines[-1] += word
+    return [line.rstrip() for line in lines]
