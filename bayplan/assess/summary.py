@@ -212,21 +212,17 @@ def _upgrades(assessment: Assessment) -> Statement:
     most = "up to " if is_room_unchecked else ""
     gist = f"{most}{format_count(saved, 'workload')} protected".capitalize()
     condition = _conditions_of_protection(assessment, harmed)
-    some = f" for {most}{saved} of them" if most or saved < len(harmed) else ""
-    return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}{condition}.")
+    prevented = f"{most}{saved} of these {len(harmed)}"
+    if saved == len(harmed) and not most:
+        prevented = {1: "that", 2: "both"}.get(saved, f"all {saved}")
+    return Statement(gist, f"{upgrade} would {harms}. Bayplan prevents {prevented}{condition}.")
 
 
 def _conditions_of_protection(assessment: Assessment, harmed: Sequence[WorkloadRow]) -> str:
-    """Return the end of the sentence: what the protection depends on, and what would protect more workloads."""
+    """Return what the protection depends on. The table of workloads says what would protect the others."""
     condition = ", after an upgrade of Karpenter" if assessment.layout.autoscalers.against_drains else ""
     if any(row.needs_node and row.is_saved for row in harmed):
         condition += ", since a managed upgrade adds a node first"
-    if more := sum(row.needs_node and not row.is_saved for row in harmed):
-        condition += f", and for {more} more if you add a node first"
-    if more := sum(row.needs_naming for row in harmed):
-        condition += f", and for {more} more {_if_named(harmed)}"
-    if more := sum(row.drain_with_bayplan is Outcome.UNKNOWN for row in harmed):
-        condition += f", and perhaps for {more} more"
     return condition
 
 

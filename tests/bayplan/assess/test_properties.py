@@ -40,11 +40,15 @@ def check_upgrades(found):
     sentence, rows = found["summary"]["upgrades"], found["workloads"]
     gaps, hangs = (sum(row["drain"] == one for row in rows) for one in ("gap", "hangs"))
     surging = [row for row in rows if row["drainWithBayplan"] == "surges"]
-    prevented = number(r"for (\d+) of them", sentence) or (gaps + hangs) * ("can prevent that" in sentence)
+    prevented = number(r"(\d+) of these", sentence) or (gaps + hangs) * ("Bayplan prevents" in sentence)
     assert (number(r"interrupt (\d+)", sentence), number(r"stuck on (\d+)", sentence)) == (gaps, hangs)
     assert prevented == sum("without its data" not in row["drainWhy"] for row in surging)
     assert not (surging and sentence.endswith("; Bayplan would not change that."))
-    assert number(r"(\d+)( more)? if you add", sentence) >= sum("add a node" in row["change"] for row in rows)
+    if prevented:  # the table has the rest
+        assert number(r"of these (\d+)", sentence) in {0, gaps + hangs}
+        assert "if you add" not in sentence
+    else:
+        assert number(r"(\d+) if you add", sentence) >= sum("add a node" in row["change"] for row in rows)
 
 
 def check_overload(site, found):

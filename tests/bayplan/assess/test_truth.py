@@ -43,8 +43,7 @@ def test_missing_nodes_are_neither_idle_nor_full(assess):
     assert found["summary"] == {
         "overload": "No measured node is overloaded now, but the use of 1 of 3 nodes is not known.",
         "cost": "Savings are not known, because the input lacks some of the nodes.",
-        "upgrades": "The next node upgrade would interrupt 3 workloads; Bayplan can prevent that for 1 of them"
-        ", and perhaps for 2 more.",
+        "upgrades": "The next node upgrade would interrupt 3 workloads. Bayplan prevents 1 of these 3.",
     }
     assert [one["drainWithBayplan"] for one in found["workloads"]] == ["unknown", "unknown", "surges", "no-gap"]
     assert [one["moves"] for one in found["workloads"]] == ["surge"] * 4
@@ -86,17 +85,23 @@ def test_an_unmeasured_node_may_have_room(assess):
 @pytest.mark.parametrize(
     ("labels", "ending"),
     [
-        (EKS, "can prevent that, since a managed upgrade adds a node first."),
-        ({"cloud.google.com/gke-nodepool": "main"}, "can prevent that, since a managed upgrade adds a node first."),
-        (FARGATE, "can prevent that."),
-        ({"eks.amazonaws.com/compute-type": "hybrid"}, "would not change that, except for 2 if you add a node first."),
-        ({}, "would not change that, except for 2 if you add a node first."),
+        (EKS, ". Bayplan prevents both, since a managed upgrade adds a node first."),
+        (
+            {"cloud.google.com/gke-nodepool": "main"},
+            ". Bayplan prevents both, since a managed upgrade adds a node first.",
+        ),
+        (FARGATE, ". Bayplan prevents both."),
+        (
+            {"eks.amazonaws.com/compute-type": "hybrid"},
+            "; Bayplan would not change that, except for 2 if you add a node first.",
+        ),
+        ({}, "; Bayplan would not change that, except for 2 if you add a node first."),
     ],
 )
 def test_a_full_cluster_needs_a_new_node_for_its_upgrade(assess, labels, ending):
     site = Site(TWO, [App("a", ["n1"], cpu=3000), App("b", ["n2"], cpu=3000)], labels=labels)
 
-    assert f"would interrupt 2 workloads; Bayplan {ending}" in assess(site.objects())
+    assert f"would interrupt 2 workloads{ending}" in assess(site.objects())
 
 
 def test_a_new_node_helps_only_the_pods_that_may_run_on_it(assess):
