@@ -12,11 +12,14 @@ from bayplan.cluster.access import cluster_connection
 from bayplan.doctor.installation import InstallationReader
 from bayplan.exits import ClusterUnreachable
 from bayplan.options import html_option, kubeconfig_option, namespace_option, output_option, refuse_overwriting
+from bayplan.report.moves import MoveHistory
 from bayplan.report.period import parse_since, period_in
 from bayplan.report.printing import report_html, report_lines
 from bayplan.terminal import echo, echo_document
+from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.reporting import reporter
 from policies.totals.wording import USUAL_DAYS
+from sources.kube.api import Forbidden
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import get_page
 from sources.kube.report.totals import DAILY_TOTALS
@@ -56,18 +59,32 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
         installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
         stored = installation.find(reports_path(namespace, reporter.NAME)) or {}
         now = installation.clock.now()
+        lists_moves = stored and (output != "json" or html is not None)
+        history = _read_history(installation) if lists_moves else None
     if (asked := parse_since(since, now=now)) > now:
         raise click.UsageError(f"expected a --since in the past, got {since!r}")
     if (period := period_in(stored, now=now, asked=asked)) is None:
         raise ClusterUnreachable(_why_no_totals(stored, namespace))
     try:  # the file first, so that a closed pipe does not lose it
         if html is not None:
-            write_whole(report_html(period).encode(), html)
+            write_whole(report_html(period, history).encode(), html)
     finally:
         if output == "json":
             echo_document(json.dumps(period.as_json(detailed=True), indent=2))
         else:
-            echo(*report_lines(period))
+            echo(*report_lines(period, history))
+
+
+def _read_history(installation: InstallationReader) -> MoveHistory:
+    """Read the EvictionRecords. The totals are worth showing without them, so a failure is only noted."""
+    namespace = installation.namespace
+    store = LedgerStore(installation.api, namespace=namespace, writer="", clock=installation.clock)
+    try:
+        return MoveHistory(records=store.read().records)
+    except LedgerUnreadable as error:
+        if isinstance(error.__cause__, Forbidden):
+            return MoveHistory(why_unread=f"you may not list evictionrecords in the namespace {namespace}")
+        return MoveHistory(why_unread=str(error))
 
 
 def _why_no_totals(stored: Mapping[str, Any], namespace: str) -> str:

@@ -78,10 +78,10 @@ class Period:
         elif self.asked - self.start > (self.now - self.asked) / 10:  # enough to surprise
             yield "Totals are kept by whole UTC days, so this begins earlier than you asked."
         if len(self.balances) > 1:
-            yield "Do not add up the two parts: a trouble can be observed first, and really ended later."
+            yield "Do not add up the two parts: a problem can be observed first, and fixed later."
         first = day_of(self.start)
         if self.balances[-1].observed and any(row.observed and row.day < first for row in self.totals.rows):
-            yield "An observed trouble counts on the day it was first seen; for older ones that last, try --since all."
+            yield "An observed problem counts on the day it was first seen. For older ones, try --since all."
         if self.stopped is not None:
             yield f"The descheduler last reported at {in_utc(self.stopped)}; run `bayplan doctor`."
 

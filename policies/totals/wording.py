@@ -1,11 +1,11 @@
 """The totals in words, for `report`, `status` and the page. `assess` promises in the same topics and units."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any, Final, TypeAlias
 
-from policies.values.formatting import format_duration, format_number, name_some
+from policies.values.formatting import format_duration, format_number
 from policies.values.totals import DAY, Figure, Totals
 
 USUAL_DAYS: Final = 30
@@ -76,7 +76,7 @@ class Measure:
         return self._with_time(self.amount(figures), figures)
 
     def describe(self, figures: Figures) -> str:
-        """Return the phrase with its time: `3 gaps (20 s)`."""
+        """Return the phrase with its time: `3 downtimes (20 s)`."""
         phrase = self.phrase.format(n=self.amount(figures), s=_plural_ending(figures[self.figure]))
         return self._with_time(phrase, figures)
 
@@ -99,13 +99,13 @@ GAINS: Final = (
     Measure(Figure.OVERLOADS_ENDED, "Overloads ended", "{n} overload{s} ended", Figure.OVERLOAD_SECONDS, in_node_hours),
     Measure(Figure.OUTAGES_AVOIDED, "Outages avoided", "{n} outage{s} avoided"),
     Measure(Figure.DRAINS_UNBLOCKED, "Drains unblocked", "{n} drain{s} unblocked"),
-    Measure(Figure.PODS_SEATED, "Pods seated", "{n} pod{s} seated"),
+    Measure(Figure.PODS_SEATED, "Pods scheduled", "{n} Pending pod{s} scheduled"),
     Measure(Figure.NODES_FREED, "Nodes freed", "{n} node{s} freed"),
 )
 _COSTS: Final = (
     Measure(Figure.MOVES, "Moves", "{n} move{s}"),
-    Measure(Figure.MOVES_IN_VAIN, "Moves in vain", "{n} of them in vain"),
-    Measure(Figure.GAPS, "Gaps", "{n} gap{s}", Figure.GAP_SECONDS),
+    Measure(Figure.MOVES_IN_VAIN, "Did not help", "{n} did not help"),
+    Measure(Figure.GAPS, "Downtimes", "{n} downtime{s}", Figure.GAP_SECONDS),
     Measure(Figure.DRAIN_SECONDS, "Time added to drains", "{n} added to drains"),
 )
 MEASURES: Final = (*GAINS, *_COSTS)
@@ -119,14 +119,25 @@ def known_figures(sums: Mapping[Figure, int], *, observed: bool) -> Figures:
     return {figure: sums.get(figure) or (None if figure in unknown else 0) for figure in Figure}
 
 
-@dataclass(frozen=True, slots=True)
-class _Result:
-    """One topic of a period: its gist, a sentence, and the figure that stands for it."""
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Result:
+    """One topic of a period. `action` follows "Bayplan", and `detail` adds to it without repeating it."""
 
     topic: str
-    gist: str
-    sentence: str
     figure: Figure
+    action: str
+    detail: str = ""
+    is_empty: bool = False
+
+    @property
+    def gist(self) -> str:
+        """The action as a headline: `Ended 5 overloads`."""
+        return self.action[0].upper() + self.action[1:]
+
+    @property
+    def sentence(self) -> str:
+        """The action and its detail."""
+        return f"Bayplan {self.action}. {self.detail}".rstrip()
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,58 +164,58 @@ class Balance:
             cost.describe(self.figures) for cost in _COSTS if cost is _COSTS[0] or cost.occurs_in(self.figures)
         )
 
-    def results(self) -> Iterator[_Result]:
-        """Yield the three topics of `assess`, the other gains, and what all that took."""
-        who = "Bayplan would have" if self.observed else "Bayplan"
-        count = self._count
-        objectives, overloads, outages, stuck, pods, nodes = GAINS
-        overload = self._effect(Figure.OVERLOAD_SECONDS, in_node_hours, "of overload")
-        yield self._result("overload", overloads, f"{who} ended {count(overloads, 'overload')}{overload}.")
-        yield self._result("cost", nodes, f"{who} freed {count(nodes, 'node')} to be given up.")
-        hung = ""
-        if stuck.occurs_in(self.figures):
-            hung = f", and kept drains from getting stuck on {count(stuck, 'workload')}"
-        main = stuck if hung and not outages.occurs_in(self.figures) else outages
-        yield self._result("upgrades", main, f"{who} prevented {count(outages, 'outage')} in node drains{hung}.")
-        missed = self._effect(Figure.OBJECTIVE_SECONDS, _in_pod_hours, "of missed objectives")
-        yield self._result("objectives", objectives, f"{who} restored {count(objectives, 'objective')}{missed}.")
-        yield self._result("room", pods, f"{who} made room for {count(pods, 'waiting pod')}.")
-        yield self._result("disruption", _COSTS[0], f"{who} made {self._disruption()}.")
+    def results(self) -> Iterator[Result]:
+        """Yield the three topics of `assess`, the other gains, and what all that took. Empty ones are marked."""
+        objectives, overloads, *_ = GAINS
+        yield self._result_with_time("overload", overloads, "ended {n} overload{s}", "of overload")
+        yield self._result("cost", Figure.NODES_FREED, "freed {n} node{s} for removal")
+        yield self._upgrades()
+        yield self._result_with_time("objectives", objectives, "restored {n} objective{s}", "of missed objectives")
+        yield self._result("room", Figure.PODS_SEATED, "made room for {n} Pending pod{s}")
+        yield self._result("disruption", Figure.MOVES, "made {n} move{s}", " ".join(self._side_effects()))
 
-    def _disruption(self) -> str:
-        moves, in_vain, gaps, drains = _COSTS
-        figures = self.figures
-        made = self._count(moves, "move")
-        if in_vain.occurs_in(figures):
-            made += f" ({in_vain.amount(figures)} in vain)"
-        caused = f"caused {self._count(gaps, 'gap')}"
-        if downtime := gaps.lasting(figures):
-            caused += f" ({downtime} without a Ready pod)"
-        parts = [made, caused]
-        if drains.occurs_in(figures):
+    def _result(self, topic: str, figure: Figure, phrase: str, detail: str = "") -> Result:
+        count = self.figures[figure]
+        action = phrase.format(n=f"{count:,}" if count else "no", s=_plural_ending(count))
+        if self.observed:
+            action = f"would have {action}"
+        return Result(topic=topic, figure=figure, action=action, detail=detail, is_empty=not (count or detail))
+
+    def _result_with_time(self, topic: str, measure: Measure, phrase: str, of_what: str) -> Result:
+        seconds = self.figures[measure.time] if measure.time else 0
+        if not seconds:
+            return self._result(
+                topic, measure.figure, phrase, "The time saved is not known." if seconds is None else ""
+            )
+        verb = "saved" if seconds > 0 else "added"
+        change = f"{verb} an estimated {measure.unit(abs(seconds))} {of_what}"
+        if self.figures[measure.figure]:
+            subject = "That would have" if self.observed else "That"
+            return self._result(topic, measure.figure, phrase, f"{subject} {change}.")
+        # An overload that ended before the period can still save time in it.
+        return replace(self._result(topic, measure.figure, change), is_empty=False)
+
+    def _upgrades(self) -> Result:
+        stuck = self._result("upgrades", Figure.DRAINS_UNBLOCKED, "unblocked drains for {n} workload{s}")
+        if not stuck.is_empty and not self.figures[Figure.OUTAGES_AVOIDED]:
+            return stuck
+        detail = "" if stuck.is_empty else f"It {stuck.action}."
+        return self._result("upgrades", Figure.OUTAGES_AVOIDED, "prevented {n} outage{s} in node drains", detail)
+
+    def _side_effects(self) -> Iterator[str]:
+        _, not_helpful, downtimes, drains = _COSTS
+        would_have = "would have " if self.observed else ""
+        if not_helpful.occurs_in(self.figures):
+            yield f"{not_helpful.describe(self.figures)}."
+        if self.figures[Figure.GAPS]:
+            lasting = downtimes.lasting(self.figures)
+            in_all = f" ({lasting} in all)" if lasting else ""
+            yield f"{downtimes.amount(self.figures)} {would_have}caused downtime{in_all}."
+        elif lasting := downtimes.lasting(self.figures):
+            yield f"Earlier moves caused {lasting} of downtime."
+        if drains.occurs_in(self.figures):
             bound = "up to " if self.observed else ""
-            parts.append(f"added {bound}{drains.amount(figures)} to drains")
-        unknown = "; moves in vain are not known" if self.observed else ""
-        return name_some(parts) + unknown
-
-    def _result(self, topic: str, measure: Measure, sentence: str) -> _Result:
-        value = self.figures[measure.figure]
-        amount = measure.amount(self.figures) if value else f"No{self._new(measure)}"
-        gist = measure.phrase.format(n=amount, s=_plural_ending(value))
-        return _Result(topic, gist, sentence, measure.figure)
-
-    def _count(self, measure: Measure, noun: str) -> str:
-        value = self.figures[measure.figure]
-        return f"{value:,} {noun}{_plural_ending(value)}" if value else f"no{self._new(measure)} {noun}"
-
-    def _new(self, measure: Measure) -> str:
-        """Qualify a "no": a trouble that was ended before the period can still save time in it."""
-        return " new" if measure.time and (self.figures[measure.time] or 0) > 0 else ""
-
-    def _effect(self, figure: Figure, unit: Callable[[float], str], what: str) -> str:
-        if not (seconds := self.figures[figure]):
-            return "; the time saved is not known" if seconds is None else ""
-        return f", and {'removed' if seconds > 0 else 'added'} an estimated {unit(abs(seconds))} {what}"
+            yield f"Drains {would_have}waited {bound}{drains.amount(self.figures)} longer."
 
 
 def balances(totals: Totals, *, start: float, observing: bool) -> list[Balance]:

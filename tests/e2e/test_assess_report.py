@@ -74,8 +74,8 @@ def test_a_months_report_is_readable_and_its_long_table_is_counted_and_folded():
             assert page.evaluate("document.documentElement.scrollWidth") <= width
             assert_accessible(page)
         counts = page.locator("output").all_inner_texts
-        assert (counts(), page.locator("tbody tr:visible").count()) == (["25 of 40 shown", "1 of 1 shown"], 26)
-        page.get_by_role("button", name="Show all 40").click()
-        assert page.locator("tbody tr:visible").count() == 41
+        assert (counts(), page.locator("tbody tr:visible").count()) == (["25 of 39 shown"], 25)
+        page.get_by_role("button", name="Show all 39").click()
+        assert page.locator("tbody tr:visible").count() == 39
         page.get_by_role("searchbox").first.fill("<img")
-        assert (counts()[0], page.locator("img").count()) == ("1 of 40 shown", 0)
+        assert (counts()[0], page.locator("img").count()) == ("1 of 39 shown", 0)

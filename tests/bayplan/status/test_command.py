@@ -86,7 +86,7 @@ def test_the_figures_of_the_report_are_shown(api):
 
     assert done in " ".join(status().split())
     assert "5 overloads ended (est. 6.5 node-hours)" in done
-    assert done.endswith("cost: 12 moves, 1 of them in vain, 1 gap (20 s), 5 min added to drains")
+    assert done.endswith("cost: 12 moves, 1 did not help, 1 downtime (20 s), 5 min added to drains")
     assert observed.startswith("Would have done (estimated)")
     assert status("-ojson")["totals"]["done"]["total"]["moves"] == 12
 
