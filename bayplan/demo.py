@@ -19,6 +19,7 @@ from rich.table import Table
 from rich.text import Text
 
 from bayplan.exits import Exit, NotInstalled
+from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import html_option, in_writable_folder
 from bayplan.tables import console
@@ -141,7 +142,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     Needs no cluster, network or root access. Exits with status 0 if all of the demo's checks pass, and 1 otherwise.
     """
     if importlib.util.find_spec("ortools") is None:
-        raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
+        raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out = console()
     stop = stop_on_signals()
@@ -164,7 +165,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
                 html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
             )
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
-    out.print("", *_NEXT_STEPS.format(preset=scenario.DEMO_PRESET).split("\n"), sep="\n", markup=False)
+    out.print("", *_NEXT_STEPS.format(preset=scenario.DEMO_PRESET).split("\n"), sep="\n", markup=False, soft_wrap=True)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
 

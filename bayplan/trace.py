@@ -15,6 +15,7 @@ from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
 from bayplan.exits import BadSnapshot, NotInstalled
+from bayplan.extras import how_to_install_solver
 from bayplan.options import POLICY_NAME, duration, policy_file
 from bayplan.policy.choice import given_policy
 from bayplan.tables import console
@@ -143,7 +144,7 @@ def _checked(path: Path) -> Policy:
     """Read a policy, and warn if it cannot make plans for a trace."""
     policy = given_policy(path).policy
     if policy.plan.active and importlib.util.find_spec("ortools") is None:
-        raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
+        raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")
     needs = {
         "a plan.trigger": policy.plan.trigger != "off",
         "enforce in eviction.mode and plan.mode": policy.carries_out_plans,

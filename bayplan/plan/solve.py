@@ -20,6 +20,7 @@ from bayplan.assess.fewer_nodes import (
 from bayplan.assess.reading import read_cluster, read_files
 from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot, policy_or_default
 from bayplan.exits import BadSnapshot, NotInstalled
+from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import (
     check_whole,
@@ -75,8 +76,8 @@ def require_solver(policy: Policy) -> GuardedSolver:
         if (missing.name or "").partition(".")[0] != "ortools":
             raise
         raise NotInstalled(
-            f"solver {policy.plan.solver} needs OR-Tools, which is not installed; get it with "
-            "`pipx install --force '.[optimiser]'` in a checkout of Bayplan, or choose --solver command"
+            f"solver {policy.plan.solver} needs OR-Tools, which is not installed; "
+            f"{how_to_install_solver()}, or choose --solver command"
         ) from missing
 
 

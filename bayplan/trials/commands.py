@@ -12,6 +12,7 @@ from typing import TypeVar
 import click
 
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
+from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
 from bayplan.policy.choice import ASSESSED_PRESET, given_policy
@@ -255,7 +256,7 @@ def _run_and_print(
         policy is not None and policy.keeps_planner_ready and policy.plan.solver != "command" for _, policy in policies
     )
     if solves and importlib.util.find_spec("ortools") is None:
-        raise NotInstalled("plans need OR-Tools: install `bayplan[optimiser]`, or use a policy with plans disabled")
+        raise NotInstalled(f"plans need OR-Tools: {how_to_install_solver()}, or use a policy with plans disabled")
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show
     stop = stop_on_signals()
     pages = []

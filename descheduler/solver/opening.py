@@ -32,6 +32,7 @@ from descheduler.solver.solution import (
     doing_nothing,
 )
 from policies.model.plan import Plan
+from policies.values.formatting import INSTALL_OPTIMISER
 
 _LOG = logging.getLogger("descheduler.optimiser.guarding")
 
@@ -235,7 +236,7 @@ def _added(counts: Mapping[str, int], name: str) -> dict[str, int]:
 def why_no_solver(plan: Plan) -> str | None:
     """Return what to install if the policy's solver cannot run."""
     if plan.solver != "command" and importlib.util.find_spec("ortools") is None:
-        return "plans need OR-Tools: install `bayplan[optimiser]`"
+        return f"plans need OR-Tools: {INSTALL_OPTIMISER}"
     return None
 
 

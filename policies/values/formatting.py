@@ -14,6 +14,7 @@ _TWO_DIGITS = 10
 # Control characters, line separators, marks that reverse the direction of text, and bytes that were not UTF-8.
 _UNPRINTABLE = re.compile("[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _BYTE_UNITS = (("Ti", 2**40), ("Gi", 2**30), ("Mi", 2**20), ("Ki", 2**10))
+INSTALL_OPTIMISER = "run `pipx install --force '.[optimiser]'` in a checkout of Bayplan"
 
 
 def printable(text: str) -> str:

@@ -10,6 +10,7 @@ from functools import cache, lru_cache
 from typing import Any, Final
 
 from policies.values.devices import Device, ResourceSlice
+from policies.values.formatting import INSTALL_OPTIMISER
 from policies.values.resources import parse_quantity
 
 _RELEASE: Final = re.compile(r"(\d+)\.(\d+)\.(\d+)(\+.*)?")
@@ -106,7 +107,7 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
         from cel_expr_python import cel  # noqa: PLC0415  # few clusters need it
         from cel_expr_python.ext import ext_bindings, ext_optional, ext_strings  # noqa: PLC0415
     except ImportError as error:
-        raise UncountableError("selectors need the package cel-expr-python; install bayplan[optimiser]") from error
+        raise UncountableError(f"selectors need the package cel-expr-python; {INSTALL_OPTIMISER}") from error
     kinds = cel.Type
     text = [kinds.STRING]
     single = [kinds.BYTES]
