@@ -48,9 +48,11 @@ from bayplan.doctor import (
 from bayplan.doctor.autoscalers import cluster_autoscaler, node_pools
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.idle import find_idle, next_steps
+from bayplan.doctor.impact import describe_impact
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
+from bayplan.doctor.outages import find_outages
 from bayplan.doctor.query_load import QueryLoad
-from bayplan.options import kubeconfig_option, namespace_option, output_option
+from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
 from bayplan.policy.command import checked_prometheus_url
 from bayplan.policy.powers import describe_lists, lists_of
 from bayplan.terminal import echo, echo_document
@@ -171,6 +173,20 @@ def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) ->
     return DoctorResult(checks, own_pods=_own_pods(installation))
 
 
+def _with_outages(installation: InstallationReader, result: DoctorResult) -> DoctorResult:
+    """Add the outages that explain a result's findings, and what still works."""
+    result = replace(result, outages=find_outages(installation, result))
+    return replace(result, impact=describe_impact(installation, result))
+
+
+def _pause(installation: InstallationReader) -> list[str]:
+    """Return the note about a pause, which is shown by default since it stops every move."""
+    try:
+        return [finding.seen for finding in state.check_pause(installation)]
+    except ApiError:  # the checks report it
+        return []
+
+
 def _own_pods(installation: InstallationReader) -> set[str]:
     try:
         return {pod["metadata"]["name"] for pod in installation.pods}
@@ -219,7 +235,7 @@ def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
 )
 @kubeconfig_option
 @namespace_option
-@output_option
+@wide_output_option
 def doctor(
     *,
     scheduler_config: Path | None,
@@ -231,8 +247,8 @@ def doctor(
 ) -> None:
     """Diagnose an installation and suggest fixes.
 
-    Prints each finding with its fix, root causes first, and what the services ask of Prometheus. Nothing in the
-    cluster is changed.
+    Prints what is wrong, what still works, and how to fix it. With -o wide, also prints the findings that follow from
+    an outage, the notes, and what the services ask of Prometheus. Nothing in the cluster is changed.
 
     Exits with status 0 if there are no errors (warnings are allowed), 5 if the cluster is unreachable, 9 if there are
     errors, and 10 if no errors were found but some checks could not run.
@@ -249,11 +265,17 @@ def doctor(
         idle = find_idle(installation)
         lists = _lists(installation)
         steps = [] if idle else [*next_steps(installation)]
+        diagnosis = _with_outages(installation, diagnosis)
+        pause = _pause(installation)
     if output == "json":
         more = {"prometheus": load.as_json() if load else None, "idle": idle, "lists": lists, "next": steps}
         echo_document(json.dumps(diagnosis.as_json() | more, indent=2))
     else:
-        acts = [f"acts {describe_lists(lists)}"] if lists else []
-        lines = diagnosis.lines([*acts, *steps, *(load.lines() if load else ())], idle=idle["message"] if idle else "")
+        acts = [f"Bayplan acts {describe_lists(lists)}"] if lists else []
+        why_idle = idle["message"] if idle else ""
+        if output == "wide":
+            lines = diagnosis.lines([*acts, *steps, *(load.lines() if load else ())], idle=why_idle)
+        else:
+            lines = diagnosis.short_lines([*pause, *acts, *steps, *(load.short_lines() if load else ())], idle=why_idle)
         echo(*"\n".join(lines).split("\n"))  # a finding's further lines are indented
     raise click.exceptions.Exit(diagnosis.exit_code)

@@ -61,7 +61,7 @@ def check_crds(installation: InstallationReader) -> Iterator[Finding]:
         fix = f"kubectl apply -f deploy/{source}  # use the same release as this command"
         crd = installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         if crd is None:
-            yield error(f"CRD {name} is not installed", fix)
+            yield error(f"CRD {name} is not installed", fix).explained_by(name.partition(".")[0])
         elif _VERSION not in (served := _served(crd)):
             yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", fix)
         elif missing := sorted(set(expected) - set(outline(served[_VERSION]))):

@@ -8,7 +8,7 @@ from typing import Final
 
 from bayplan.doctor.drains import CONFIGURATION_PATH, INSTALL
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
-from bayplan.doctor.installation import REAPPLY, InstallationReader, Raw
+from bayplan.doctor.installation import REAPPLY, WEBHOOK, InstallationReader, Raw
 from bayplan.doctor.reach import names_in
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from policies._compat import messages as earlier
@@ -86,7 +86,9 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
     if state is None:
         late = monotonic() - started >= entry["timeoutSeconds"]
         cause, fix = infer_cause(installation, installation.webhooks[0], entry, values="drains", timed_out=late)
-        yield error(f"a dry run in {namespace} did not reach the webhook, so no eviction is held: {cause}", fix)
+        yield error(
+            f"a dry run in {namespace} did not reach the webhook, so no eviction is held: {cause}", fix
+        ).explained_by(WEBHOOK)
     elif cause_of(state) is IdleCause.BLIND:
         yield error(f"the webhook answers, but lets every eviction pass: {state}", _logs(installation))
     elif cause_of(state) is not IdleCause.NOT_IDLE:

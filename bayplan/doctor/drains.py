@@ -7,7 +7,7 @@ from typing import Final
 from bayplan.doctor import services
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
-from bayplan.doctor.installation import WEBHOOK, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, WEBHOOK, InstallationReader
 from policies.drains.callers import is_listed, is_sign_of_impatience
 from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
@@ -19,6 +19,7 @@ from sources.signals.reader import first_and_count
 
 CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"
 INSTALL: Final = "set `drains.enabled=true` with Helm, or add deploy/components/drains with Kustomize"
+NO_REPLICA: Final = "the webhook has no replica"
 _GRACE_SECONDS: Final = 60.0  # for a change of leader
 
 
@@ -29,7 +30,7 @@ def why_not_held(installation: InstallationReader) -> str | None:
     if not installation.webhooks or not installation.find(CONFIGURATION_PATH):
         return "the webhook is not installed"
     if not any(webhook.workload["spec"].get("replicas", 1) for webhook in installation.webhooks):
-        return "the webhook has no replica"
+        return NO_REPLICA
     return None if is_extended(installation.find(FENCE_PATH)) else "the extended fence is not installed"
 
 
@@ -46,7 +47,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
     elif installation.makes_single_runs and installation.loaded.left_out_of_single_runs:
         if installation.webhooks:
             yield error(
-                "the webhook for drains is installed, but a CronJob starts no replacements: evictions wait in vain",
+                "the webhook for drains is installed, but a CronJob starts no replacements: evictions wait for nothing",
                 "run the descheduler as a Deployment, or set drains.enabled: false",
             )
     elif not installation.webhooks:
@@ -63,7 +64,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
         finding = error if installation.policy.eviction.mode == "enforce" else warning
         yield finding(
-            "drains need the extended fence, which is not installed",
+            "drains need the extended admission policy (`surge.fence=extended`), which is not installed",
             "with Kustomize, add deploy/components/surge and deploy/components/surge-extended",
         )
     for account in (webhook.account for webhook in installation.webhooks if not webhook.option("--tls-dir")):
@@ -87,7 +88,7 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         yield error(
             f"holds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
             f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler",
-        )
+        ).explained_by(DESCHEDULER)
     if stuck := sorted(str(hold) for hold in holds if hold.phase is HoldPhase.GIVING_BACK and hold.changed_at < latest):
         yield warning(
             f"pods have waited for over a minute to return to their ReplicaSet: {first_and_count(stuck)}",

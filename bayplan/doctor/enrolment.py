@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 from bayplan.doctor.findings import Finding, error, note, warning
-from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.installation import EXTENDER, InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces, labelled_namespaces, opted_in_namespaces, opts_out
@@ -93,7 +93,7 @@ def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Ite
         yield error(
             f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler turns enrolment off",
             f"{installation.kubectl} describe deployment/{SECOND_SCHEDULER}",
-        )
+        ).explained_by(EXTENDER)  # they share a pod
     elif not enrolment.admits or (not enrolment.working and untried):
         # Other checks report a descheduler that does not run, or may not write.
         yield note("the descheduler has not enrolled it yet", "wait for its next run")

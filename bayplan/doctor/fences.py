@@ -32,7 +32,9 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
             if reasons := [*filter(None, found)]:
                 yield warning("\n".join((f"ServiceAccount {account} may write more than it needs:", *reasons)), REAPPLY)
     except Forbidden:  # a role that has sufficed for `doctor` must keep its exit status
-        yield note("the fences were not checked", "run as a user who may get admission policies and their bindings")
+        yield note(
+            "the admission policies were not checked", "run as a user who may get admission policies and their bindings"
+        )
 
 
 def why_unfenced(

@@ -2,14 +2,14 @@
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Final
 
 from bayplan.cluster.schedulers import FoundScheduler
 from bayplan.doctor.repeats import say_once
 from bayplan.exits import Exit
-from policies.values.formatting import name_some
+from policies.values.formatting import format_count, name_some
 
 OWN_FAULT: Final = "this is a fault of Bayplan, not of your set-up; please report it with the traceback from the log"
 _NAME: Final = re.compile(r"[\w-]+")
@@ -26,11 +26,28 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """An observation, and the commands or settings that fix it. Either text may span several lines."""
+    """An observation, and the commands or settings that fix it. Either text may span several lines.
+
+    `needs` names parts, such as Prometheus or the extender. If all of them are down, they explain the finding.
+    """
 
     severity: Severity
     seen: str
     fix: str
+    needs: frozenset[str] = field(default=frozenset(), compare=False)
+
+    def explained_by(self, *parts: str) -> "Finding":
+        """Return this finding, marked as a mere consequence whenever all these parts are down."""
+        return replace(self, needs=frozenset(parts))
+
+
+@dataclass(frozen=True, slots=True)
+class Outage:
+    """Parts that are down, a sentence that says so, and the details with their fixes."""
+
+    parts: frozenset[str]
+    headline: str
+    evidence: Sequence[Finding]
 
 
 def error(seen: str, fix: str) -> Finding:
@@ -56,9 +73,9 @@ def unchecked(seen: str, fix: str) -> Finding:
 class CannotCheckError(Exception):
     """An input of a check is unavailable."""
 
-    def __init__(self, seen: str, fix: str) -> None:
+    def __init__(self, seen: str, fix: str, *, needs: Collection[str] = ()) -> None:
         super().__init__(seen)
-        self.finding = unchecked(seen, fix)
+        self.finding = unchecked(seen, fix).explained_by(*needs)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,11 +85,28 @@ class DoctorResult:
     checks: Mapping[str, Sequence[Finding] | None]
     schedulers: Sequence[FoundScheduler] | None = None  # None if the pods cannot be listed
     own_pods: Collection[str] = ()  # findings that differ only in these names are printed as one
+    outages: Sequence[Outage] = ()
+    impact: str = ""  # what the outages have stopped, and what still works
 
     @property
     def findings(self) -> list[tuple[str, Finding]]:
         """Every finding with the name of its check."""
         return [(name, finding) for name, found in self.checks.items() for finding in found or ()]
+
+    @property
+    def parts_down(self) -> frozenset[str]:
+        """The parts of all outages."""
+        return frozenset(part for outage in self.outages for part in outage.parts)
+
+    @property
+    def unexplained(self) -> list[tuple[str, Finding]]:
+        """The findings that have a cause of their own, rather than an outage."""
+        evidence = {finding for outage in self.outages for finding in outage.evidence}
+        return [
+            (name, finding)
+            for name, finding in self.findings
+            if finding not in evidence and not _follows(finding, self.parts_down)
+        ]
 
     @property
     def states(self) -> dict[str, str]:
@@ -97,9 +131,10 @@ class DoctorResult:
         return {"ok": self.exit_code is Exit.OK, "checks": self.states, "findings": findings, "schedulers": schedulers}
 
     def lines(self, information: Iterable[str] = (), *, idle: str = "") -> Iterator[str]:
-        """Yield the numbered findings and a summary. Lines are not wrapped, so that commands can be copied."""
+        """Yield every finding and each check's result. Lines are not wrapped, so that commands can be copied."""
         yield from (idle, "") if idle else ()
-        yield from self._numbered()
+        yield from (*self._outage_lines(), "") if self.outages else ()
+        yield from self._numbered(self.findings)
         if not idle and all(finding.severity is Severity.NOTE for _, finding in self.findings):
             yield "No problems found."
         if self.schedulers:
@@ -109,27 +144,74 @@ class DoctorResult:
             if names := [name for name, its in self.states.items() if its == state]:
                 yield f"{state}: {', '.join(names)}"
 
-    def _numbered(self) -> Iterator[str]:
-        groups = self._alike()
+    def short_lines(self, information: Iterable[str] = (), *, idle: str = "") -> Iterator[str]:
+        """Yield the outages and the problems that have other causes. Consequences and notes are only counted."""
+        yield from (idle, "") if idle else ()
+        if self.outages:
+            yield from self._outage_lines()
+            yield from self._count_consequences()
+            yield ""
+        problems = [(name, finding) for name, finding in self.unexplained if finding.severity is not Severity.NOTE]
+        yield from self._numbered(problems)
+        if not (idle or self.outages or problems):
+            yield "No problems found."
+        yield from information
+        if skipped := [name for name, found in self.checks.items() if found is None]:
+            yield f"skipped: {', '.join(skipped)}"
+        notes = self._alike(
+            [(name, finding) for name, finding in self.unexplained if finding.severity is Severity.NOTE]
+        )
+        and_notes = f" and {format_count(len(notes), 'note')}" if notes else ""
+        yield f"`bayplan doctor -o wide` shows every check{and_notes}."
+
+    def _outage_lines(self) -> Iterator[str]:
+        # Pods that crash on an invalid policy are down too, but only the policy needs a fix.
+        causes = [
+            outage
+            for outage in self.outages
+            if not all(_follows(finding, self.parts_down - outage.parts) for finding in outage.evidence)
+        ]
+        yield " ".join([*(outage.headline for outage in causes), self.impact]).rstrip()
+        for group in self._alike([("", finding) for outage in causes for finding in outage.evidence]):
+            yield from _describe(group, f"   {group[0][1].seen}")
+
+    def _count_consequences(self) -> Iterator[str]:
+        consequences = [(name, finding) for name, finding in self.findings if _follows(finding, self.parts_down)]
+        if consequences:
+            checks = ", ".join(dict.fromkeys(name for name, _ in consequences))
+            yield f"   This explains {format_count(len(self._alike(consequences)), 'finding')} ({checks})."
+
+    def _numbered(self, findings: Sequence[tuple[str, Finding]]) -> Iterator[str]:
+        groups = self._alike(findings)
         texts = say_once([group[0][1].seen for group in groups])
         for number, (group, seen) in enumerate(zip(groups, texts, strict=True), start=1):
             first = group[0][1]
             checks = ", ".join(dict.fromkeys(name for name, _ in group))
-            yield f"{number}. {first.severity} [{checks}] {seen}".replace("\n", "\n     ")
-            named = {word for _, finding in group for word in _NAME.findall(finding.seen)}
-            if others := sorted(named.difference(_NAME.findall(first.seen))):
-                yield f"     the same goes for {name_some(others)}"
-            yield f"   fix: {first.fix}".replace("\n", "\n        ")
+            yield from _describe(group, f"{number}. {first.severity} [{checks}] {seen}")
             yield ""
 
-    def _alike(self) -> list[list[tuple[str, Finding]]]:
+    def _alike(self, findings: Sequence[tuple[str, Finding]]) -> list[list[tuple[str, Finding]]]:
         """Group the findings that several checks share, or several of Bayplan's pods."""
         groups: dict[str, list[tuple[str, Finding]]] = {}
-        for name, finding in self.findings:
+        for name, finding in findings:
             text = f"{finding.severity}\n{finding.seen}\n{finding.fix}"
             key = _NAME.sub(lambda word: "" if word[0] in self.own_pods else word[0], text)
             groups.setdefault(key, []).append((name, finding))
         return [*groups.values()]
+
+
+def _follows(finding: Finding, parts_down: frozenset[str]) -> bool:
+    return bool(finding.needs) and finding.needs <= parts_down
+
+
+def _describe(group: Sequence[tuple[str, Finding]], title: str) -> Iterator[str]:
+    """Yield the title of findings that are alike, the other pods that they name, and their fix."""
+    first = group[0][1]
+    yield title.replace("\n", "\n     ")
+    named = {word for _, finding in group for word in _NAME.findall(finding.seen)}
+    if others := sorted(named.difference(_NAME.findall(first.seen))):
+        yield f"     the same goes for {name_some(others)}"
+    yield f"   fix: {first.fix}".replace("\n", "\n        ")
 
 
 def _highest_severity(findings: Sequence[Finding]) -> str:

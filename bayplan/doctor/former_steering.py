@@ -22,7 +22,7 @@ def check_former_configuration(configurations: Iterable[Raw]) -> Iterator[Findin
     former = by_name[_FORMER]
     if any(map(is_called_for_pods, former.get("webhooks") or ())):
         yield error(
-            f"the MutatingWebhookConfiguration {_FORMER} still steers pods before other webhooks have seen them",
+            f"the MutatingWebhookConfiguration {_FORMER} still changes pods before other webhooks have seen them",
             f"kubectl delete mutatingwebhookconfiguration {_FORMER}; your own patches belong to {CONFIGURATION}. "
             f"After a rollback, delete {CONFIGURATION} instead",
         )

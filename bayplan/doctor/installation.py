@@ -14,6 +14,7 @@ from typing import Any, Final, TypeAlias
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
 from bayplan.options import DEFAULT_POLICY
+from descheduler.reporting import reporter
 from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import LoadedPolicy, load
@@ -21,6 +22,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.workload_kinds import traits_named
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, ServerTime, TimedApi
+from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import label_selector, unix_seconds
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas
@@ -33,6 +35,8 @@ SCHEDULER: Final = "kube-scheduler"
 WEBHOOK: Final = "webhook"
 STEERING: Final = "steering"
 PAGE: Final = "page"  # the extender's program, which no scheduler calls
+POLICY: Final = "policy"
+PROMETHEUS: Final = "prometheus"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
 INSTALL_GATES: Final = (
     "set `steering.gates=true` with Helm; with Kustomize, set it in the policy and add deploy/components/steering-gates"
@@ -252,6 +256,16 @@ class InstallationReader:
         pods = find_replicas(self.api, self.namespace, service=service)
         return read_readiness(self.get_page, [pod for pod in pods if pod.phase == "Running"], path)
 
+    @property
+    def report_status(self) -> Raw:
+        """The status in the descheduler's report. It is empty if there is no report."""
+        return (self.find(reports_path(self.namespace, reporter.NAME)) or {}).get("status") or {}
+
+    @property
+    def last_run(self) -> Raw:
+        """The descheduler's last run. It is empty if none was reported."""
+        return self.report_status.get("lastRun") or {}
+
     def mounted(self, container: InstalledContainer, path: str) -> MountedFile | None:
         """Return a container's file, or None if it does not come from a ConfigMap."""
         source = container.config_map_of(path)
@@ -313,7 +327,8 @@ class InstallationReader:
         try:
             return load(self.policy_file.text or "", file=str(self.policy_file))
         except PolicyErrors as errors:
-            raise CannotCheckError("there is no valid policy to check against", "see the check `policy`") from errors
+            seen = "there is no valid policy to check against"
+            raise CannotCheckError(seen, "see the check `policy`", needs=[POLICY]) from errors
 
     @property
     def policy(self) -> Policy:

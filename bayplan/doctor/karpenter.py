@@ -16,7 +16,8 @@ def check_for_steering(installation: InstallationReader) -> Iterator[Finding]:
     """Report a Karpenter that ignores every pod with `matchFields` in a preferred term."""
     for version in _older_than(_PREFERRED_FIELDS_SINCE, installation):
         yield error(
-            f"Karpenter {version} buys no node for a steered pod, which stays Pending if no node fits",
+            f"Karpenter {version} adds no node for a pod that Bayplan sends to a chosen node, "
+            "which stays Pending if no node fits",
             "upgrade Karpenter to 1.5 or newer before you enforce",
         )
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Any
 
 from bayplan.doctor.findings import Finding, warning
-from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.installation import PROMETHEUS, InstallationReader
 from bayplan.doctor.signals import connect_from_here
 from bayplan.slo.findings import objective_findings
 from bayplan.slo.probes import probe_objectives, read_tolerances
@@ -22,12 +22,23 @@ def check_objectives(installation: InstallationReader) -> Iterator[Finding]:
     cluster = replace(installation.cluster(NODES, PODS), now=installation.clock.now())
     known = read_tolerances(installation.api, installation.namespace, policy_hash=loaded.hash, at=cluster.now)
     probes = probe_objectives(loaded.policy, cluster, known=known, connect=lambda: connect_from_here(installation))
-    yield from objective_findings(probes)
+    # An outage explains only the findings that quote its error, whether this machine or the descheduler got it.
+    troubles = _last_troubles(installation)
+    failures = tuple(filter(None, (probes.lost, troubles.get("signals"))))
+    for finding in objective_findings(probes):
+        yield finding.explained_by(PROMETHEUS) if finding.seen.endswith(failures) else finding
     if loaded.policy.objectives.namespaces and (names := _annotated_in_vain(installation.api)):
         yield warning(
             f"the annotation {LATENCY} has no effect on a CronJob itself: {name_some(names)}",
             "move it to spec.jobTemplate.metadata.annotations",
         )
+
+
+def _last_troubles(installation: InstallationReader) -> Mapping[str, str]:
+    try:
+        return installation.last_run.get("troubles") or {}
+    except ApiError:  # the check `descheduler` reports it
+        return {}
 
 
 def _annotated_in_vain(api: KubeApi) -> list[str]:

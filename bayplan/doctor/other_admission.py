@@ -73,17 +73,18 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
         elif isinstance(refusal := _admit(installation, namespace, _steered(installation, plain)), str):
             unlabel = f"run: kubectl label namespace {namespace} {ENROLL}-"
             yield warning(
-                f"admission in {namespace} refuses a steered pod, so replacements there are not steered: {refusal}",
+                f"admission in {namespace} rejects what the webhook adds to a pod, "
+                f"so replacements there may go to any node: {refusal}",
                 "let that policy admit what the webhook adds (docs/steering.md#what-a-replacement-gets), or "
                 + (unlabel if installation.policy.enforce is None else f"take {namespace} out of `enforce`"),
             )
     if untested:
         why = untested[min(untested)]
         yield note(
-            f"whether {first_and_count([*untested])} admits steered pods was not tested: {why}",
+            f"whether {first_and_count([*untested])} admits what the webhook adds was not tested: {why}",
             "run as a user who may get and create pods there; the test is a dry run"
             if why.startswith(_NO_RIGHT)
-            else "admission refuses the test's pod even unsteered; run again if that changes, as when a quota has room",
+            else "admission refuses the test's pod even unchanged; run again if that changes, as when a quota has room",
         )
 
 

@@ -18,7 +18,7 @@ _ONE_SCHEDULER: Final = "use the layout `webhook`, which needs no second schedul
 
 
 def check_race(installation: InstallationReader) -> Iterator[Finding]:
-    """Count the pods that a kubelet failed for lack of room, if Bayplan runs a second scheduler."""
+    """Count the pods that a kubelet failed for lack of free capacity, if Bayplan runs a second scheduler."""
     if all(container.service != SCHEDULER for container in installation.containers):
         return
     pods = installation.cluster(PODS).pods.values()
@@ -27,9 +27,9 @@ def check_race(installation: InstallationReader) -> Iterator[Finding]:
         return
     reasons = ", ".join(f"{count} {reason}" for reason, count in Counter(why for _, why in failed).most_common())
     seen = (
-        f"kubelets failed {format_count(len(failed), 'pod')} for lack of room ({reasons}): "
+        f"kubelets failed {format_count(len(failed), 'pod')} for lack of free capacity ({reasons}): "
         f"{first_and_count(sorted(f'{pod} on {pod.node}' for pod, _ in failed))}\n"
-        "the likely cause is a race: two schedulers give away the same room, above all on a new node\n"
+        "the likely cause is a race: two schedulers give away the same capacity, above all on a new node\n"
         "controllers replace such pods, but a Job counts each against its backoffLimit"
     )
     yield warning(

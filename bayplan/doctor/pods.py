@@ -93,7 +93,7 @@ def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
     ]:
         finding = warning if policy.moves_pods else note  # observing reserves nothing
         yield finding(
-            f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, "
+            f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the capacity that a plan reserves, "
             "which would end the plan",
             "\n".join(scheduler_steps(installation, others)),
         )
@@ -142,7 +142,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         enforced = f"in enforce mode only {others} evict them" if others else "never evicted in enforce mode"
-        whose = "that the webhook does not steer" if policy.steers_by_webhook else "of other schedulers"
+        whose = "that the webhook does not cover" if policy.steers_by_webhook else "of other schedulers"
         yield note(
             f"only pods {whose} could be evicted: they are observed, but {enforced}",
             f"before you enforce, {_fix(installation, pods, context)}",
@@ -204,7 +204,7 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     if sum(workload_of(other) == workload_of(pod) for other in pods) == 1:
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     for rail in (name for name in rails if name != SCOPE):
-        unknown = f"see the rail `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
+        unknown = f"see the safety check `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
         steps.append(fixes.get(rail, unknown).format(section=context.section))
     return "\n".join(steps)
 
@@ -224,7 +224,7 @@ def _none_evictable(
         return unchecked(
             f"cannot determine whether any pod could be {what}: {hidden[0]}",
             "run as a user who may read these resources",
-        )
+        ).explained_by(*context.cluster.unreadable)
     # The pods that passed most rails come first: they show the smallest change that helps.
     rails = sorted(by_rail, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]
     reasons = (f"{len(by_rail[name])} by {by_rail[name][0]}" for name in rails)

@@ -51,6 +51,7 @@ class QueryLoad:
     """The load of all services that read Prometheus."""
 
     askers: Sequence[_Asker]
+    is_billed: bool = False  # as the clouds' managed services are, by what is read
 
     @staticmethod
     def of(installation: InstallationReader) -> "QueryLoad | None":
@@ -61,9 +62,8 @@ class QueryLoad:
             containers = installation.running(EXTENDER, DESCHEDULER, PAGE)
         except (CannotCheckError, ApiError):  # the checks report these
             return None
-        return QueryLoad(
-            [*dict.fromkeys(asker for container in containers for asker in _askers(installation, container))]
-        )
+        askers = dict.fromkeys(asker for container in containers for asker in _askers(installation, container))
+        return QueryLoad([*askers], is_billed=installation.policy.signals.prometheus.cloud_auth is not None)
 
     def as_json(self) -> dict[str, Any]:
         """Return the sums and each service's part. What is unknown is null."""
@@ -81,6 +81,11 @@ class QueryLoad:
             yield f"  {asker.name}: " + "; ".join((_describe(asker.per_minute()), *asker.caveats()))
         if any(asker.usage for asker in self.askers):
             yield f"  30 days at this rate: {_describe(self._total(_MINUTES_A_MONTH))}"
+
+    def short_lines(self) -> Iterator[str]:
+        """Yield the estimate for a month, if it costs money."""
+        if self.is_billed and any(asker.usage for asker in self.askers):
+            yield f"Your cloud bills for Prometheus. Estimate for 30 days: {_describe(self._total(_MINUTES_A_MONTH))}"
 
     @property
     def _is_estimate(self) -> bool:

@@ -26,7 +26,9 @@ _FOLLOW: Final = (
 )
 _CUT_OUT: Final = re.compile(r"r'''(.*)'''\.findAll\(", re.DOTALL)
 _NAME: Final = re.compile(r"[-_.*A-Za-z0-9]+")
-STILL_OBSERVING: Final = f"eviction.mode is enforce, but the fence {REACH} is set to observe, and refuses every move"
+STILL_OBSERVING: Final = (
+    f"eviction.mode is enforce, but the admission policy {REACH} is set to observe, and refuses every move"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +85,8 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
         lists = {name: names_in(texts[name]) for name in ("enforced", "drained") if name in texts}
         return _Reach(json.loads(texts["observing"]) is True, protected, **lists)
     except (KeyError, TypeError, ValueError) as cause:
-        seen = f"the fence {REACH}: expected true or false in its variable observing, and plain names in its lists"
+        expected = "true or false in its variable observing, and plain names in its lists"
+        seen = f"the admission policy {REACH}: expected {expected}"
         raise CannotCheckError(seen, REAPPLY) from cause
 
 
@@ -112,10 +115,15 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
     try:
         reach = read_reach(installation)
     except Forbidden:  # no failure: without a component, no other check needs that right
-        yield note(f"you may not read the fence {REACH}", "run `bayplan doctor` as an administrator to check it")
+        yield note(
+            f"you may not read the admission policy {REACH}", "run `bayplan doctor` as an administrator to check it"
+        )
         return
     if reach is None:
-        yield note(f"the fence {REACH} is not in force, so only the policy limits where the descheduler acts", REAPPLY)
+        yield note(
+            f"the admission policy {REACH} is not in force, so only the policy limits where the descheduler acts",
+            REAPPLY,
+        )
         return
     if reach.observing and not observing:
         yield error(STILL_OBSERVING, f"{_BY_HELM}\nwith Kustomize, take out deploy/components/observing")
@@ -123,7 +131,7 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
         yield from compare_lists(installation.policy, reach)
     elif observing and not reach.observing:
         yield note(
-            f"eviction.mode is observe, but the fence {REACH} would let the descheduler move pods",
+            f"eviction.mode is observe, but the admission policy {REACH} would let the descheduler move pods",
             f"{_BY_HELM}\nwith Kustomize, add deploy/components/observing",
         )
     if not observing:
@@ -144,9 +152,11 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
     may_move, may_hold = ({*filter(test, names)} for test in (reach.admits_moves, reach.admits_drains))
     for doing, refused in (("moves pods", moved - may_move), ("holds drains", held - moved - may_hold)):
         if refused:
-            yield error(f"the policy {doing} in {_places(refused)}, but the fence {REACH} refuses that", _FOLLOW)
+            yield error(
+                f"the policy {doing} in {_places(refused)}, but the admission policy {REACH} refuses that", _FOLLOW
+            )
     if wider := (may_move - moved) | (may_hold - held - moved):
-        seen = f"the fence {REACH} admits more than the policy asks for in {_places(wider)}"
+        seen = f"the admission policy {REACH} admits more than the policy asks for in {_places(wider)}"
         if policy.eviction.mode == "observe" and (policy.enforce or policy.drains.enforce):
             yield note(seen, "empty the lists in place of eviction.mode: observe")
         else:
@@ -176,9 +186,11 @@ def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterato
         f"with the list {json.dumps(sorted(wanted))}"
     )
     if refused := sorted(filter(policy.acts_in, reach.protected - wanted)):
-        yield error(f"the policy moves pods in {', '.join(refused)}, but the fence {REACH} refuses that", fix)
+        yield error(
+            f"the policy moves pods in {', '.join(refused)}, but the admission policy {REACH} refuses that", fix
+        )
     if unfenced := sorted(filter(reach.admits_moves, wanted) if reach.has_lists else wanted - reach.protected):
-        yield note(f"the policy protects {', '.join(unfenced)}, but the fence {REACH} does not", fix)
+        yield note(f"the policy protects {', '.join(unfenced)}, but the admission policy {REACH} does not", fix)
 
 
 def check_nominations(installation: InstallationReader) -> Iterator[Finding]:

@@ -65,7 +65,7 @@ def _check_profile(
         where = ", ".join(namespace or "every namespace" for namespace in namespaces)
         harm = "so replacements and planned pods wait longer, and may miss their node"
         finding = error if _has_plans_at_risk(installation) else warning
-        cause = f"the extender lacks the right to nominate a pod's node in {where}"
+        cause = f"the extender lacks the permission to nominate a pod's node in {where}"
         yield finding(f"{seen}, and {cause}, {harm}", f"{_GRANT}\nor {search_all}")
     if installation.policy.consolidates:
         yield warning(f"{seen}, so new pods miss the nodes that consolidation draws them to", search_all)

@@ -169,8 +169,8 @@ def _entry_faults(entry: ExtenderEntry) -> Iterator[tuple[str, str]]:
         effect = "calls carry full Node objects, and kube-scheduler's own scores see every node as empty"
         yield f"nodeCacheCapable is false: {effect}", "set `nodeCacheCapable: true`"
     for verb, given, effect in (
-        ("filter", entry.filter_verb, "no node is filtered out for overload, steering or plans"),
-        ("prioritize", entry.prioritize_verb, "nodes with headroom are not preferred"),
+        ("filter", entry.filter_verb, "no node is filtered out for overload, moves or plans"),
+        ("prioritize", entry.prioritize_verb, "nodes with spare capacity are not preferred"),
         ("preempt", entry.preempt_verb, "pods may be preempted on nodes that the filter then rejects"),
     ):
         if given != verb:
@@ -191,7 +191,7 @@ def check_timeout(installation: InstallationReader) -> Iterator[Finding]:
         yield unchecked(
             "cannot compare httpTimeout with the extender's latency: not every replica's metrics could be read",
             "see the check `extender`",
-        )
+        ).explained_by(EXTENDER)
     elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in installation.replicas):
         yield note(
             "the extender has received no calls since it started, so there is no latency to compare with httpTimeout",

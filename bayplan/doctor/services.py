@@ -1,15 +1,18 @@
 """Checks that the extender and the descheduler are running and use the installed policy."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from typing import Final
 
-from bayplan.doctor.findings import OWN_FAULT, Finding, error, note, unchecked, warning
+from bayplan.doctor.findings import OWN_FAULT, CannotCheckError, Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import (
     DESCHEDULER,
     EXTENDER,
     NEW_POLICY,
     PAGE,
+    POLICY,
+    PROMETHEUS,
     STEERING,
     WEBHOOK,
     InstallationReader,
@@ -19,11 +22,11 @@ from bayplan.doctor.installation import (
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.doctor.signals import about_signals, written_at
 from bayplan.exits import Exit
-from descheduler.reporting import reporter
 from policies.model.fields import duration_text, seconds
-from sources.kube.custom_resources import reports_path
+from sources.kube.api import ApiError
 from sources.kube.decode.fields import unix_seconds
 
+REPORTS: Final = "deschedulerreports"
 _STARTS_WITHIN: Final = 60.0
 _LEAST_OVERDUE: Final = 600.0
 _MISSED_RUNS: Final = 3
@@ -71,6 +74,26 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
             yield f"container {name} exited with {ended['exitCode']} ({meaning or ended.get('reason', 'Error')})"
 
 
+def _parts_blamed(installation: InstallationReader, pods: Iterable[Raw]) -> set[str]:
+    """Return the parts that the exit codes of failed containers blame, or none if one failed for another reason."""
+    parts = set()
+    for status in (status for pod in pods for status in pod["status"].get("containerStatuses", ())):
+        ended = status.get("state", {}).get("terminated") or status.get("lastState", {}).get("terminated")
+        if status.get("ready") or not ended or not ended["exitCode"]:
+            continue
+        if status["name"] not in _OURS or ended["exitCode"] not in {Exit.BAD_POLICY, Exit.NO_SIGNALS}:
+            return set()
+        parts.add(POLICY if ended["exitCode"] == Exit.BAD_POLICY else _source(installation))
+    return parts
+
+
+def _source(installation: InstallationReader) -> str:
+    try:
+        return installation.policy.signals.source
+    except CannotCheckError:
+        return "unknown"
+
+
 def _on_lost_node(pod: Raw) -> bool:
     """Return whether a pod is not Ready because its node is lost.
 
@@ -105,7 +128,7 @@ def check_pods(installation: InstallationReader, container: InstalledContainer) 
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
                 f"{installation.kubectl} describe pod {name}\n{installation.kubectl} logs {name} --all-containers",
-            )
+            ).explained_by(*_parts_blamed(installation, [pod]))
 
 
 def check_extender(installation: InstallationReader) -> Iterator[Finding]:
@@ -127,7 +150,7 @@ def check_extender(installation: InstallationReader) -> Iterator[Finding]:
                 f"to restart it: {installation.kubectl} delete pod {replica.name}",
             )
         elif replica.failure and replica.name not in lost:
-            yield _silent(installation, replica)
+            yield _silent(installation, replica).explained_by(EXTENDER)
         if replica.remarks_failure:
             yield unchecked(
                 f"{replica.name} reports problems, but they could not be read: {replica.remarks_failure}",
@@ -192,7 +215,12 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
 def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler that is not running: its CronJob is suspended or failing, or its pods are down."""
     for container in installation.running(DESCHEDULER):
-        yield from (_check_cron_job if container.kind == "cronjob" else check_pods)(installation, container)
+        yield from check_workload(installation, container)
+
+
+def check_workload(installation: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
+    """Report why a CronJob, Deployment or DaemonSet does not run."""
+    return (_check_cron_job if container.kind == "cronjob" else check_pods)(installation, container)
 
 
 def _owned_by(raw: Raw, owner: Raw) -> bool:
@@ -232,7 +260,7 @@ def _check_cron_job(installation: InstallationReader, container: InstalledContai
             yield error(
                 "\n".join((f"{container} fails in job/{name}:", *troubles)),
                 f"{installation.kubectl} logs job/{name}\n{installation.kubectl} describe job/{name}",
-            )
+            ).explained_by(*_parts_blamed(installation, pods))
             return
 
 
@@ -254,25 +282,55 @@ def _period(installation: InstallationReader, container: InstalledContainer) -> 
         return installation.policy.signals.step
 
 
+def _most_frequent(installation: InstallationReader) -> InstalledContainer:
+    return min(installation.running(DESCHEDULER), key=lambda container: _period(installation, container))
+
+
+def _overdue_after(installation: InstallationReader) -> float:
+    return max(_LEAST_OVERDUE, _MISSED_RUNS * _period(installation, _most_frequent(installation)))
+
+
+def is_run_overdue(installation: InstallationReader) -> bool:
+    """Return whether the descheduler has reported a run, but too long ago."""
+    run = installation.last_run
+    return bool(run) and installation.clock.now() - unix_seconds(run["at"]) > _overdue_after(installation)
+
+
+def _part_read_by(installation: InstallationReader, step: str) -> str:
+    """Return what a failed step of a run could not read: the source of metrics, or a resource."""
+    if step.startswith("signal/slo/"):
+        return PROMETHEUS
+    if step == "signals" or step.startswith("signal/"):
+        return _source(installation)
+    return step.removeprefix("list/")
+
+
+def _why_no_report(installation: InstallationReader) -> str:
+    """Return the part to blame if there is no report: its CRD if that is known to be missing, or else its writer."""
+    with suppress(ApiError):
+        if installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{REPORTS}.bayplan.dev") is None:
+            return REPORTS
+    return DESCHEDULER
+
+
 def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler run that is missing or overdue, used a different policy, or had unreadable inputs."""
-    container = min(installation.running(DESCHEDULER), key=lambda container: _period(installation, container))
-    overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(installation, container))
+    container = _most_frequent(installation)
+    overdue = _overdue_after(installation)
     logs = f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
     look = f"{installation.kubectl} describe {container}\n{logs}"
-    run = (
-        (installation.find(reports_path(installation.namespace, reporter.NAME)) or {}).get("status", {}).get("lastRun")
-    )
+    run = installation.last_run
     if not run:
         if _age(installation, container.workload) > overdue:
-            yield error("the descheduler has never reported a run", look)
+            yield error("the descheduler has never reported a run", look).explained_by(_why_no_report(installation))
         else:
             yield note("the descheduler has not reported a run yet", "wait for its first run")
         return
     if (age := installation.clock.now() - unix_seconds(run["at"])) > overdue:
-        yield error(f"the descheduler's last run was {duration_text(round(age))} ago", look)
+        yield error(f"the descheduler's last run was {duration_text(round(age))} ago", look).explained_by(DESCHEDULER)
     if troubles := [f"{step}: {text}" for step, text in run.get("troubles", {}).items()]:
-        yield warning("\n".join(("the descheduler's last run reported:", *troubles)), logs)
+        unread = (_part_read_by(installation, step) for step in run["troubles"])
+        yield warning("\n".join(("the descheduler's last run reported:", *troubles)), logs).explained_by(*unread)
     if installation.awaits_policy(run):
         yield NEW_POLICY
     elif run.get("policyHash") != installation.loaded.hash:
@@ -280,4 +338,4 @@ def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
             f"the descheduler's last run used policy {run.get('policyHash')}; "
             f"{installation.policy_file} has {installation.loaded.hash}",
             f"wait for its next run; if this persists: {logs}",
-        )
+        ).explained_by(DESCHEDULER)

@@ -8,7 +8,7 @@ from typing import Final
 from bayplan.cluster.signals import open_prometheus
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.history import check_history
-from bayplan.doctor.installation import DESCHEDULER, EXTENDER, NEW_POLICY, InstallationReader, Raw
+from bayplan.doctor.installation import DESCHEDULER, EXTENDER, NEW_POLICY, PROMETHEUS, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.policy.live_check import probe_signals
 from policies._compat.reports import was_about_signals
@@ -39,7 +39,7 @@ _FIXES: Final[Mapping[str | None, str]] = {
     ),
     RemarkCause.STALE: "fix scraping for these targets, or raise `signals.staleAfter`",
     RemarkCause.KUBELETS_UNREADABLE: (
-        "correct the rights or `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port"
+        "correct the permissions or `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port"
     ),
     RemarkCause.NO_PRESSURE: _ENABLE_PSI,
     RemarkCause.GAPS: "run and scrape the exporter for the missing objects too",
@@ -55,6 +55,16 @@ _FIXES_BY_SOURCE: Final = {
         "and that NetworkPolicies and firewalls let Bayplan's pods reach their port"
     ),
 }
+# A source that is down causes none of these.
+_OWN_CAUSES: Final = frozenset(
+    {
+        RemarkCause.NO_SERIES,
+        RemarkCause.FOREIGN_SERIES,
+        RemarkCause.GAPS,
+        RemarkCause.NO_PRESSURE,
+        RemarkCause.CLOCK_SKEW,
+    }
+)
 _FOR_ANY_SOURCE: Final = frozenset({RemarkCause.KUBELETS_UNREADABLE, RemarkCause.NO_PRESSURE})
 
 
@@ -130,6 +140,22 @@ def _probes_passed(installation: InstallationReader) -> bool:
     return not elsewhere and bool(replicas or starting or _awaits_policy(installation)) and not doubtful
 
 
+def _why_unverified(installation: InstallationReader) -> str:
+    """Return the part to blame if neither this machine nor a service can vouch for the queries."""
+    if installation.measuring or installation.is_standalone:
+        return installation.policy.signals.source
+    return _service(installation)
+
+
+def _sources_blamed(remarks: list[str], policy: Policy) -> set[str]:
+    """Return the sources whose outage would explain a replica's remarks, or none if a remark has its own cause."""
+    if any(cause_of(remark) in _OWN_CAUSES for remark in remarks):
+        return set()
+    latencies = queries.slo_name("")
+    sources: set[str] = {PROMETHEUS if remark.startswith(latencies) else policy.signals.source for remark in remarks}
+    return sources or {policy.signals.source}
+
+
 def _fix(message: str, policy: Policy) -> str:
     cause = cause_of(message)
     advice = _FIXES.get(cause, "correct the query or its source")
@@ -172,7 +198,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         yield NEW_POLICY
     starting = installation.starting_replicas
     if starting:
-        seen = f"{first_and_count(starting)} has just started, and has not read all signals yet"
+        seen = f"{first_and_count(starting)} has just started, and has not read all metrics yet"
         yield note(seen, "run `bayplan doctor` again in a minute")
     for replica in _probing_replicas(installation):
         if replica.name not in starting:
@@ -182,20 +208,22 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         others = {"metrics-server": "kubectl top nodes", "kubelet": f"{installation.kubectl} get deschedulerreport"}
         yield unchecked(
             f"no query could be run from this machine: {report.lost}", others.get(policy.signals.source, fix)
-        )
+        ).explained_by(_why_unverified(installation))
 
 
 def _check_replica(installation: InstallationReader, replica: ReplicaStatus, report: Report) -> Iterator[Finding]:
     """Report a replica that gets no values, or has problems of which the queries from this machine showed nothing."""
     remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
+    sources = _sources_blamed(remarks, installation.policy)
     if blind := _unmeasured(installation, replica):
         yield error(
             "\n".join((f"{replica.name} has no fresh value of {', '.join(blind)} for any node", *remarks)),
             f"{_fix_blind(installation.policy, report)}\n"
             f"{installation.kubectl} logs {replica.name} --container {_service(installation)}",
-        )
+        ).explained_by(*sources)
     elif remarks:
-        yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0], installation.policy))
+        seen = "\n".join((f"{replica.name} reports:", *remarks))
+        yield warning(seen, _fix(remarks[0], installation.policy)).explained_by(*sources)
     if report.lost and _lacks_psi(installation, replica):
         yield note(NO_NODE_PRESSURE, _ENABLE_PSI)
 
@@ -251,7 +279,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
     elif reported := [text for replica in installation.measuring for text in replica.remarks if _is_skew(text)]:
         yield error(f"the {_service(installation)} reports: {reported[0]}", _SYNCHRONISE)
     elif not _probes_passed(installation):
-        yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD)
+        yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD).explained_by(_why_unverified(installation))
 
 
 def _stamps(lease: Raw) -> list[str]:

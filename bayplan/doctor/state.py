@@ -5,18 +5,23 @@ from typing import Final
 
 from bayplan.cluster.installations import cause_kind
 from bayplan.doctor.findings import OWN_FAULT, Finding, note, warning
-from bayplan.doctor.installation import NEW_POLICY, InstallationReader, Raw
-from descheduler.reporting import reporter
+from bayplan.doctor.installation import EXTENDER, NEW_POLICY, POLICY, STEERING, InstallationReader, Raw
 from policies.values.status import CauseKind, State, is_starting
 from sources.kube import leases
-from sources.kube.custom_resources import reports_path
 
 _FIXES: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
     State.NO_RIGHT_TO_EVICT: "grant `create` on pods/eviction: apply the manifests, or upgrade the chart",
     State.BLIND: "fix the reported cause; evictions will then resume",
-    State.STOPPED: "see docs/reference/rails.md for how to clear the rail that stopped evictions",
+    State.STOPPED: "see docs/reference/rails.md for how to clear the safety check that stopped evictions",
     State.RESTING: "if load comes in bursts, raise buoyancy.descheduleAfter; `bayplan explain eviction` shows a move",
+}
+_DOING: Final[dict[str, str]] = {
+    State.POLICY_REJECTED: "has rejected the policy",
+    State.NO_RIGHT_TO_EVICT: "may not evict pods",
+    State.BLIND: "lacks data",
+    State.STOPPED: "has stopped evicting",
+    State.RESTING: "is backing off",
 }
 
 
@@ -37,12 +42,24 @@ def why_starting(reader: InstallationReader, status: Raw) -> str | None:
     return "has just started and is still listing the cluster"
 
 
+def _parts_blamed(reader: InstallationReader, status: Raw) -> list[str]:
+    """Return the parts whose outage would explain the descheduler's state."""
+    if status["state"] == State.POLICY_REJECTED:
+        return [POLICY]
+    if cause_kind(status) is CauseKind.NO_EXTENDER:
+        return [STEERING if reader.steers_by_webhook else EXTENDER]
+    if status["state"] != State.BLIND:
+        return []
+    troubles = (status.get("lastRun") or {}).get("troubles") or ()
+    return [step.removeprefix("list/") for step in troubles if step.startswith("list/")]
+
+
 def check_state(reader: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler that is running but is unable to evict or observe pods.
 
     This is only a warning, because the descheduler's report may be out of date.
     """
-    status = (reader.find(reports_path(reader.namespace, reporter.NAME)) or {}).get("status", {})
+    status = reader.report_status
     state = status.get("state", "")
     cause = status.get("cause", "")
     kind = cause_kind(status)
@@ -52,8 +69,9 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
         yield NEW_POLICY  # a change to `observe` takes the right away before the policy arrives
     elif kind is CauseKind.CRASH:
         logs = f"{reader.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=200"
-        yield warning(f"the descheduler's state is {state}: {cause}", f"{OWN_FAULT}: {logs}")
+        yield warning(f"the descheduler's last cycle crashed: {cause}", f"{OWN_FAULT}: {logs}")
     elif state in _FIXES and kind is not CauseKind.RUN_ERROR:  # the check of the last run prints its troubles
-        yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
+        seen = f"the descheduler {_DOING[state]}: {cause}"
+        yield warning(seen, _FIXES[state]).explained_by(*_parts_blamed(reader, status))
     elif kind is CauseKind.NAMESPACE_STOPPED:
-        yield warning(cause, "mend or delete these workloads, or restart a healthy Deployment in that namespace")
+        yield warning(cause, "fix or delete these workloads, or restart a healthy Deployment in that namespace")

@@ -91,12 +91,12 @@ def check_landings(installation: InstallationReader) -> Iterator[Finding]:
         look = f"bayplan explain eviction {missed[0].name} --namespace {installation.namespace}"
         other = "check that their scheduler honours preferred node affinity, and that soft taints do not outweigh it"
         yield warning(
-            f"{len(missed)} of the last {len(landed)} steered replacements missed the nodes that were checked for them",
+            f"{len(missed)} of the last {len(landed)} replacements missed the nodes that were checked for them",
             f"{look}\n{INSTALL_GATES if sampled else other}",
         )
     elif sampled:
         yield note(
             f"kube-scheduler scores only a sample of the {nodes} nodes, so a replacement may miss its checked node; "
-            "plans for pending pods, swaps and consolidation need gates",
+            "plans for pending pods, exchanges of pods and consolidation need gates",
             INSTALL_GATES,
         )

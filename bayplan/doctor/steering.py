@@ -95,7 +95,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
             if not needed:
                 continue
             if why := why_unfenced(installation, container.account, fence=f"{_NAME}-{fence}", fenced=_NAME):
-                yield error(f"{container.account} has no fence for {what}: {why}", fix)
+                yield error(f"{container.account} has no admission policy that limits {what}: {why}", fix)
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
@@ -165,7 +165,8 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
             container = installation.running(STEERING)[0]
             late = monotonic() - started >= patience
             cause, fix = infer_cause(installation, container, entry, values="steering", timed_out=late)
-            yield error(f"a dry run in {namespace} did not reach the webhook, so nothing is steered: {cause}", fix)
+            seen = f"a dry run in {namespace} did not reach the webhook, so it cannot send new pods to their nodes"
+            yield error(f"{seen}: {cause}", fix).explained_by(STEERING)
         return
     yield note(
         f"whether the API server calls the webhook was not tested: {refusal}",

@@ -78,13 +78,13 @@ def check_fence(installation: InstallationReader) -> Iterator[Finding]:
         yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)
     elif installation.find(CILIUM_PATH):
         yield warning(
-            "under the basic fence, a surge changes its pod's Cilium identity: no pod surges in a namespace with "
+            "with `surge.fence=basic`, a surge changes its pod's Cilium identity: no pod surges in a namespace with "
             "NetworkPolicies, and Cilium's own policies may drop packets for a moment",
             _EXTEND,
         )
     else:
         yield note(
-            "under the basic fence, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
+            "with `surge.fence=basic`, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
             "and uninstalling may leave a pod detached",
             _EXTEND,
         )
@@ -100,7 +100,7 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
             cause = cause_of(decode_message(why, decision.get("patchCause"), PatchCause))
             fix = _EXTEND if cause is PatchCause.OWNERS_REFUSED else _EXEMPT
             if cause is PatchCause.OUT_OF_REACH:
-                fix = f"make the fence {REACH} agree with the policy, then wait for the next run"
+                fix = f"make the admission policy {REACH} agree with the policy, then wait for the next run"
             yield warning(f"{decision.get('pod')} cannot surge: {why}", fix)
             return
 

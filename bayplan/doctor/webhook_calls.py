@@ -40,7 +40,7 @@ def infer_cause(
             "the call timed out, probably at a firewall or NetworkPolicy",
             (
                 f"let the control plane reach the webhook's pods on TCP port {port}\n{overlay}\n"
-                f"if `{values}.allowFrom` is set, empty it; `bayplan doctor` then says what fits"
+                f"if `{values}.allowFrom` is set, empty it; `bayplan doctor -o wide` then says what fits"
             ),
         )
     if container.option("--tls-client-ca"):

@@ -192,7 +192,9 @@ class TestBase:
     """The layout `base`, with two real extenders."""
 
     def test_healthy_installation_reports_nothing(self, base):
-        result = base.doctor()
+        assert base.doctor().stdout.startswith("No problems found.\n")
+
+        result = base.doctor("-o", "wide")
 
         assert result.stdout.startswith("No problems found.\nschedulers: "), result.stdout
         assert "\nok: installation, crds, " in result.stdout

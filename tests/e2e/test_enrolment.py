@@ -98,7 +98,9 @@ class Site:
 
     def doctor(self):
         """Return the findings about scope."""
-        return self.bayplan("doctor", *(f"--skip={name}" for name in CHECKS.keys() - {"scope", "rights"}), admin=True)
+        return self.bayplan(
+            "doctor", "-owide", *(f"--skip={name}" for name in CHECKS.keys() - {"scope", "rights"}), admin=True
+        )
 
 
 @pytest.fixture

@@ -101,7 +101,7 @@ def test_example_observes_and_then_follows_its_policy(server, write):
 
     apply(ACTING, re.sub(r"components:\n.*\n", "", OVERLAY))
     expect(server, ())
-    assert findings(server)[0] == "the policy moves pods in shop, but the fence bayplan-reach refuses that"
+    assert findings(server)[0] == "the policy moves pods in shop, but the admission policy bayplan-reach refuses that"
 
 
 @pytest.mark.parametrize("lists", ["", "enforce:  # [blog]\n- shop\n", "enforce: [shop,\n  blog]\n"])

@@ -13,7 +13,7 @@ from policies.model.policy import Policy
 LEAVE_OUT: Final = "leave its nodes out of plan.consolidation.nodeSelector"
 _HOLD: Final = f"let Bayplan hold drains, and keep the autoscaler's default settings: {INSTALL}"
 _KEEP: Final = "no action needed: keep its default settings"
-_PRICE: Final = "nodes that Bayplan's rails pin stay, so there may be more nodes than with the autoscaler alone"
+_PRICE: Final = "nodes that Bayplan may not empty stay, so there may be more nodes than with the autoscaler alone"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -57,7 +57,7 @@ def _without_own_drains(drains: OwnDrains, policy: Policy, *, held: bool) -> Fin
     if policy.plan.consolidation.last_pods == "leave":
         return warning(
             f"plan.consolidation.lastPods is leave, but {drains.seen}: a node may keep its last pods, "
-            "and the others then move in vain",
+            "and the others then move for nothing",
             f"set `lastPods: pin`, or {drains.switch}" + ("" if held else f"; but first {_HOLD}"),
         )
     fix = f"drains are held, so {drains.switch}" if held else f"no action needed. To free them too, {_HOLD}"

@@ -45,7 +45,7 @@ def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Findi
     start = f"turn on {provider}'s autoscaling for their pools" if provider in _SWITCHES else "install an autoscaler"
     yield warning(
         f"no autoscaler was found for {first_and_count([node.name for node in nodes])}; "
-        "unless something removes an emptied node, its pods move in vain",
+        "unless something removes an emptied node, its pods move for nothing",
         f"{start}, or leave these nodes out of plan.consolidation.nodeSelector",
     )
 
@@ -124,7 +124,7 @@ def _check_last_pods(found: DeployedAutoscaler, threshold: float) -> Iterator[Fi
     """Report flags below the defaults, by which Bayplan judges what a drain will do."""
     harms = {}
     if threshold < DEFAULT_THRESHOLD:
-        harms[_THRESHOLD] = "a node may keep its last pods, and the others then move in vain"
+        harms[_THRESHOLD] = "a node may keep its last pods, and the others then move for nothing"
     if (grace := found.flags.get(_GRACE, "")).isdecimal() and int(grace) < LONGEST_GRACE:
         harms[_GRACE] = "it may cut short the grace period of the last pods"
     for flag, harm in harms.items():

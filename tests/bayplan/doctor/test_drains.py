@@ -37,7 +37,7 @@ def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more
     [
         ("drains", "error [drains] drains.enabled is true, but no workload"),
         ("descheduler-deployment", "a single run starts no replacements for drains"),
-        ("surge-extended", "error [drains] drains need the extended fence"),
+        ("surge-extended", "error [drains] drains need the extended admission policy"),
         (CONFIGURATION, "error [drains] the ValidatingWebhookConfiguration bayplan-drains is missing"),
         (("CustomResourceDefinition", "evictionholds.bayplan.dev"), "apply -f deploy/components/drains/crd.yaml"),
         (("ClusterRoleBinding", "bayplan-surge"), "error [eviction] drains.enabled is true, but no replacement"),

@@ -56,4 +56,4 @@ def test_user_who_may_not_read_fences_gets_only_a_note():
     fake = FakeInstallation()
     fake.forbidden = {"validatingadmissionpolicies"}
 
-    assert "note [rights] the fences were not checked" in fake.report("rights")
+    assert "note [rights] the admission policies were not checked" in fake.report("rights")

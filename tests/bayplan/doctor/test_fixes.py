@@ -177,7 +177,7 @@ def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
     operator = Operator(**PLANS)
     operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
 
-    assert "may take the room that a plan reserves" in operator.report("scope")
+    assert "may take the capacity that a plan reserves" in operator.report("scope")
     assert_one_round_mends(operator)
 
 
@@ -187,7 +187,7 @@ def test_reserved_room_is_at_risk_only_while_enforcing(mode, severity):
     operator = Operator(**PLANS | {"eviction": {"mode": mode}})
     operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
 
-    assert [one.severity for one in operator.findings() if "may take the room" in one.seen] == [severity]
+    assert [one.severity for one in operator.findings() if "may take the capacity" in one.seen] == [severity]
 
 
 def test_unknown_scheduler_configuration_gives_both_ways():

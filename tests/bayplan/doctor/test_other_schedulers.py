@@ -23,8 +23,10 @@ def test_pods_that_a_kubelet_failed_for_lack_of_room_are_counted(layout, races):
 
     report = fake.report("scheduler")
 
-    assert ("3 pods for lack of room (2 OutOfcpu, 1 OutOfnvidia.com/gpu): default/job-0 on n1" in report) == races
-    assert ("two schedulers give away the same room" in report) == races
+    assert (
+        "3 pods for lack of free capacity (2 OutOfcpu, 1 OutOfnvidia.com/gpu): default/job-0 on n1" in report
+    ) == races
+    assert ("two schedulers give away the same capacity" in report) == races
 
 
 @pytest.mark.parametrize(
@@ -57,6 +59,9 @@ def test_the_schedulers_are_listed(monkeypatch):
     monkeypatch.setattr("bayplan.doctor.command.cluster_connection", lambda _: nullcontext(fake))
     words = ["doctor", *(f"--skip={name}" for name in CHECKS)]
 
-    assert "schedulers: bayplan-scheduler (4 pods), packer (3 pods)\n" in CliRunner().invoke(main, words).stdout
+    assert (
+        "schedulers: bayplan-scheduler (4 pods), packer (3 pods)\n"
+        in CliRunner().invoke(main, [*words, "-owide"]).stdout
+    )
     found = json.loads(CliRunner().invoke(main, [*words, "-ojson"]).stdout)
     assert found["schedulers"][1] == {"name": "packer", "pods": 3, "atAdmission": 3}

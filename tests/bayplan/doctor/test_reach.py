@@ -13,11 +13,15 @@ from tests.raw import raw_namespace, raw_workload
 @pytest.mark.parametrize(
     ("mode", "variables", "expected"),
     [
-        ("enforce", {"observing": "true"}, "error [eviction] eviction.mode is enforce, but the fence bayplan-reach"),
+        (
+            "enforce",
+            {"observing": "true"},
+            "error [eviction] eviction.mode is enforce, but the admission policy bayplan-reach",
+        ),
         ("observe", {"observing": "false"}, "add deploy/components/observing\n\nNo problems found."),
         ("enforce", {"protected": "[]"}, "note [eviction] the policy protects kube-system, monitoring, but"),
         ("enforce", {"protected": "['shop']"}, "error [eviction] the policy moves pods in shop, but"),
-        ("enforce", {"protected": "[] + []"}, "unchecked [eviction] the fence bayplan-reach: expected"),
+        ("enforce", {"protected": "[] + []"}, "unchecked [eviction] the admission policy bayplan-reach: expected"),
     ],
 )
 def test_disagreement(mode, variables, expected):
@@ -63,7 +67,7 @@ def test_user_who_may_not_read_fences_gets_a_note():
     fake.objects += rendered("components/plan-nominate")
     fake.forbidden.add("validatingadmissionpolicies")
 
-    assert "note [eviction] you may not read the fence" in fake.report("eviction")
+    assert "note [eviction] you may not read the admission policy" in fake.report("eviction")
     assert "unchecked" not in fake.report("eviction")
 
 
@@ -71,9 +75,9 @@ def test_user_who_may_not_read_fences_gets_a_note():
     ("enforce", "fence", "expected"),
     [
         (["shop"], {}, "No problems found."),
-        (["shop", "blog"], {}, "error [eviction] the policy moves pods in blog, but the fence"),
+        (["shop", "blog"], {}, "error [eviction] the policy moves pods in blog, but the admission policy"),
         (["*"], {}, "moves pods in all namespaces that no list names, but"),
-        ([], {}, "warning [eviction] the fence bayplan-reach admits more than the policy asks for in shop"),
+        ([], {}, "warning [eviction] the admission policy bayplan-reach admits more than the policy asks for in shop"),
         (["shop"], {"drained": '["*"]'}, "error [eviction] the policy holds drains in kube-system, but"),
         (["shpo"], {"enforced": '["shpo"]'}, "warning [eviction] enforce: the namespace shpo does not exist"),
     ],

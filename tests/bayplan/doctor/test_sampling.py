@@ -39,7 +39,9 @@ def findings(tmp_path):
 def test_missing_right_is_named_with_the_value_that_grants_it(findings, enforce, where):
     (finding,) = findings(installation(enforce=enforce))
 
-    assert "default-scheduler stops at 144 of 300 nodes, and the extender lacks the right to nominate" in finding.seen
+    assert (
+        "default-scheduler stops at 144 of 300 nodes, and the extender lacks the permission to nominate" in finding.seen
+    )
     assert where in finding.seen
     assert "--set extender.nominate=true" in finding.fix
 

@@ -22,7 +22,7 @@ def test_a_descheduler_that_is_stopped_is_a_warning_with_its_cause():
     cluster = FakeInstallation()
     cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "stopped", "cause": "ledger: full"}
 
-    assert "warning [descheduler] the descheduler's state is stopped: ledger: full" in cluster.report("descheduler")
+    assert "warning [descheduler] the descheduler has stopped evicting: ledger: full" in cluster.report("descheduler")
 
 
 def test_a_rule_that_rests_is_a_warning_with_advice():
@@ -30,7 +30,7 @@ def test_a_rule_that_rests_is_a_warning_with_advice():
     cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "resting", "cause": "rule memory rests"}
 
     text = cluster.report("descheduler")
-    assert "the descheduler's state is resting: rule memory rests" in text
+    assert "the descheduler is backing off: rule memory rests" in text
     assert "raise buoyancy.descheduleAfter" in text
 
 
@@ -43,7 +43,7 @@ def test_first_lists_that_are_under_way_are_a_note_unless_one_has_failed():
         status |= {"state": "blind", "cause": cause}
         assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
     status |= {"cause": f"{listing}; csidrivers could not be read: 403 Forbidden"}
-    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
+    assert "warning [descheduler] the descheduler lacks data" in cluster.report("descheduler")
 
 
 def test_the_kind_of_a_cause_counts_rather_than_its_words():
@@ -53,14 +53,14 @@ def test_the_kind_of_a_cause_counts_rather_than_its_words():
     status |= {"state": "blind", "cause": "in other words", "causeKind": "listing"}
     assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
     status |= {"cause": "not listed yet", "causeKind": "of-a-later-release"}
-    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
+    assert "warning [descheduler] the descheduler lacks data" in cluster.report("descheduler")
 
 
 def test_too_little_history_is_a_note_in_a_loop_and_a_warning_for_single_runs():
     cluster = FakeInstallation()
     cause = "no-history: not enough history: need 3m, have 2 evaluations"
     cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "blind", "cause": cause}
-    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
+    assert "warning [descheduler] the descheduler lacks data" in cluster.report("descheduler")
 
     job = cluster.named("CronJob", "bayplan-descheduler")["spec"]["jobTemplate"]["spec"]
     job["template"]["spec"]["containers"][0]["args"].remove("--once")

@@ -65,18 +65,21 @@ def test_before_any_label_it_asks_only_for_one():
         ({"without": ("Lease", "bayplan-steering-a")}, "renews a Lease for default-scheduler"),
         ({"without": CONFIGURATION}, "bayplan-steering is missing"),
         ({"without": ("RoleBinding", "bayplan-steering")}, "lacks permissions that the steering webhook needs"),
-        ({"without": ("ValidatingAdmissionPolicy", "bayplan-steering-leases")}, "no fence for its writes to Leases"),
+        (
+            {"without": ("ValidatingAdmissionPolicy", "bayplan-steering-leases")},
+            "no admission policy that limits its writes to Leases",
+        ),
         ({"steering": GATES}, "patch pods/status cluster-wide"),
         ({"steering": {"by": "extender"}}, "steering.by is extender, but the steering webhook is installed"),
         ({"entry": {"failurePolicy": "Fail"}}, "blocks new pods"),
         ({"entry": {"rules": [{"resources": ["events"]}]}}, "is not called for pods"),
         ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out labelled namespaces: default"),
-        ({"probe": "other"}, "nothing is steered: its configuration has no caBundle"),
+        ({"probe": "other"}, "cannot send new pods to their nodes: its configuration has no caBundle"),
         ({"probe": Forbidden(403)}, "note [steering] whether the API server calls the webhook was not tested"),
         ({"objects": workload("ml", "volcano")}, "use volcano (3 pods), which scope.schedulerNames lacks"),
         ({"objects": workload("old", "bayplan-scheduler", [None])}, "error [steering] this layout has no bayplan-sch"),
         ({"objects": [gated(GATE, 600)]}, "default/new-600\n   fix: bayplan give-back"),
-        ({"objects": [*moves("n2", "n3", "n3", "n4")]}, "3 of the last 4 steered replacements missed"),
+        ({"objects": [*moves("n2", "n3", "n3", "n4")]}, "3 of the last 4 replacements missed"),
         ({"objects": [raw_node(f"m{at}") for at in range(100)]}, "only a sample of the 101 nodes"),
     ],
 )
@@ -121,17 +124,17 @@ def test_karpenter_that_ignores_steered_pods_is_reported(version, fails):
         deployment("karpenter", namespace="kube-system", replicas=2, cores=1), {"metadata": {"labels": labels}}
     )
 
-    assert (f"Karpenter {version} buys no node" in Steered(objects=[raw]).report("steering")) == fails
+    assert (f"Karpenter {version} adds no node" in Steered(objects=[raw]).report("steering")) == fails
 
 
 @pytest.mark.parametrize(
     ("refused", "steering", "expected"),
     [
-        ("matchFields", {}, "warning [steering] admission in default refuses a steered pod"),
-        (STEERED_TO, {}, "admission in empty refuses a steered pod"),
-        ("schedulingGates", GATES, "admission in default refuses a steered pod"),
+        ("matchFields", {}, "warning [steering] admission in default rejects what the webhook adds"),
+        (STEERED_TO, {}, "admission in empty rejects what the webhook adds"),
+        ("schedulingGates", GATES, "admission in default rejects what the webhook adds"),
         ("schedulingGates", {}, "No problems found"),
-        ("containers", {}, "note [steering] whether default admits steered pods was not tested"),
+        ("containers", {}, "note [steering] whether default admits what the webhook adds was not tested"),
     ],
 )
 def test_dry_run_finds_a_namespace_that_refuses_what_is_added(refused, steering, expected):
@@ -156,7 +159,7 @@ def test_reader_is_told_that_no_pod_was_tried():
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
-        ("bayplan-steering", "error [steering] the MutatingWebhookConfiguration bayplan-steering still steers"),
+        ("bayplan-steering", "error [steering] the MutatingWebhookConfiguration bayplan-steering still changes"),
         ("zzzz-policies", "note [steering] zzzz-policies may change pods after"),
     ],
 )

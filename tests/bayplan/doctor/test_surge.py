@@ -43,7 +43,7 @@ class Surging(FakeInstallation):
         ({"served": {OPENSHIFT_PATH: GROUP}}, "error [eviction] no pod can surge: OpenShift"),
         (
             {"served": {CILIUM_PATH: GROUP}},
-            "warning [eviction] under the basic fence, a surge changes its pod's Cilium",
+            "warning [eviction] with `surge.fence=basic`, a surge changes its pod's Cilium",
         ),
         ({"argoRollouts": True}, "may not list Rollouts, so their pods stay"),
         ({"argoRollouts": True, "served": EXTENDED | {CILIUM_PATH: GROUP}}, "warning [eviction] no Rollout surges"),

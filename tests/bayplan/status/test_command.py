@@ -236,7 +236,7 @@ def test_rights_and_fence_are_shown_by_the_list(api):
 
     assert (
         "rights granted evict pods in shop\nfenced to moves in shop; elsewhere to undoing\n"
-        "fence differs the policy moves pods in blog, but the fence bayplan-reach refuses that\n"
+        "fence differs the policy moves pods in blog, but the admission policy bayplan-reach refuses that\n"
     ) in wide_status()
     assert "The admission policy differs: the policy moves pods in blog" in status()
 
