@@ -92,7 +92,9 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
     if verdict is Verdict.UNKNOWN and not is_for_load(record):
         return "moved", details or record.reason
     if not details and seen.benefit is not None:
-        details = describe_effect(record, seen.benefit) + ("" if seen.benefit.final else " so far")
+        details = describe_effect(record, seen.benefit)
+        if not seen.benefit.final and verdict is not Verdict.HELPED:
+            details += " so far"
     elif not details and record.has_long_grace and seen.left_at is None:
         details = f"judged once the old pod has gone; its grace period ends at {rfc3339(record.gone_by)}"
     return _OUTCOMES[verdict], details or "moved, but its effect is not measured so far"

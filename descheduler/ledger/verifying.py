@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from descheduler.ledger import store
 from policies.buoyancy.departed_load import has_left
-from policies.eviction.benefit import OBSERVE_FOR, beneficiary
+from policies.eviction.benefit import OBSERVE_FOR, SOURCE_HEADROOM, beneficiary
 from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at, why_broken
 from policies.eviction.slow_starts import wait_for
 from policies.values import cluster
@@ -129,13 +129,16 @@ def measure(
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
     """Return each record with its verification, updated with the headroom and slack measured after the move.
 
-    Only values that are known now and were also recorded before the move are included.
+    Only values that are known now and were also recorded before the move are included. The headroom is that of the
+    busier of the two nodes, so the source's own is added for messages.
     """
     found = []
     for record in records:
         seen = record.verification
         after = {name: figure for name, figure in _after(record, figures).items() if name in seen.before}
         if after.keys() - seen.after.keys():
+            if "headroom" in after:
+                after[SOURCE_HEADROOM] = figures.headroom[record.node]
             found.append((record, replace(seen, after=after)))
     return tuple(found)
 

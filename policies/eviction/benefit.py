@@ -16,17 +16,17 @@ from policies.model.policy import Policy
 from policies.model.rules.load import SOFT_SLO
 from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
-from policies.values.formatting import format_duration, format_share
+from policies.values.formatting import format_duration, format_resource, format_share
 from policies.values.plans import RELIEF
 from policies.values.records import as_records
 from policies.values.resources import MEMORY
 
 OBSERVE_FOR: Final = 3600.0
+SOURCE_HEADROOM: Final = "source.headroom"  # in `Verification.after`; only for messages
 _SAMPLE_EVERY: Final = 300.0  # on the clock's multiples, so that all moves share one query
 _LONGEST_GAP: Final = 900.0  # that one sample may stand for
 _FEWEST_SECONDS: Final = 900.0  # of samples, before a move that removed nothing is called in vain
 _MIN_REMOVED: Final = 0.6  # node-seconds: 1% of a node for a minute
-_LEAST_SHOWN: Final = 0.001  # of a node; less would be printed as 0%
 _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
 _PLANS_FOR_LOAD: Final = frozenset({RELIEF})
 _FAILED: Final = frozenset({Landing.RETURNED, Landing.TIMED_OUT})
@@ -94,23 +94,24 @@ def was_proposed_for_load(record: EvictionRecord) -> bool:
 
 
 def describe_benefit(benefit: Benefit) -> str:
-    """Describe a move's mean effect on overload, such as `cut cpu overload by 7% of a node over 1 h`."""
+    """Describe a move's effect on overload, such as `lowered CPU overload over 1 h (an estimate)`."""
     if not benefit.seconds:
         return "its effect on overload was not measured"
     parts = [
-        _describe_change(name, amount / benefit.seconds)
-        for name, amount in sorted(benefit.removed.items())
+        f"{'lowered' if amount > 0 else 'raised'} {format_resource(resource)} overload"
+        for resource, amount in sorted(benefit.removed.items())
         if abs(amount) >= _MIN_REMOVED
     ]
     span = format_duration(benefit.seconds)
-    return f"{' and '.join(parts)} over {span}" if parts else f"removed no overload in {span}"
+    return f"{' and '.join(parts)} over {span} (an estimate)" if parts else f"removed no overload in {span}"
 
 
 def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
     """Describe what a move has achieved for its purpose: an objective, or else less overload."""
     has_cured = "slack" in record.verification.before and benefit.verdict is Verdict.HELPED and _is_cured(record)
     if not _is_for_objective(record) and (_has_cut_overload(benefit) or not has_cured):
-        return describe_benefit(benefit)
+        fall = _describe_fall_in_load(record) if benefit.verdict is Verdict.HELPED else None
+        return fall or describe_benefit(benefit)
     if (slack := record.verification.after.get("slack")) is None:
         return "the service has not been measured again"
     return f"the service {'is within' if slack >= 0 else 'still misses'} its objective"
@@ -120,9 +121,19 @@ def _has_cut_overload(benefit: Benefit) -> bool:
     return math.fsum(benefit.removed.values()) >= _MIN_REMOVED
 
 
-def _describe_change(resource: str, removed: float) -> str:
-    share = format_share(abs(removed)) if abs(removed) >= _LEAST_SHOWN else f"under {format_share(_LEAST_SHOWN)}"
-    return f"{'cut' if removed > 0 else 'raised'} {resource} overload by {share} of a node"
+def _describe_fall_in_load(record: EvictionRecord) -> str | None:
+    """Return a sentence such as `node-2 went from 153% to 52%`, or None if the record does not show such a fall."""
+    # One half of a swap leaves the quieter node. A memory score is not the share that `kubectl top` shows.
+    if record.is_swap or _contended(record) == MEMORY:
+        return None
+    seen = record.verification
+    before = seen.before.get("headroom")
+    after = seen.after.get(SOURCE_HEADROOM, seen.after.get("headroom"))
+    if before is None or after is None or after <= before + _MIN_IMPROVEMENT:
+        return None
+    sentence = f"{record.node} went from {format_share(1 - before)} to {format_share(1 - after)}"
+    # Earlier releases stored only the load of the busier of the two nodes.
+    return sentence if SOURCE_HEADROOM in seen.after else f"{sentence} or less"
 
 
 def unjudged(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:

@@ -223,7 +223,7 @@ def _causes(overload: Overload, check: CandidateCheck) -> Iterator[str]:
     """
     for candidate in overload.pods[:_NAMED]:
         answer = check(candidate)
-        why = str(answer) if isinstance(answer, Refusal) else "evictable"
+        why = str(answer) if isinstance(answer, Refusal) else "may move"
         why = why if len(why) <= _REASON_LENGTH else f"{why[: _REASON_LENGTH - 3]}..."
         yield f"{candidate.pod} uses {overload.share(candidate):.0%} ({why})"
     if rest := overload.pods[_NAMED:]:

@@ -390,8 +390,8 @@ def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusa
     if in_vain < most or left <= 0:
         return None
     message = (
-        f"rule {rule} rests for another {format_duration(left)} after {format_count(in_vain, 'move')} in vain in a row "
-        f"(eviction.restAfter is {most})"
+        f"rule {rule} pauses for another {format_duration(left)}, because {format_count(in_vain, 'move')} in a row "
+        f"did not help (eviction.restAfter is {most})"
     )
     return Refusal(RESTING, message)
 

@@ -130,9 +130,9 @@ class DestinationSearch:
         )
         if self.afterwards:
             best = ", ".join(
-                f"{destination.node} {format_share(destination.headroom)}" for destination in self.afterwards
+                f"{destination.node} {format_share(1 - destination.headroom)}" for destination in self.afterwards
             )
-            text += f"; buoyancy after the move: {best}"
+            text += f"; load after the move: {best}"
         return f"{text}; not feasible: {_counted(self.closed)}" if self.closed else text
 
 
@@ -281,7 +281,7 @@ def _keep_with_headroom(
     if buoyancy.include_slack == "filter":
         headroom = np.minimum(headroom, forecast.slack)
         lacking = lacking | below(forecast.slack, minimum)
-    useful.close(lacking | forecast.congested, f"less than {format_share(minimum)} headroom left")
+    useful.close(lacking | forecast.congested, f"too busy (threshold {format_share(1 - minimum)})")
     if intent.for_load and useful.open.any():
         _keep_with_net_gain(candidate, intent, forecast, useful)
     return headroom
@@ -296,7 +296,7 @@ def _keep_with_net_gain(
     moves = forecast.moves(candidate)
     effects = move_effects(moves, keep=minimum)
     useful.close(_awaiting_samples(moves, candidate, forecast), "waiting for samples after an earlier move")
-    useful.close(~effects.fits, f"less than {format_share(minimum + UNCOUNTABLE_MARGIN)} headroom before the move")
+    useful.close(~effects.fits, f"already over {format_share(1 - minimum - UNCOUNTABLE_MARGIN)} load")
     if policy.eviction.net_gain == "required" and not intent.cures:
         useful.close(~effects.gains | _takes_nothing(candidate, moves.contested), "no net gain")
 

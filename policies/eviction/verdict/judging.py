@@ -141,8 +141,8 @@ def _check_headroom(
     for resource, score in scores.items():
         if lacks_headroom({resource: score}, added, policy, freed=freed, only_rising=only_rising):
             message = (
-                f"{node}, the target of {candidate.pod}, would have less than "
-                f"{format_share(policy.buoyancy.filter_below)} headroom: its {resource} is expected at {score:.0%}, "
+                f"{node}, the target of {candidate.pod}, would be over "
+                f"{format_share(1 - policy.buoyancy.filter_below)} load: its {resource} is expected at {score:.0%}, "
                 f"and the pod adds {added.get(resource, 0.0):.0%}"
             )
             return Refusal(NO_HEADROOM, message, Scope.NODE)

@@ -7,7 +7,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, Destination, LazyDestinations
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
-from policies.values.formatting import format_duration, format_headroom
+from policies.values.formatting import format_duration, format_share
 
 MOVED_IN_VAIN: Final = "moved-in-vain"
 MIN_HEADROOM_GAIN: Final = 0.1  # arbitrary: several times the noise in a quiet node's headroom
@@ -113,6 +113,6 @@ def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
         MOVED_IN_VAIN,
         f"{last.pod} was moved off {last.node} and {result}; not retrying for {format_duration(left)} unless "
         f"a destination other than {names} appears, "
-        f"a destination reaches {format_headroom(_best_headroom(vain) + MIN_HEADROOM_GAIN)}, "
+        f"a destination would be at {format_share(1 - _best_headroom(vain) - MIN_HEADROOM_GAIN)} load or less, "
         "or the pod's requests change",
     )

@@ -102,7 +102,7 @@ def _named(reason: str, find: Callable[[ClusterForecast], Iterable[str]]) -> Cal
 
 def _congested(forecast: ClusterForecast) -> RejectedNodes:
     keep = forecast.context.policy.buoyancy.filter_below
-    return RejectedNodes(f"less than {format_share(keep)} headroom left", forecast.congested)
+    return RejectedNodes(f"too busy (threshold {format_share(1 - keep)})", forecast.congested)
 
 
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:

@@ -375,5 +375,5 @@ def _check_pods_measured(node: str, resource: str, measured: Sequence[Pod]) -> R
 def _no_history(analysis: SignalAnalysis) -> Refusal:
     wanted = analysis.policy.buoyancy.deschedule_after
     seen = len(analysis.saturation.times)
-    message = f"not enough history: need {format_duration(wanted)}, have {format_count(seen, 'evaluation')}"
+    message = f"not enough history: need {format_duration(wanted)}, have {format_count(seen, 'sample')}"
     return Refusal(NO_HISTORY, message, Scope.CLUSTER)

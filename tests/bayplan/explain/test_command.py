@@ -130,7 +130,7 @@ def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
     record = replace(RECORD, verification=replace(MOVED, benefit=benefit))
 
     text = " ".join(explain("eviction", "uid-gone", *saved(records=(record,))).split())
-    assert "benefit cut cpu overload by 20% of a node over 10 min so far helped yes" in text
+    assert "benefit n1 went from 110% to 70% or less so far helped yes" in text
 
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):

@@ -105,7 +105,7 @@ def test_moves_are_shown_with_their_progress_or_effect(api):
 
     assert "default/waits n1 -> n3\nevicted; waiting for a Ready replacement" in text
     assert "default/surges n1\nnot Ready yet" in text
-    assert "default/good n1 -> n2 helped\ncut cpu overload by 6.7% of a node over 1 h" in text
+    assert "default/good n1 -> n2 helped\nlowered CPU overload over 1 h (an estimate)" in text
     assert "did not help\nremoved no overload in 1 h" in text
     assert "did not help\nthe replacement came back to the same node" in text
     assert "default/good n1 -> n2 buoyancy helped\n" in wide_status()

@@ -1,7 +1,7 @@
 - name: two moves in a row were in vain
   policy: {restAfter: 2}
   records: &two [{pod: a, ago: 9000, verdict: InVain, judgedAgo: 5400}, {pod: b, ago: 4200, verdict: InVain, judgedAgo: 600}]
-  refused: rule buoyancy rests for another 20 min after 2 moves in vain in a row (eviction.restAfter is 2)
+  refused: rule buoyancy pauses for another 20 min, because 2 moves in a row did not help (eviction.restAfter is 2)
 - name: no rule rests by default
   records: *two
 - name: a move that helped ends the row
@@ -12,7 +12,7 @@
   policy: {restAfter: 2}
   records: [{pod: a, ago: 9000, verdict: InVain, judgedAgo: 5400}, {pod: u, ago: 8000, verdict: Unknown, judgedAgo: 4400},
             {pod: b, ago: 4200, verdict: InVain, judgedAgo: 600}]
-  refused: after 2 moves in vain
+  refused: 2 moves in a row did not help
 - name: nor does it count
   policy: {restAfter: 2}
   records: [{pod: u, ago: 8000, verdict: Unknown, judgedAgo: 4400}, {pod: b, ago: 4200, verdict: InVain, judgedAgo: 600}]
@@ -22,7 +22,7 @@
 - name: the move after the rest has not helped so far
   policy: {restAfter: 1}
   records: [{pod: a, ago: 9000, verdict: InVain, judgedAgo: 5400}, {pod: t, ago: 300, verdict: Unknown, judgedAgo: 0, final: false}]
-  refused: rests for another 30 min
+  refused: pauses for another 30 min
 - name: another rule's moves were in vain
   policy: {restAfter: 1}
   records: [{pod: a, ago: 4200, verdict: InVain, judgedAgo: 600, rule: soft-slo}]

@@ -77,7 +77,7 @@ def test_before_and_after_are_measured_on_the_new_placement_only() -> None:
     status = site.records()["web-0"]
     assert at_landing == {}
     assert status["before"] == {"headroom": pytest.approx(-0.15)}
-    assert status["after"] == {"headroom": pytest.approx(0.225)}
+    assert status["after"] == pytest.approx({"headroom": 0.225, "source.headroom": 0.225})
 
 
 def test_fc_004_a_pod_that_comes_back_is_counted_as_returned_and_told() -> None:

@@ -27,12 +27,13 @@ def test_the_overload_removed_is_summed_across_restarts():
 
     benefit = site.records()["web-0"]["benefit"]
     assert (benefit["verdict"], benefit["final"]) == ("Helped", True)
+    assert benefit["seconds"] == pytest.approx(75 * 60, abs=30)
     assert benefit["removed"]["cpu"] == pytest.approx(0.2 * benefit["seconds"])
     counted = sum(one.count("overload_removed_seconds_total", rule="buoyancy", resource="cpu") for one in processes)
     assert counted == pytest.approx(benefit["removed"]["cpu"])
     totals = site.server.find("deschedulerreports", "descheduler", OWN)["status"]["totals"]
     assert (totals["verdicts/buoyancy/Helped"], totals["overload-seconds/cpu/removed"]) == (1, round(counted))
-    assert "Helped; cut cpu overload by 20% of a node over 75 min" in site.events("EvictionHelped")[0][1]
+    assert "Helped; n1 went from 110% to 80%" in site.events("EvictionHelped")[0][1]
 
 
 def test_the_overload_ended_is_counted_across_restarts_and_after_the_verdict():
@@ -58,7 +59,7 @@ def test_a_rule_rests_after_a_move_in_vain_says_so_and_tries_again():
 
     assert process.count("verdicts_total", rule="buoyancy", verdict="InVain") == 1
     assert "InVain; removed no overload" in site.events("EvictionInVain")[0][1]
-    assert str(resting.status).startswith("resting: rule buoyancy rests for another 29 min after 1 move in vain")
+    assert str(resting.status).startswith("resting: rule buoyancy pauses for another 29 min, because 1 move in a row")
     assert "not evicted (resting)" in site.events("EvictionRefused")[0][1]
     assert (rested.status.state, rested.evictable) == ("acting", 1)
 

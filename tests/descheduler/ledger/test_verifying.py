@@ -221,8 +221,8 @@ def test_only_figures_that_were_taken_before_are_taken_after() -> None:
     ((_, both),) = verifying.measure([moved()], figures)
     ((_, one),) = verifying.measure([moved(before={"headroom": -0.1})], figures)
 
-    assert both.after == {"headroom": 0.3, "slack": 0.25}
-    assert one.after == {"headroom": 0.3}
+    assert both.after == {"headroom": 0.3, "source.headroom": 0.3, "slack": 0.25}
+    assert one.after == {"headroom": 0.3, "source.headroom": 0.3}
 
 
 def test_nothing_is_written_while_the_figures_are_not_known() -> None:

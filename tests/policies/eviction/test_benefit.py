@@ -34,10 +34,28 @@ def test_overload_that_the_source_would_have_is_removed():
     (benefit,) = judged(move(), pods={"a": 0.3}, n1=0.8, n2=0.5)
 
     assert benefit == Benefit(verdict=Verdict.HELPED, removed={"cpu": 20.0}, seconds=100.0, at=NOW)
-    assert describe_benefit(benefit) == "cut cpu overload by 20% of a node over 100 s"
+    assert describe_benefit(benefit) == "lowered CPU overload over 100 s (an estimate)"
     assert describe_benefit(replace(benefit, removed={"cpu": 1.0, "memory": -180.0}, seconds=3600)) == (
-        "cut cpu overload by under 0.1% of a node and raised memory overload by 5% of a node over 1 h"
+        "lowered CPU overload and raised memory overload over 1 h (an estimate)"
     )
+
+
+@pytest.mark.parametrize(
+    ("resource", "after", "words"),
+    [
+        ("cpu", {"headroom": 0.3, "source.headroom": 0.48}, "n1 went from 153% to 52%"),
+        ("cpu", {"headroom": 0.3}, "n1 went from 153% to 70% or less"),
+        ("cpu", {"headroom": -0.6, "source.headroom": -0.6}, "lowered CPU overload over 10 min (an estimate)"),
+        ("cpu", {}, "lowered CPU overload over 10 min (an estimate)"),
+        ("memory", {"headroom": 0.3, "source.headroom": 0.48}, "lowered memory overload over 10 min (an estimate)"),
+    ],
+)
+def test_a_move_that_helped_gives_the_load_before_and_after_if_it_fell(resource, after, words):
+    record = move(before={"headroom": -0.53}, evidence={f"node.{resource}": 1.53})
+    record = replace(record, verification=replace(record.verification, after=after))
+    benefit = Benefit(verdict=Verdict.HELPED, removed={resource: 60.0}, seconds=600.0)
+
+    assert describe_effect(record, benefit) == words
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ def test_refusal_names_the_load_and_what_protects_it():
         "bystander: evicting default/w0 would remove 20% of the excess load, "
         "eviction.minRelief is 50%. n1 is at 130% of cpu: "
         "default/hog uses 100% (veto: annotation bayplan.dev/no-evict='true' on the pod); "
-        "default/w0 uses 6% (evictable); 14% is not attributed to any pod; "
+        "default/w0 uses 6% (may move); 14% is not attributed to any pod; "
         "pressure adds 10%; not measured: default/dark"
     )
 

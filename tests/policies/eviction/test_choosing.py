@@ -166,7 +166,7 @@ def test_destination_that_is_gone_or_full_or_hot_by_now_is_refused() -> None:
     assert str(recheck(_victim(), gone, STANDINGS, HOT)) == "no-destination: destination n2 is gone"
     assert "1 not enough cpu" in str(recheck(_victim(), full, STANDINGS, HOT))
     assert "1 in trouble" in str(recheck(_victim(), same, STANDINGS, {"n1", "n2"}))
-    assert "less than 10% headroom left" in str(
+    assert "too busy (threshold 90%)" in str(
         recheck(_victim(), same, STANDINGS | {"n2": make_standing("n2", 3.9)}, HOT)
     )
 

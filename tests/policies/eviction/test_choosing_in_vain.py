@@ -27,7 +27,8 @@ def test_fc_001_a_pod_that_came_back_stays_and_the_refusal_says_what_it_waits_fo
     assert chosen(outcomes) == []
     assert refusals(outcomes)["web-0"] == (
         "moved-in-vain: default/web-9 was moved off n1 and came back; not retrying for 23 h unless "
-        "a destination other than n2 appears, a destination reaches 48% headroom, or the pod's requests change"
+        "a destination other than n2 appears, a destination would be at 52% load or less, "
+        "or the pod's requests change"
     )
 
 

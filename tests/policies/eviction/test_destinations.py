@@ -127,7 +127,7 @@ def test_headroom_must_stay_what_the_filter_asks_for() -> None:
     below = _search(make_standings(n1=4.6, n2=2.9), candidate=make_candidate(cpu=0.2))
 
     assert _names(exactly) == ["n2"]
-    assert _message(below).endswith("1 less than 10% headroom left; buoyancy after the move: n2 7.5%")
+    assert _message(below).endswith("1 too busy (threshold 90%); load after the move: n2 92%")
 
 
 def test_slack_counts_as_the_filter_counts_it() -> None:
@@ -136,7 +136,7 @@ def test_slack_counts_as_the_filter_counts_it() -> None:
 
     assert _names(_search(standings)) == ["n2"]
     assert _message(_search(standings, policy=by_slack)).endswith(
-        "1 less than 10% headroom left; buoyancy after the move: n2 5%"
+        "1 too busy (threshold 90%); load after the move: n2 95%"
     )
 
 
@@ -144,7 +144,7 @@ def test_move_that_only_moves_the_trouble_gains_nothing() -> None:
     standings = make_standings(n1=2.0, n2=1.8)
     candidate = make_candidate(cpu=0.2)
 
-    assert "1 no net gain; buoyancy after the move: n2 35%" in _message(_search(standings, candidate=candidate))
+    assert "1 no net gain; load after the move: n2 65%" in _message(_search(standings, candidate=candidate))
     indifferent = make_policy(net_gain="off")
     assert _names(_search(standings, candidate=candidate, policy=indifferent)) == ["n2"]
 
@@ -154,7 +154,7 @@ def test_candidate_without_a_measured_score_needs_more_headroom_beforehand() -> 
 
     assert _names(_search(make_standings(n1=4.6, n2=3.2), candidate=unmeasured)) == ["n2"]
     found = _search(make_standings(n1=4.6, n2=3.3), candidate=unmeasured)
-    assert "1 less than 20% headroom before the move" in _message(found)
+    assert "1 already over 80% load" in _message(found)
 
 
 def test_fc_052_resource_that_does_not_add_up_takes_one_pod_until_the_next_samples() -> None:
@@ -205,7 +205,7 @@ def test_both_kinds_of_resources_must_agree() -> None:
     found = _search(standings, policy=policy)
 
     assert _names(found) == ["n3"]
-    assert found.useless == {"less than 20% headroom before the move": 1}
+    assert found.useless == {"already over 80% load": 1}
 
 
 def test_planned_moves_add_their_load() -> None:
@@ -217,7 +217,7 @@ def test_planned_moves_add_their_load() -> None:
     afterwards = _search(standings, pods=(other.pod,), victims=victims, troubled=("n1", "n3"))
 
     assert _names(before) == ["n2"]
-    assert "1 less than 10% headroom left; buoyancy after the move: n2 5%" in _message(afterwards)
+    assert "1 too busy (threshold 90%); load after the move: n2 95%" in _message(afterwards)
 
 
 def test_destination_of_a_move_in_flight_of_unknown_size_is_closed() -> None:
@@ -267,8 +267,8 @@ def test_useless_and_infeasible_nodes_are_told_apart() -> None:
 
     assert _message(found) == (
         "no-useful-move: the pod fits on 5 of 6 nodes, but moving would not help: "
-        "5 less than 10% headroom left; "
-        "buoyancy after the move: n2 -7.5%, n3 -10%, n4 -12%; not feasible: 1 cordoned"
+        "5 too busy (threshold 90%); "
+        "load after the move: n2 108%, n3 110%, n4 112%; not feasible: 1 cordoned"
     )
 
 

@@ -33,7 +33,7 @@ def test_fc_005_pod_too_big_for_any_headroom_stays_however_often_one_looks() -> 
 
         assert chosen(outcomes) == []
         assert refusals(outcomes)["big-0"].startswith("no-useful-move: the pod fits on 2 of 3 nodes, but moving")
-        assert "buoyancy after the move: n2 -20%, n3 -20%" in refusals(outcomes)["big-0"]
+        assert "load after the move: n2 120%, n3 120%" in refusals(outcomes)["big-0"]
 
 
 def _three_hot(spare: float) -> Case:

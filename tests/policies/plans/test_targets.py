@@ -122,8 +122,7 @@ def test_the_most_that_a_step_may_bring(case):
 
 def test_the_refusal_has_the_figures():
     assert refusal(2).message == (
-        "n2, the target of default/web, would have less than 10% headroom: "
-        "its cpu is expected at 50%, and the pod adds 50%"
+        "n2, the target of default/web, would be over 90% load: its cpu is expected at 50%, and the pod adds 50%"
     )
 
 

@@ -74,4 +74,4 @@ def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_cong
         shop.run(225)
 
         assert not shop.evicted()
-        assert "1 less than 10% headroom left" in shop.refusals["no-useful-move"]
+        assert "1 too busy (threshold 90%)" in shop.refusals["no-useful-move"]

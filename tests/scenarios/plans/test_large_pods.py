@@ -47,7 +47,7 @@ def test_no_target_is_overloaded_and_the_reason_says_so():
 
         assert not seats(shop, V2, 21, cpu="7700m")
         assert "measured load forbids the plan" in said(shop)
-        assert "would have less than 10% headroom" in said(shop)
+        assert "would be over 90% load" in said(shop)
 
 
 @pytest.mark.parametrize("movable", [True, False])

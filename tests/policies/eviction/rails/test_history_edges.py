@@ -133,10 +133,10 @@ def test_attempts_grow_until_a_restart_helps(given, expected):
 @cases(
     {
         "last second": (in_vain(judged=1799), "another 1 s"),
-        "a day old": (in_vain(ago=24 * HOUR), "rests"),
+        "a day old": (in_vain(ago=24 * HOUR), "pauses"),
         "older": (in_vain(ago=24 * HOUR + 1), None),
         "not for load": (in_vain(before={}), None),
-        "later move is not judged yet": (in_vain(make_record("a", before={"headroom": 0})), "rests"),
+        "later move is not judged yet": (in_vain(make_record("a", before={"headroom": 0})), "pauses"),
     }
 )
 def test_resting(given, expected):

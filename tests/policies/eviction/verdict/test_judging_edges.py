@@ -105,7 +105,7 @@ def test_destination(given, expected):
         "optional move": (repair() | OPTIONAL | {"demand": {"n1": 3}}, "goes to n2."),
         "unmeasured source": (repair() | OPTIONAL | {"demand": {"n1": None}}, "goes to n2."),
         "repair congests": (repair() | {"demand": {"n1": 1, "n2": 3, "n3": 3.1}}, "goes to n2."),
-        "repair overloads": (repair() | {"demand": {"n1": 1, "n2": 3.4, "n3": 3.5}}, "headroom left"),
+        "repair overloads": (repair() | {"demand": {"n1": 1, "n2": 3.4, "n3": 3.5}}, "too busy (threshold 90%)"),
         "but less than its source": (repair() | {"demand": {"n2": 3.4, "n3": 3.5}}, "goes to n2."),
         "for load, by its gain": (REPAIR | {"demand": {"n1": 1}}, "no net gain"),
         "not for load, by its gain": (repair() | {"rule": "buoyancy", "demand": {"n1": 1}}, "goes to n2."),
@@ -224,12 +224,12 @@ def test_a_replacement_is_expected_on_its_full_node_only_if_no_other_takes_it(gi
 
 @cases(
     {
-        "weighed": ({}, "to 0% on n2"),
+        "weighed": ({}, "'destination.after': 0.0"),
         "an earlier victim's node is gone": (
             {"victims": [victim("db-0", pod={"workload": "db", "node": "gone"})]},
-            "to 0% on n2",
+            "'destination.after': 0.0",
         ),
-        "no destination to weigh": (NOWHERE | ANYWHERE, "takes most of cpu."),
+        "no destination to weigh": (NOWHERE | ANYWHERE, "expected {}"),
         "its node is gone": ({"pod": {"node": "gone"}}, "node gone is not known"),
     }
 )
@@ -238,7 +238,9 @@ def test_a_move_for_load_is_weighed_only_between_known_nodes(given, expected):
 
     (outcome,) = choose([make_proposal(candidates=(candidate,))], context, standings, ())
 
-    assert_says(f"{outcome.victim.candidate.reason}." if outcome.victim else outcome.refused[0][1], expected)
+    assert_says(
+        f"expected {outcome.victim.candidate.time_overloaded}" if outcome.victim else outcome.refused[0][1], expected
+    )
 
 
 @pytest.mark.parametrize(("node", "expected"), [("n2", "the move gains 0.000"), ("gone", None)])

@@ -178,7 +178,7 @@ def test_a_history_too_short_to_judge_is_refused_as_such() -> None:
 
     assert proposal.refusal is not None
     assert proposal.refusal.rail == "no-history"
-    assert proposal.refusal.message == "not enough history: need 3 min, have 2 evaluations"
+    assert proposal.refusal.message == "not enough history: need 3 min, have 2 samples"
 
 
 def test_low_coverage_refuses_every_hot_node() -> None:
