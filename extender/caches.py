@@ -288,6 +288,7 @@ class ReportStatus:
     tolerances: Tolerances = NO_TOLERANCES
     daily_text: str = ""
     blind_since: float | None = None
+    raw: Mapping[str, Any] = field(default_factory=dict, compare=False, repr=False)  # only the page reads it
 
     @property
     def daily(self) -> Totals | None:
@@ -338,6 +339,7 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
     }
     return ReportStatus(
         totals=decode_totals(raw),
+        raw=status,
         last_run=last_run,
         last_run_at=unix_seconds_or_none(last_run.get("at")),
         no_plan=(status.get("noPlan") or {}).get("reason"),

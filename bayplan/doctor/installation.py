@@ -14,7 +14,9 @@ from typing import Any, Final, TypeAlias
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
 from bayplan.options import DEFAULT_POLICY
+from bayplan.policy.choice import data_changed_at
 from descheduler.reporting import reporter
+from policies.explain.waiting import POLICY_ARRIVES_WITHIN
 from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import LoadedPolicy, load
@@ -50,7 +52,6 @@ _RUN_AS_LOOP: Final = (
     "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
 )
 _FIRST_SIGNALS_WITHIN: Final = 60.0
-_POLICY_ARRIVES_WITHIN: Final = 120.0  # a kubelet syncs a mounted ConfigMap every 60 to 90 s
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
 
 
@@ -273,14 +274,8 @@ class InstallationReader:
             return None
         name, key = source
         found = self.find(f"/api/v1/namespaces/{self.namespace}/configmaps/{name}") or {}
-        writers = found.get("metadata", {}).get("managedFields") or ()
-        times = (
-            unix_seconds(writer["time"])
-            for writer in writers
-            if "time" in writer and "f:data" in writer.get("fieldsV1", ())
-        )
         text = found.get("data", {}).get(key)
-        return MountedFile(config_map=name, key=key, text=text, changed_at=max(times, default=0.0))
+        return MountedFile(config_map=name, key=key, text=text, changed_at=data_changed_at(found) or 0.0)
 
     def absent_namespaces(self, policy: Policy) -> list[str]:
         """Return the names in `enforce` and `drains.enforce` that are known not to be namespaces."""
@@ -295,7 +290,7 @@ class InstallationReader:
 
     def is_policy_new(self, at: float | None = None) -> bool:
         """Return whether the installed policy may not have reached a pod by now, or by the time `at`."""
-        return (self.clock.now() if at is None else at) < self.policy_file.changed_at + _POLICY_ARRIVES_WITHIN
+        return (self.clock.now() if at is None else at) < self.policy_file.changed_at + POLICY_ARRIVES_WITHIN
 
     def awaits_policy(self, run: Raw) -> bool:
         """Return whether a run of the descheduler had another policy, and came too early for the installed one."""

@@ -19,6 +19,7 @@ from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
 from bayplan.explain.services import explain_services
 from bayplan.explain.steering import explain_sampling, explain_steering
+from bayplan.explain.waiting import explain_waits
 from bayplan.terminal import echo
 from descheduler.reporting.reporter import in_shares, top_users
 from policies.buoyancy.saturation import above
@@ -69,6 +70,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     if pod.node is None:
         rules = replacement_differences(pod, cluster, scheduler)
         answer["objectives"] = explain_services(inputs, cluster, [pod], node=None)
+        answer["waiting"] = explain_waits(inputs, [pod], loads={}, now=cluster.now)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
     case = as_judged_in(inputs.case([pod], [pod.node], placement), namespace)
     answer |= _placing(inputs, pod, placement, case)
@@ -79,8 +81,10 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
 
         answer["consolidation"] = explain_pin(case.context, pod)
     findings = ServiceFindings(inputs, case, placement)
+    load = findings.load_of(pod.node) or _latest_scores(case, pod.node)
     return answer | {
-        "load": findings.load_of(pod.node) or _latest_scores(case, pod.node),
+        "waiting": explain_waits(inputs, [pod], loads={pod.node: load}, now=cluster.now),
+        "load": load,
         "pressure": findings.pressure_of(pod.node),
         "objectives": explain_services(inputs, case.context.cluster, [pod], node=pod.node),
         "eviction": findings.complete(_eviction(case, pod), pod)
@@ -138,6 +142,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
 
         answer["consolidation"] = explain_emptying(inputs, case.context, name)
     return answer | {
+        "waiting": explain_waits(inputs, pods, loads={name: load}, now=cluster.now),
         "load": load,
         "pressure": findings.pressure_of(name),
         "pressureEstimated": estimates_pressure(policy.signals.source),
@@ -188,7 +193,10 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         inputs.missing["pods"] = f"only {MOST_PODS} of {len(bound)} pods were evaluated (those on the busiest nodes)"
     bound = bound[:MOST_PODS]
     case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
+    measured = {row["node"]: measured_scores(row) for row in rows}
+    loads = {node: measured.get(node) or _latest_scores(case, node) for node in case.measured} if case else {}
     return _policy(inputs, namespace) | {
+        "waiting": explain_waits(inputs, pods, loads=loads, now=cluster.now),
         **_placing(inputs, newest, placement, None if pending else case),
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
         "objectives": explain_services(inputs, cluster, pods, node=None),

@@ -120,7 +120,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
                 raise
             reader = inputs.within(parts[0])
             found = reader.explain_pod(parts[1]) if subject == "pod" else reader.explain_workload(parts[1], kind=kind)
-    answer = {"kind": subject, "name": name, **found, "missing": inputs.missing}
+    answer = {"kind": subject, "name": name, "waiting": [], **found, "missing": inputs.missing}
     if output == "json":
         echo_document(orjson.dumps(answer, option=orjson.OPT_INDENT_2))
     else:

@@ -1,9 +1,10 @@
 """Chooses the policy that a command goes by: the one given with `--policy`, else the installed one, else a default."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 import click
 
@@ -14,6 +15,7 @@ from bayplan.terminal import echo
 from policies.model.loading import LoadedPolicy, content_hash, load
 from policies.model.policy import Policy
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
+from sources.kube.decode.fields import unix_seconds
 from sources.policy_file import read_policy
 
 ASSESSED_PRESET: Final = "recommended-v2"  # what `assess` goes by, unless a policy is given or installed
@@ -34,12 +36,14 @@ class ChosenPolicy:
     """A policy with its origin, and the name of its file, preset or ConfigMap.
 
     `installations` has the namespaces where Bayplan was found, if this policy serves in place of an installed one.
+    `changed_at` is when an installed policy was last written, if its ConfigMap tells.
     """
 
     loaded: LoadedPolicy
     origin: Origin
     name: str = ""
     installations: tuple[str, ...] = ()
+    changed_at: float | None = None
 
     @property
     def policy(self) -> Policy:
@@ -96,15 +100,26 @@ def read_installed_text(api: KubeApi, namespace: str) -> tuple[str, str]:
     Raises:
         NoInstalledPolicy: there is none, or the user may not read it.
     """
+    config_map, where = _read_policy_map(api, namespace)
+    return config_map["data"]["policy.yaml"], where
+
+
+def _read_policy_map(api: KubeApi, namespace: str) -> tuple[Mapping[str, Any], str]:
     where = f"ConfigMap {namespace}/{POLICY_MAP}"
     try:
         found = api.request("GET", f"/api/v1/namespaces/{namespace}/configmaps/{POLICY_MAP}").body
     except (NotFound, Forbidden) as error:
         raise NoInstalledPolicy(where, str(error), absent=isinstance(error, NotFound)) from error
-    text = (found.get("data") or {}).get("policy.yaml")
-    if text is None:
+    if (found.get("data") or {}).get("policy.yaml") is None:
         raise NoInstalledPolicy(where, "it has no policy.yaml", absent=False)
-    return text, where
+    return found, where
+
+
+def data_changed_at(config_map: Mapping[str, Any]) -> float | None:
+    """Return when a ConfigMap's data was last written, or None if its managed fields do not tell."""
+    writers = config_map.get("metadata", {}).get("managedFields") or ()
+    data_writers = (writer for writer in writers if "time" in writer and "f:data" in writer.get("fieldsV1", ()))
+    return max((unix_seconds(writer["time"]) for writer in data_writers), default=None)
 
 
 def installed_policy(api: KubeApi, namespace: str) -> ChosenPolicy:
@@ -113,9 +128,10 @@ def installed_policy(api: KubeApi, namespace: str) -> ChosenPolicy:
     Raises:
         NoInstalledPolicy, BadPolicy: it cannot be read, or is invalid.
     """
-    text, where = read_installed_text(api, namespace)
+    config_map, where = _read_policy_map(api, namespace)
     with exit_on_bad_policy():
-        return ChosenPolicy(load(text, file=where), Origin.INSTALLED, where)
+        loaded = load(config_map["data"]["policy.yaml"], file=where)
+    return ChosenPolicy(loaded, Origin.INSTALLED, where, changed_at=data_changed_at(config_map))
 
 
 def installed_or(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool = True) -> ChosenPolicy:

@@ -6,6 +6,8 @@ Each part is read on its own. A part that cannot be read is null, and `missing` 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
+from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import Final, TypeVar
 
@@ -48,11 +50,14 @@ from policies._compat import messages as earlier
 from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
+from policies.explain.situation import Situation
+from policies.explain.waiting import list_cluster_waits
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import EvictionRecord
+from policies.values.plans import Plan
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
 from sources.kube.api import ApiError, StatusError, Unauthorized
@@ -62,6 +67,7 @@ from sources.kube.decode.fields import MalformedObject, rfc3339, unix_seconds_or
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
 from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.waiting import decode_reported
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
 _NOT_RUNNING: Final = "not-running"
@@ -110,10 +116,17 @@ class StatusReader:
         fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         idle = find_idle(installation)
+        load = None if policy is None else self._part("hot nodes", lambda: self._load(policy, report or {}))
+        plan = self._part("plans", self._plan) if policy is None or policy.plan.active else None
+        waiting = []
+        if policy is not None and stored is not None:
+            situation = self._situation(stored, state["state"], records or (), plan)
+            waiting = self._waits(situation, load)
         status = {
             "namespace": self._namespace,
             "at": rfc3339(now),
             **state,
+            "waiting": waiting,
             "idle": idle,
             "next": [] if idle else [*next_steps(installation)],
             "totals": period and period.as_json(detailed=False),
@@ -121,10 +134,10 @@ class StatusReader:
             "leftOut": left_out,
             "judgedBy": policy and self._inputs.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
-            "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
+            "load": load,
             "objectives": _objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records, acting=bool(policy and policy.moves_pods)),
-            "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
+            "plan": plan and describe_plan(plan),
             "heldEvictions": None if left_out else self._holds(policy, state),
             "noPlan": (report or {}).get("noPlan"),
             "consolidation": (report or {}).get("consolidation"),
@@ -164,9 +177,39 @@ class StatusReader:
         lease = self._installation.find(leases.leases_path(self._namespace, leases.PAUSE))
         return leases.decode_pause(lease) if lease else None
 
-    def _plan(self) -> Json | None:
+    def _plan(self) -> Plan | None:
         plans = PlanStore(self._installation.api, namespace=self._namespace, clock=self._installation.clock).all()
-        return next((describe_plan(plan) for plan in plans if not plan.phase.ended), None)
+        return next((plan for plan in plans if not plan.phase.ended), None)
+
+    def _situation(
+        self, report: Json, state: str | None, records: Sequence[EvictionRecord], plan: Plan | None
+    ) -> Situation:
+        """Gather what decides the next steps. `state` is the one that applies now, which the report may not show."""
+        now = self._installation.clock.now()
+        chosen = self._inputs.chosen
+        reported = decode_reported(report.get("status") or {}, now=now)
+        return Situation(
+            now=now,
+            policy=chosen.policy,
+            policy_hash=chosen.loaded.hash,
+            policy_changed_at=chosen.changed_at,
+            own_namespace=self._namespace,
+            reported=replace(reported, state=STALE if state == _NOT_RUNNING else state),
+            records=records,
+            plan=None if plan is None or plan.observing else plan,
+            tolerances=decode_tolerances(report),
+        )
+
+    def _waits(self, situation: Situation, load: Json | None) -> list[Json]:
+        """Say what Bayplan is waiting for. A user who may not list pods gets no lines about Pending pods."""
+        # Read apart from the other objects, so that a refusal does not make their pods unreadable too.
+        unbound = RelatedObjects(self._installation.api, self._pool)
+        with suppress(ApiError):
+            unbound.read([ObjectQuery(listing.PODS, fields="spec.nodeName=")])
+        rows = [] if load is None else [*load["hot"], *filter(None, [load["busiestOther"]])]
+        loads = {row["node"]: row["scores"] for row in rows}
+        waits = list_cluster_waits(situation, loads=loads, pods=unbound.cluster().pods.values())
+        return [wait.as_json() for wait in waits]
 
     def _holds(self, policy: Policy | None, state: Json) -> Json | None:
         halted = state["pause"] is not None or state["state"] == State.POLICY_REJECTED

@@ -53,6 +53,7 @@ from policies.consolidation.slo_misses import find_misses
 from policies.eviction.observed_namespaces import listed_refusals
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.swaps import stuck_proposals
+from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.rules.analysis import overloaded_nodes
@@ -342,6 +343,9 @@ class Cycle:
             judged=run.judged,
             troubles=state.troubles,
             top_users=state.top_users,
+            overloads={} if state.analysis is None else find_overloads(state.analysis.contention, state.policy),
+            overload_wait=None if state.analysis is None else state.policy.buoyancy.deschedule_after,
+            interval=self._deps.interval(run.loaded),
             status=self._status(state, outcomes + run.passed_over, acted=bool(run.attempts)),
         )
 

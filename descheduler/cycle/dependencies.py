@@ -71,6 +71,7 @@ class CycleDependencies:
     holds: Callable[[], Mapping[str, EvictionHold]] = dict  # for the daily totals, as are the ended `plans`
     plans: Callable[[], Sequence[Plan]] = tuple
     warm_up: float = 0.0
+    interval: Callable[[LoadedPolicy], float | None] = lambda _: None  # between cycles; only for the report
     controls: ControlsReader = field(init=False)
     contexts: ContextReader = field(init=False)
 

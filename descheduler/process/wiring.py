@@ -115,6 +115,7 @@ class Wiring:
             signals=self.signals.reader_for,
             warm_up=0.0 if watch is None else _WARM_UP + setting.policy.current.policy.debounce,
             # What it writes.
+            interval=lambda loaded: None if watch is None else setting.interval or loaded.policy.signals.step,
             ledger_store=self._ledger_store,
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=watch is None),
             events=self._event_writer(muted=not self._installed),

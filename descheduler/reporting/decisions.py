@@ -15,6 +15,7 @@ from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
 from policies.eviction.rails.limits import LIMITS
+from policies.explain.situation import NodeOverload
 from policies.rules.analysis import SignalAnalysis
 from policies.surge.state_machine import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
@@ -90,6 +91,7 @@ class EvictionDecision:
     surge: bool = False
     sufferers: tuple[str, ...] = ()  # the UIDs of the pods for whose objective this neighbour would move
     holds_node: bool = False  # the refusal is by a limit that every pod of the node shares
+    until: float | None = None  # when the limit that refused allows the next eviction
 
     def texts(self) -> dict[str, str | None]:
         """Return the fields that the report and the JSON output share."""
@@ -124,6 +126,9 @@ class CycleResult:
     moves: tuple[EvictionRecord, ...] = ()  # the surges that have ended since the last cycle
     judged: tuple[tuple[EvictionRecord, Verification], ...] = ()  # each record as it was, and with one more sample
     top_users: tuple[Mapping[str, Any], ...] = ()  # of the hottest nodes
+    overloads: Mapping[str, NodeOverload] = field(default_factory=dict)
+    overload_wait: float | None = None  # `buoyancy.descheduleAfter`, as adapted to the scrape interval
+    interval: float | None = None  # seconds between cycles; a single run does not know them
 
     def verdicts(self) -> Iterator[tuple[EvictionRecord, Benefit]]:
         """Yield the moves that got their final verdict in this cycle."""
@@ -197,6 +202,7 @@ def _refused(proposal: Proposal, refusal: Refusal, candidate: Candidate | None =
         evidence={} if candidate is None else candidate.evidence,
         sufferers=() if candidate is None else tuple(candidate.sufferers),
         holds_node=refusal.rail == LIMITS and refusal.scope in {Scope.NODE, Scope.CLUSTER},
+        until=refusal.until,
     )
 
 

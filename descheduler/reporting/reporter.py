@@ -2,8 +2,8 @@
 
 The report keeps the results of a short-lived run available after its process has exited.
 
-Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, a few top users, and totals
-over fixed sets of keys.
+Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, a few top users and overloaded
+nodes, and totals over fixed sets of keys.
 """
 
 import logging
@@ -40,6 +40,7 @@ from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sighting
 from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
 from sources.kube.report.slo_limits import TOLERANCES, decode_last_use, decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_daily_totals
+from sources.kube.report.waiting import encode_overloads
 from sources.prometheus.usage import METER
 from sources.runtime import Clock, SystemClock
 
@@ -316,6 +317,12 @@ def last_plan(plan: Plan) -> dict[str, Any]:
 def last_run(result: CycleResult) -> dict[str, Any]:
     """Return the report's section for one run. Victims come first, so that truncation drops only refusals."""
     lines = sorted(result.decisions, key=lambda line: line.kind is DecisionKind.REFUSED)
+    optional = {
+        "topUsers": [*result.top_users],
+        "overloads": encode_overloads(result.overloads),
+        "overloadWait": result.overload_wait,
+        "interval": result.interval,
+    }
     return {
         "at": rfc3339(result.at),
         "duration": round(result.duration, 3),
@@ -329,13 +336,14 @@ def last_run(result: CycleResult) -> dict[str, Any]:
         "refusals": dict(result.refusals()),
         "rules": dict(Counter(line.rule for line in result.decisions)),
         "troubles": {step: text[:_LONGEST_TEXT] for step, text in result.troubles.items()},
-    } | ({"topUsers": [*result.top_users]} if result.top_users else {})
+    } | {key: value for key, value in optional.items() if value not in (None, [])}
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:
     typed = (part.cause for part in (line.message, line.reason) if isinstance(part, Message))
     causes = (cause.value for cause in typed if isinstance(cause, PatchCause))
-    texts = line.texts() | {"patchCause": next(causes, None)}
+    until = None if line.until is None else rfc3339(line.until)
+    texts = line.texts() | {"patchCause": next(causes, None), "until": until}
     return {key: text[:_LONGEST_TEXT] for key, text in texts.items() if text}
 
 

@@ -15,6 +15,7 @@ from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
+from extender.page.waiting import describe_waits
 from extender.replica_state import ReplicaState
 from policies.model.enforcing import describe_reach
 from policies.model.policy import Policy
@@ -93,6 +94,7 @@ class FrameReader:
             "at": now,
             "balances": describe_usual_period(daily, now=now, observing=mode == "observe") if daily else [],
             "warnings": [*warnings, *([report.cause] if report.cause_kind == CauseKind.NAMESPACE_STOPPED else ())],
+            "waiting": describe_waits(memory, self._each(known), records, now=now),
             "policy": {
                 "hash": compiled.digest,
                 "mode": mode,

@@ -1,16 +1,14 @@
 """Describes services, suspect nodes and nodes' limits for the page, `status` and `explain`, which so agree."""
 
 import math
-import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from operator import attrgetter
 from typing import Any, Final
 
 from extender.page.timeline import Json
+from policies.explain.service_names import objective_rules, service_in
 from policies.model.policy import Policy
-from policies.model.rules.objectives import ObjectivesRule
-from policies.rules.slo import soft_slo
 from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_share, name_some
 from policies.values.service_states import ServiceState, describe_evidence, describe_service, state_of
@@ -19,7 +17,6 @@ from policies.values.tolerances import Tolerances
 _OLD_AFTER: Final = 600.0  # seconds; five runs of the shipped CronJob
 _RECENT: Final = 600.0  # seconds for which a finished move is still news
 _RANKS: Final = {state: rank for rank, state in enumerate(ServiceState)}
-_NAMES: Final = re.compile(r"[-\w]+/[-\w]+(?:\.[-\w]+)*")
 _LARGEST_LOG: Final = 20.0  # a stored ratio must not overflow
 
 
@@ -33,15 +30,17 @@ class ServiceDescriber:
 
     def add_actions(self, policy: Policy, records: Iterable[EvictionRecord], last_run: Mapping[str, Any]) -> None:
         """Note what is done for each service: its recent move, or else the last cycle's first refusal."""
-        rules = {soft_slo.NAME, *(name for name, rule in policy.rules.items() if isinstance(rule, ObjectivesRule))}
+        rules = objective_rules(policy)
         for line in reversed(last_run.get("decisions") or ()):
             if line.get("rule") in rules and "rail" in line:
-                name = self._service_in(*(line.get(key, "") for key in ("trouble", "reason", "workload")))
+                name = service_in(
+                    self._known.services, *(line.get(key, "") for key in ("trouble", "reason", "workload"))
+                )
                 subject = f"{line['pod']} stays" if "pod" in line else "nothing moves"
                 self._actions[name] = f"{subject} ({line['rail']}: {line.get('message', '')})"
         for record in sorted((record for record in records if record.rule in rules), key=attrgetter("at")):
             if verb := self._verb(record):
-                name = self._service_in(record.reason if record.sufferers else str(record.workload))
+                name = service_in(self._known.services, record.reason if record.sufferers else str(record.workload))
                 whom = "its neighbour" if record.sufferers else "its pod"
                 self._actions[name] = f"{verb} {whom} {record.namespace}/{record.pod} off {record.node}"
 
@@ -53,11 +52,6 @@ class ServiceDescriber:
         if record.state is RecordState.OBSERVED:
             return "would move"
         return "moved" if record.verification.landing is Landing.MOVED else None
-
-    def _service_in(self, *texts: str) -> str:
-        """Return the first service that these texts name, by itself or by one of its pods."""
-        names = (name.rsplit("-", cut)[0] for text in texts for name in _NAMES.findall(text) for cut in range(3))
-        return next((name for name in names if name in self._known.services), "")
 
     def overview(self) -> Json:
         """Return the number of services in each state, the suspect nodes, and the age of all that in seconds."""

@@ -1,5 +1,6 @@
 """Says why a pod is not moved, and which changes would let it move.
 
 It runs the real rules and safety checks, and decides nothing itself. Read `evaluation.py` first. `rule_reasons.py` says
-why no rule proposes the pod, and `what_if.py` finds the smallest changes.
+why no rule proposes the pod, and `what_if.py` finds the smallest changes. `waiting.py` says what happens
+next for each trouble, and about when.
 """

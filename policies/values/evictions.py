@@ -54,12 +54,14 @@ class Refusal:
 
     `rail` is the rail's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
     observed value and the limit in one sentence. `no_surge` is set if a surge would have avoided the refusal.
+    `until` is when a rate limit allows the next eviction. It is only reported.
     """
 
     rail: str
     message: str
     scope: Scope = Scope.POD
     no_surge: SurgeObstacle | None = field(default=None, compare=False)
+    until: float | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
         return f"{self.rail}: {self.message}"

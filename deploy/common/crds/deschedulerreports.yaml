@@ -72,6 +72,19 @@ spec:
                   summary: {type: string, description: Summary of the run.}
                   candidates: {type: integer, description: The pods that rules proposed.}
                   evictable: {type: integer, description: Those of them that passed every rail.}
+                  interval: {type: number, description: Seconds between runs. A CronJob leaves it out.}
+                  overloadWait: {type: number, description: Seconds that an overload must last before a pod moves.}
+                  overloads:
+                    type: array
+                    description: The busiest of the nodes that are loaded enough to lose pods.
+                    items:
+                      type: object
+                      required: [node, resource, score, since]
+                      properties:
+                        node: {type: string, description: The overloaded node.}
+                        resource: {type: string, description: The node's most loaded resource.}
+                        score: {type: number, description: "Its load, where 1 is full."}
+                        since: {type: string, format: date-time, description: "When the overload began, as far back as Bayplan looks."}
                   omitted: {type: integer, description: Decisions left out of the list below.}
                   decisions:
                     type: array
@@ -90,6 +103,7 @@ spec:
                         rail: {type: string, description: The rail that refused.}
                         message: {type: string, description: Why the rail refused.}
                         patchCause: {type: string, description: "owners-refused, out-of-reach or patch-failed, if a dry run of detaching the pod failed."}
+                        until: {type: string, format: date-time, description: When the rate limit that refused allows the next eviction.}
                         answer: {type: string, description: The Eviction API's response.}
                   refusals: &counts
                     type: object

@@ -341,7 +341,7 @@ def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionCont
     elif not kept:
         state = "no evictions allowed"
     message = f"{limit.scope} limit of {limit.max} per {format_duration(limit.window)} in {section}.limits: {state}"
-    return Refusal(LIMITS, message, Scope(limit.scope))
+    return Refusal(LIMITS, message, Scope(limit.scope), until=frees)
 
 
 PDB: Final = "pdb"

@@ -306,7 +306,8 @@ def test_a_refusal_that_needs_the_whole_cluster_is_taken_from_the_last_cycle(api
         {"decision": "refused", "node": node, "rail": rail, "message": ""}
         for node, rail in (("n2", "other"), ("n1", "coverage"))
     ]
-    api.answers["deschedulerreports"] = {"status": {"lastRun": {"at": "T", "summary": "", "decisions": lines}}}
+    run = {"at": "2026-01-01T00:00:00Z", "summary": "", "decisions": lines}
+    api.answers["deschedulerreports"] = {"status": {"lastRun": run}}
     assert "no rail protects it now, but the last cycle refused (coverage)" in explain("pod", "default/free-0")
 
 

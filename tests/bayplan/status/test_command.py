@@ -59,10 +59,11 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
         list(trial.steps())
         text = status()
         monkeypatch.setattr(LoadReader, "pod_use", lambda *_, **__: {})
-        assert "n1 cpu 120%\ndefault/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
+        assert "is 3.\ndefault/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
 
     assert text.startswith("State: acting")
-    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120%\ndefault/web-0 uses 2 CPU, requests 0.1\n" in text
+    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120%\nn1 is at 120% CPU. No pod may move for now." in text
+    assert "eviction.minReadyReplicas is 3.\ndefault/web-0 uses 2 CPU, requests 0.1\n" in text
     assert "Blocked in the last cycle\ndefault/web-0: 2 Ready replicas" in text
     assert "(ready-floor, 1 time)" in " ".join(text.split())
     assert "Could not read" not in text
@@ -312,11 +313,13 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
     text = status()
 
     assert "Overloaded nodes: 99 of 199 above 90%" in text
-    assert "n1 cpu 189%\ndefault/web-0 uses 1.5 CPU" in text
+    assert "n1 cpu 189%\nn1 is at 189% CPU. default/m0 is moving" in text
+    assert "to be Ready.\ndefault/web-0 uses 1.5 CPU" in text
     assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
     assert "rail-8, 8 times" in text
     pod_lists = [path for path, _ in api.asked if path.endswith("/pods")]
-    assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 3]
+    assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 4]
+    assert [query.get("fieldSelector") for _, query in api.asked].count("spec.nodeName=") == 1  # the Pending pods
 
     api.answers["metrics.k8s.io"] = NotFound(404)
     assert "top users: metrics-server is not installed" in status()

@@ -1,0 +1,52 @@
+"""The parts of the report that tell what the descheduler is waiting for. Earlier releases wrote only some of them."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from policies.explain.situation import BlockedMove, NodeOverload, Reported
+from policies.values.status import STALE
+from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
+
+
+def encode_overloads(overloads: Mapping[str, NodeOverload]) -> list[dict[str, Any]]:
+    """Return `lastRun.overloads`."""
+    return [
+        {"node": node, "resource": found.resource, "score": round(found.score, 3), "since": rfc3339(found.since)}
+        for node, found in overloads.items()
+    ]
+
+
+def decode_reported(status: Mapping[str, Any], *, now: float) -> Reported:
+    """Read a report's status. Its state is `stale` if the next report is overdue."""
+    run = status.get("lastRun") or {}
+    no_plan = status.get("noPlan") or {}
+    stale_at = unix_seconds_or_none(status.get("staleAt"))
+    return Reported(
+        state=STALE if stale_at is not None and stale_at < now else status.get("state"),
+        cause_kind=status.get("causeKind") or "",
+        cycle_at=unix_seconds_or_none(run.get("at")),
+        observing=run.get("mode") == "observe",
+        policy_hash=run.get("policyHash"),
+        interval=run.get("interval"),
+        overload_wait=run.get("overloadWait"),
+        overloads={stored["node"]: _overload(stored) for stored in run.get("overloads") or ()},
+        blocked=tuple(_blocked(decision) for decision in run.get("decisions") or () if "rail" in decision),
+        no_plan=no_plan.get("reason"),
+        no_plan_at=unix_seconds_or_none(no_plan.get("at")),
+    )
+
+
+def _overload(stored: Mapping[str, Any]) -> NodeOverload:
+    return NodeOverload(resource=stored["resource"], score=stored["score"], since=unix_seconds(stored["since"]))
+
+
+def _blocked(decision: Mapping[str, Any]) -> BlockedMove:
+    return BlockedMove(
+        rule=decision.get("rule", ""),
+        check=decision["rail"],
+        message=decision.get("message", ""),
+        node=decision.get("node"),
+        pod=decision.get("pod"),
+        texts=tuple(decision.get(key, "") for key in ("trouble", "reason", "workload")),
+        until=unix_seconds_or_none(decision.get("until")),
+    )
