@@ -148,7 +148,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "pressureEstimated": estimates_pressure(policy.signals.source),
         "objectives": explain_services(inputs, cluster, pods, node=name),
         "overloaded": above(load[resource], 1 - policy.buoyancy.filter_below) if load else None,
-        "fullAt": full_shares(policy),
+        "movesAbove": 1 - policy.buoyancy.deschedule_below,
         "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,
         "standing": standing,
@@ -236,6 +236,7 @@ def _policy(inputs: Inputs, namespace: str | None = None) -> Json:
     chosen = inputs.chosen
     policy: Json = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.eviction.mode}
     policy["reportedMode"] = (inputs.report.get("lastRun") or {}).get("mode")
+    policy["fullAt"] = full_shares(chosen.policy)
     policy["steeredBy"] = chosen.policy.steering.by
     policy |= explain_listing(chosen.policy, namespace, own_namespace=inputs.namespace)
     return policy | ({"descheduler": state} if state else {})

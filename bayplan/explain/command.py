@@ -21,9 +21,9 @@ from bayplan.options import (
     check_whole,
     namespace_option,
     offline_kubeconfig_option,
-    output_option,
     policy_option,
     whole_option,
+    wide_output_option,
 )
 from bayplan.policy.choice import NoInstalledPolicy
 from bayplan.terminal import echo, echo_document, progress
@@ -73,7 +73,7 @@ class _SubjectChoice(click.Choice[str]):
 )
 @offline_kubeconfig_option
 @namespace_option
-@output_option
+@wide_output_option
 def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     subject: str,
     name: str,
@@ -98,6 +98,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     eviction UID             why a pod was evicted, and whether that helped
     plan NAME                its steps, the reason for each, and the outcome
 
+    -o wide adds the numbers behind the answer.
     With rights in one namespace only, pod and workload tell what happened there.
     Unlike in kubectl, -n is Bayplan's namespace, not the pod's.
     """  # noqa: D301  # \b keeps click from rewrapping
@@ -124,7 +125,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     if output == "json":
         echo_document(orjson.dumps(answer, option=orjson.OPT_INDENT_2))
     else:
-        echo(*render(answer, everything=everything))
+        echo(*render(answer, everything=everything, wide=output == "wide"))
 
 
 def _explain(inputs: Inputs, subject: str, name: str, *, kind: str | None) -> Json:

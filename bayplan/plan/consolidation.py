@@ -78,13 +78,13 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
             (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), f"{pins[0][1].pod}: {pins[0][1].message}")
             for rail, pins in pins_by_rail(answer).items()
         ]
-        yield from _table("Rails that pin nodes", ("rail", "nodes", "by it alone", "such as"), rails)
+        yield from _table("Safety checks that keep nodes", ("check", "nodes", "by it alone", "such as"), rails)
     else:
-        yield from _table("Pods that pin their nodes", ("node", "pod", "rail", "why"), [*_pin_rows(answer)])
+        yield from _table("Pods that keep their nodes", ("node", "pod", "check", "why"), [*_pin_rows(answer)])
     head = ("nodes", "reason", "such as" if large else "why")
     yield from _table("Other nodes that stay", head, [*_stay_rows(answer, grouped=large)])
     if answer.gains:
-        yield from ("", "What lifting pins would gain")
+        yield from ("", "If more pods could move")
     for gain in answer.gains:
         yield f"  {describe_gain(gain, answer, priced=priced)}"
         yield from (f"    {line}" for line in _first_changes(gain))
@@ -117,7 +117,7 @@ def _move_row(move: Move) -> tuple[str, ...]:
     if move.serves != move.source:
         notes.append(_reason(move))
     if move.surge_only:
-        notes.append("by a surge")
+        notes.append("replacement starts first")
     if move.by_drain:
         notes.append("by the autoscaler's drain, to any node")
     return move.pod, move.source, move.target, ", ".join(notes)

@@ -27,9 +27,9 @@ from bayplan.options import (
     duration,
     live_kubeconfig_option,
     namespace_option,
-    output_option,
     policy_option,
     whole_option,
+    wide_output_option,
 )
 from bayplan.plan import consolidation
 from bayplan.policy.choice import ChosenPolicy, given_policy
@@ -135,7 +135,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     help="Random seed for the solver. Results may still vary if the time limit is reached.",
 )
 @click.option("--no-curve", "alone", is_flag=True, help="Skip the comparison with other values of --price.")
-@output_option
+@wide_output_option
 def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     snapshot: Path | None,
     *,
@@ -156,7 +156,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 ) -> None:
     """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
 
-    Also prints the solver's objective values and bounds, and how many pods would be placed at other values of --price.
+    -o wide adds the solver's objective values and bounds, and how many pods would be placed at other values of --price.
 
     If the policy reserves spare capacity with plan.keepRoom, the output shows how much is free, and a plan to free more
     if needed.
@@ -182,7 +182,8 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     chosen = live_policy(whence, policy) if live else given_policy(policy)
     wanted = with_plan_overrides(_runnable_here(chosen), changes)
     taken = _read(snapshot, whole=whole) if snapshot else live_snapshot(whence, wanted, installed=chosen.installed)
-    _plan(taken, wanted, namespace=namespace, seed=seed, curve=not alone, output=output)
+    curve = not alone and output != "table"
+    _plan(taken, wanted, namespace=namespace, seed=seed, curve=curve, output=output)
 
 
 def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curve: bool, output: str) -> None:
@@ -215,7 +216,7 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
     else:
         if policy.enforce is not None:
             echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".", "")
-        print_tables(computed, points, console(), verdict)
+        print_tables(computed, points, console(), verdict, wide=output == "wide")
         if room is not None:
             print_room(room, console())
 
@@ -271,7 +272,7 @@ def _consolidate(
     if why := why_requests_mislead(answer, inputs.cluster):
         answer = replace(answer, notes=(f"Whether the other nodes could bear it is not known: {why}", *answer.notes))
     if given is None and not chosen.installed:
-        answer = replace(answer, notes=(f"This goes by {chosen}; --policy chooses another", *answer.notes))
+        answer = replace(answer, notes=(f"This uses {chosen}; --policy chooses another", *answer.notes))
     if output == "json":
         echo_document(consolidation.as_json(answer, inputs.cluster))
     else:

@@ -19,6 +19,7 @@ from descheduler.plans.solve.why_not import as_fields, waiting
 from descheduler.solver.solution import Proof, Solution
 from policies.plans.purposes.registry import purpose_of
 from policies.values.evictions import Refusal
+from policies.values.formatting import format_count
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from sources.kube.custom_resources import encode_plan_status
 
@@ -214,19 +215,29 @@ def _why(computed: ComputedPlan) -> str:
 
 
 def print_tables(
-    computed: ComputedPlan, curve: Sequence[PricePoint], console: Console, verdict: PendingExplanation | None = None
+    computed: ComputedPlan,
+    curve: Sequence[PricePoint],
+    console: Console,
+    verdict: PendingExplanation | None = None,
+    *,
+    wide: bool = False,
 ) -> None:
-    """Print a dry run: the summary, the plan, its objective, the price curve, and the pods left out."""
+    """Print a dry run: the summary, the plan and the pods left out. `wide` adds the solver's numbers."""
     for line in _answer(computed, verdict):
         console.print(Text(f"{line}\n"))
     if computed.plan is not None:
         console.print(_plan(computed.plan.entries), "")
-    if computed.built is not None and computed.solution is not None and computed.solution.vector:
+    if wide and computed.built is not None and computed.solution is not None and computed.solution.vector:
         console.print(_vector(computed.built, computed.solution), "")
     if curve:
         console.print(_curve(curve), "")
-    for line in _lines(computed, verdict):
+    for line in _lines(computed):
         console.print(Text(line))
+    if wide:
+        for line in _solver_lines(computed, verdict):
+            console.print(Text(line))
+    elif computed.plan is not None and computed.solution is not None and computed.solution.proof not in _PROVEN:
+        console.print("A better plan may exist.")
 
 
 def print_room(room: RoomDryRun, console: Console) -> None:
@@ -304,14 +315,13 @@ def _number(value: float | None) -> str:
 def _stay(built: BuiltProblem) -> Iterator[str]:
     """Yield a line for each rail that keeps bound pods in place, with an example refusal."""
     if built.fixed:
-        stay = "1 bound pod stays" if len(built.fixed) == 1 else f"{len(built.fixed)} bound pods stay"
-        yield f"{stay}; docs/reference/rails.md describes each rail and its settings:"
+        yield f"Safety checks keep {format_count(len(built.fixed), 'pod')} in place:"
     examples = _examples(built)
     for rail, count in _rails(built).most_common():
-        yield f"  {count} by {rail}{', for example' if count > 1 else ''}: {examples[rail]}"
+        yield f"  {format_count(count, 'pod')}{', for example' if count > 1 else ''}: {examples[rail]} ({rail})"
 
 
-def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterator[str]:
+def _lines(computed: ComputedPlan) -> Iterator[str]:
     built = computed.built
     solution = computed.solution
     yield from (
@@ -325,7 +335,11 @@ def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterat
         )
         yield from _stay(built)
     if solution is not None:
-        yield from (f"trouble: {trouble}" for trouble in solution.troubles)
+        yield from (f"warning: {trouble}" for trouble in solution.troubles)
+
+
+def _solver_lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterator[str]:
+    if (solution := computed.solution) is not None:
         counted = price_point(computed, "any")
         yield (
             f"{counted.placed} placed, {counted.moved} moved, {counted.evicted} evicted by solver {solution.solver} in "

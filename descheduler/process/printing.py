@@ -80,8 +80,8 @@ def print_table(result: CycleResult, console: Console) -> None:
     for record in result.moves:
         console.print(Text(describe_surge(record)))
     for record, seen in result.landed:
-        where = f" on {seen.node}" if seen.node else ""
-        console.print(Text(f"{record.namespace}/{record.pod} from {record.node}: {seen.landing}{where}"))
+        where = f" ({seen.node})" if seen.node else ""
+        console.print(Text(f"{record.namespace}/{record.pod} from {record.node}: {seen.landing.in_words}{where}"))
     for step, text in result.troubles.items():
         if step.startswith("signal/") and "signals" in result.troubles:
             continue  # nothing was measured, so one line covers all signals
@@ -110,8 +110,9 @@ def _decisions(result: CycleResult) -> Table:
         pad_edge=False,
     )
     for line in result.decisions:
-        why = f"{line.rail}: {line.message}" if line.rail else line.reason
-        why += "; replacement first" if line.surge and not line.rail else ""
-        cells = (line.kind, line.rule, str(line.pod or "-"), line.node or "-", line.destination or "-", why)
+        why = f"{line.message} ({line.rail})" if line.rail else line.reason
+        why += " (replacement first)" if line.surge and not line.rail else ""
+        kind = "blocked" if line.kind is DecisionKind.REFUSED else line.kind
+        cells = (kind, line.rule, str(line.pod or "-"), line.node or "-", line.destination or "-", why)
         table.add_row(*(Text(cell) for cell in cells), style=_STYLES[line.kind])
     return table

@@ -32,6 +32,7 @@ from policies.values.evictions import (
     Verdict,
     Verification,
 )
+from policies.values.formatting import format_count
 from policies.values.pods import Pod
 from policies.values.status import CauseKind, State, Status
 from policies.values.surges import SurgePhase
@@ -160,13 +161,17 @@ class CycleResult:
         return self.counted(DecisionKind.EVICTED, DecisionKind.OBSERVED, DecisionKind.SURGING, DecisionKind.UNKNOWN)
 
     def summary(self) -> str:
-        """Return one line with the number of evictable candidates and the most frequent refusal."""
-        words = f"{self.evictable} of {self.candidates} evictable"
+        """Return one line that says how many pods may move, and what blocks most of the others."""
         main = self.refusals().most_common(1)
+        if self.candidates:
+            words = f"{self.evictable} of {format_count(self.candidates, 'pod')} may move"
+        else:
+            # A cycle that was blocked, or that lacked data, cannot tell whether a move is needed.
+            words = "no pod chosen" if main or self.troubles else "nothing to move"
         if main and self.evictable < len(self.decisions):
             rail, times = main[0]
             example = next(line for line in self.decisions if line.kind is DecisionKind.REFUSED and line.rail == rail)
-            words += f"; mainly {rail} ({times}): {example.message}"
+            words += f"; blocked mainly by {rail} ({times}): {example.message}"
         return words
 
 

@@ -1,10 +1,13 @@
 """Says why each enabled rule does not propose a pod."""
 
 from collections.abc import Iterator
+from typing import Final
 
 from policies.explain.evaluation import EvictionCase, EvictionVerdict
 from policies.rules.registry import RuleInput, rules_for
 from policies.values.pods import Pod
+
+NOT_MEASURED: Final = "its node is not measured"
 
 
 def why_not_proposed(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Iterator[tuple[str, str]]:
@@ -18,4 +21,4 @@ def why_not_proposed(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> 
         unknown = rule.needs_signals and (
             case.analysis is None or case.analysis.contention.headroom_of(pod.node or "") is None
         )
-        yield rule.name, given.why_not_covered(pod) or ("its node is not measured" if unknown else rule.otherwise)
+        yield rule.name, given.why_not_covered(pod) or (NOT_MEASURED if unknown else rule.otherwise)

@@ -68,7 +68,7 @@ def _changed_views(
         best = max(congested, key=low.__getitem__)
         recovered = replace(view.ratings, below={name: low[name] for name in low if name != best})
         rise = f"from {format_share(low[best])} to {format_share(threshold)}"
-        yield f"the buoyancy of {best} rises {rise}", replace(view, ratings=recovered)
+        yield f"the spare capacity of {best} rises {rise}", replace(view, ratings=recovered)
         lowered = math.floor(round(low[best] * 100, 9)) / 100
         # A policy with filterBelow under descheduleBelow is rejected.
         setting = "and descheduleBelow are" if lowered < view.buoyancy.deschedule_below else "is"

@@ -340,6 +340,17 @@ class Landing(StrEnum):
     SCALED_DOWN = "ScaledDown"
     TIMED_OUT = "TimedOut"
 
+    @property
+    def in_words(self) -> str:
+        """The outcome for people."""
+        return {
+            Landing.PENDING: "the replacement is not confirmed yet",
+            Landing.MOVED: "the replacement was scheduled on another node",
+            Landing.RETURNED: "the replacement came back to the same node",
+            Landing.SCALED_DOWN: "no replacement was needed",
+            Landing.TIMED_OUT: "no replacement was confirmed in time",
+        }[self]
+
 
 class Verdict(StrEnum):
     """Whether a move for load did better than leaving the pod where it was."""

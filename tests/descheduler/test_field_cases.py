@@ -170,5 +170,5 @@ def test_fc_065_a_selector_that_matches_nobody_is_named_for_everybody() -> None:
 
     result = site.process().run()
 
-    assert result.summary().startswith("0 of 2 evictable; mainly scope (2): default/web-0: ")
+    assert result.summary().startswith("0 of 2 pods may move; blocked mainly by scope (2): default/web-0: ")
     assert site.evictions() == []

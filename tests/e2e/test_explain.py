@@ -133,7 +133,7 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
         about_node = " ".join(text("node", hot).split())
         assert about_node.startswith(f"node {hot}: overloaded")
         assert f"Summary load cpu 120% top users {pod} uses 3 CPU" in about_node
-        assert text("workload", f"{namespace}/web").count("buoyancy wants it moved") == 3
+        assert text("workload", f"{namespace}/web").count("wants it moved (rule buoyancy") == 3
     eviction, series = answer["eviction"], {one["name"].split(" of ")[0]: one["values"][-1] for one in answer["series"]}
     assert {row["node"]: row["reason"] for row in answer["placement"]["nodes"]} == {
         hot: "buoyancy",
@@ -146,14 +146,14 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     assert (decided["reason"], decided["message"]) == (eviction["rules"][0]["reason"], eviction["rails"][0]["message"])
 
     # The pod's address is closed now, as in the layout control-plane host.
-    printed = text("pod", pod)
+    printed = text("pod", pod, "-owide")
     assert f"if buoyancy.filterBelow and descheduleBelow are -0.2: {hot}" in printed
-    assert "if eviction.minReadyReplicas is 2: lifts ready-floor; it stays (pdb)" in printed
+    assert "if eviction.minReadyReplicas is 2: clears ready-floor; it still stays (pdb)" in printed
 
     # With the changes made, the descheduler does what was predicted.
     api.delete(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets/web")
     placing.services.once(policy | {"eviction": {"minPodAge": "0s", "minReadyReplicas": 2, "mode": "enforce"}})
-    assert f"{pod} from {hot}: Accepted" in text("eviction", answer["placement"]["uid"])
+    assert f"{pod} from {hot}: evicted" in text("eviction", answer["placement"]["uid"])
     seen = read_status(binaries, "-owide")
     assert f"{hot} cpu 120%" in seen
     assert "Moves under way: 1" in seen

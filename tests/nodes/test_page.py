@@ -85,7 +85,7 @@ def test_a_viewer_with_the_shipped_role_sees_the_page_and_keeps_it_when_the_repl
         explained = subprocess.check_output(
             [command[0], "explain", "node", "node-1", f"--kubeconfig={plane.admin_kubeconfig}"], text=True
         )
-        assert "node verdicts:" not in explained
+        assert "which nodes accept pods:" not in explained
 
         plane.kubectl("-n", NAMESPACE, "delete", "pod", replica)
         page.get_by_role("button", name=re.compile(r"^node-1, \w+ [\d.]+%")).click(timeout=PATIENCE)

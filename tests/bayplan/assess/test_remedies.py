@@ -257,7 +257,7 @@ def test_explain_says_what_assess_assumes_for_the_default_scheduler(image, outco
 
     assert f"{3 if image == 'shop' else 0} of 3 Ready pods may move" in run("assess", "saved.json")
     assert "out of scope: scheduler default-scheduler" in text
-    assert f"with every namespace enrolled\nonce Bayplan steers this pod, {outcome}" in text
+    assert f"places every namespace's pods\nonce Bayplan places this pod, {outcome}" in text
 
 
 def test_files_with_an_installation_get_no_command_that_installs_anew(tmp_path, monkeypatch):

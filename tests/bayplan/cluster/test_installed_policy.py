@@ -152,7 +152,7 @@ def test_an_installed_policy_that_measures_nothing_names_no_local_file_either(si
     [
         "plan solve snapshot-119573ae.json --consolidate --time-limit 1s --policy",
         "snapshot save saved.json --policy",
-        "explain node n1 --policy",
+        "explain node n1 -o wide --policy",
         "assess --policy",
         "policy check",
         "descheduler run --once --policy",
@@ -175,7 +175,7 @@ def test_explain_takes_the_rules_for_load_from_the_services(site):
     proposed, other = (bayplan(f"explain pod default/{name}").stdout for name in ("api-0", "web-0"))
     found = answer("explain pod default/api-0")
 
-    assert "expectedOverload wants it moved (in the descheduler's last cycle): hot" in proposed
+    assert "wants it moved (rule expectedOverload, in the descheduler's last cycle): hot" in proposed
     assert "expectedOverload): its node is at cpu 138%" in other
     assert "not measured" not in proposed + other
     assert (found["eviction"]["verdict"], found["load"]["cpu"]) == ("evictable", 1.38)
@@ -194,8 +194,8 @@ def test_explain_names_an_observed_move_while_the_limit_of_its_node_hides_the_po
 
     observed, other = (bayplan(f"explain pod default/{name}").stdout for name in ("api-0", "web-0"))
 
-    assert (f"{rule} wants it moved (in an earlier cycle; the trouble lasts): hot" in observed) is trouble_lasts
-    assert f"{rule} wants it moved" not in other
+    assert (f"wants it moved (rule {rule}, in an earlier cycle; the problem lasts): hot" in observed) is trouble_lasts
+    assert f"wants it moved (rule {rule}" not in other
 
 
 @pytest.mark.slow

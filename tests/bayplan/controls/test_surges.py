@@ -69,7 +69,7 @@ def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
 
     assert "possible: its replacement would start first" in possible
     assert "ready-floor" not in possible.partition("What would change that")[0]
-    assert "it is detached, and serves until its replacement is Ready" in moving
+    assert "it is being replaced, and serves until the new pod is Ready" in moving
 
 
 @pytest.mark.slow
@@ -103,7 +103,7 @@ def test_explain_offers_surging_for_a_single_replica(site, tmp_path):
     policy = tmp_path / "policy"
     policy.write_text(policy.read_text().replace("enabled: true", "enabled: false"))
 
-    assert "if eviction.surge.enabled is true: lifts ready-floor" in site.explain()
+    assert "if eviction.surge.enabled is true: nothing else keeps it" in site.explain()
 
 
 def test_give_back_lifts_the_steering_gate_or_says_that_it_could_not(site):

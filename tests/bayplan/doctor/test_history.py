@@ -57,7 +57,9 @@ def test_explain_ranks_the_nodes_of_a_snapshot_by_its_history(tmp_path):
     changes = {"signals": {"resources": {"cpu": {"workload": "total", "history": "mean"}}}}
     (tmp_path / "policy.yaml").write_text(recordings.policy_text(**changes))
 
-    text = explain("pod", "default/shop-1", f"--snapshot={tmp_path}/snapshot.json", f"--policy={tmp_path}/policy.yaml")
+    text = explain(
+        "pod", "default/shop-1", "-owide", f"--snapshot={tmp_path}/snapshot.json", f"--policy={tmp_path}/policy.yaml"
+    )
 
     n2, n1 = (line.split() for line in text.splitlines() if "expected to peak" in line)
     assert " ".join(n1).endswith(

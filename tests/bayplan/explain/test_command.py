@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bayplan.explain import command
-from bayplan.explain.printing import sparkline
+from bayplan.explain.printing import render, sparkline
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
@@ -61,12 +61,12 @@ def saved(tmp_path, monkeypatch):
 
 @pytest.mark.slow
 def test_a_pod_of_a_snapshot_has_a_destination_grouped_nodes_and_what_is_missing(saved):
-    text = explain("pod", "default/web-0", *saved())
+    text = explain("pod", "default/web-0", "-owide", *saved())
     in_order = (
         "could move to n3",
         "(its own)",
         "n2  headroom 0.05",
-        "7 feasible",
+        "7 allowed",
         "2 more",
         "is 0.05: n2",
         "no signal",
@@ -105,7 +105,9 @@ def test_steering_is_read_from_the_saved_ledger(saved):
     record = make_record(
         node="n3", state=RecordState.ACCEPTED, controller=WorkloadRef("ReplicaSet", "default", "web-rs")
     )
-    assert "steering.avoidSource expires for n3: n3" in explain("workload", "default/web", *saved(records=(record,)))
+    assert "steering.avoidSource expires for n3: n3" in explain(
+        "workload", "default/web", "-owide", *saved(records=(record,))
+    )
 
 
 def test_a_snapshot_shows_the_node_whose_room_is_kept(saved, tmp_path):
@@ -130,12 +132,13 @@ def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
     record = replace(RECORD, verification=replace(MOVED, benefit=benefit))
 
     text = " ".join(explain("eviction", "uid-gone", *saved(records=(record,))).split())
-    assert "benefit n1 went from 110% to 70% or less so far helped yes" in text
+    assert "result n1 went from 110% to 70% or less so far" in text
+    assert text.startswith("eviction of default/gone from n1: evicted, and that helped")
 
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):
-    assert explain("node", "n1", *saved()).count("nothing protects it") == 3
-    assert "effect headroom -0.10 to 0.30 helped yes" in " ".join(explain("eviction", "uid-gone", *saved()).split())
+    assert explain("node", "n1", *saved()).count("it stays unless Bayplan finds a reason to move it") == 3
+    assert "n1 was at 110%; afterwards, neither node was above 70%" in explain("eviction", "uid-gone", *saved())
 
 
 def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(saved):
@@ -144,7 +147,7 @@ def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(sa
     lines = [" ".join(line.split()) for line in explain("node", "n1", *options).splitlines()]
 
     assert lines[3:6] == ["Summary", "load cpu 120%", "top users default/app0-0 uses 1 CPU, requests 0.25"]
-    assert lines[8] == "pods 12 in all, 12 protected"
+    assert lines[8] == "pods 12 in all, 12 that may not move"
     assert "ready-floor (12)" in lines[9]
     assert "and 9 other pods (--all)" in lines
     assert explain("node", "n1", "--all", *options).count("it stays") == 12
@@ -207,7 +210,7 @@ def test_spread_is_judged_with_the_pods_of_other_workloads_that_it_counts(api, c
 
     text = explain("pod", "default/api-0")
 
-    assert ("topologySpread wants it moved" in text) is wanted
+    assert ("wants it moved (rule topologySpread" in text) is wanted
     assert all(query for path, query in api.asked if path.endswith("/pods"))
 
 
@@ -222,7 +225,7 @@ def test_a_misplaced_pod_says_what_is_waited_for(api, ago, waits):
 
     text = explain("pod", "default/api-0")
 
-    assert "nodeTaints wants it moved" in text
+    assert "wants it moved (rule nodeTaints" in text
     assert ("eviction.misplacedFor is 3 min" in text) is waits
 
 
@@ -245,7 +248,7 @@ def test_placement_that_could_be_better_is_judged_with_all_nodes(api):
 
     text = " ".join(explain("pod", "default/api-0").split())
 
-    assert "duplicates wants it moved" in text
+    assert "wants it moved (rule duplicates" in text
     assert "n1 runs 3 of the 3 pods of the controller" in text
 
 
@@ -308,7 +311,7 @@ def test_a_refusal_that_needs_the_whole_cluster_is_taken_from_the_last_cycle(api
     ]
     run = {"at": "2026-01-01T00:00:00Z", "summary": "", "decisions": lines}
     api.answers["deschedulerreports"] = {"status": {"lastRun": run}}
-    assert "no rail protects it now, but the last cycle refused (coverage)" in explain("pod", "default/free-0")
+    assert "nothing blocks a move now, but the last cycle was blocked (coverage)" in explain("pod", "default/free-0")
 
 
 def test_a_pod_that_the_active_plan_moves_is_not_said_to_stay(api, monkeypatch):
@@ -394,10 +397,63 @@ def test_a_live_node_is_left_out_only_if_it_is_known_to_have_no_series(api, monk
 
 
 @pytest.mark.usefixtures("api")
-@pytest.mark.parametrize(("assumed", "state"), [(0.0, "overloaded"), (0.5, "avoided")])
+@pytest.mark.parametrize(
+    ("assumed", "state"), [(0.0, "overloaded (cpu 95%); new pods avoid it"), (0.5, "avoided, for the load expected")]
+)
 def test_only_measured_load_makes_a_node_overloaded(monkeypatch, assumed, state):
     cpu = {"score": 0.95, "assumed": assumed, "state": "fresh"}
     row = {"node": "n1", "unusable": None, "congested": True, "confidence": "full", "resources": {"cpu": cpu}}
     monkeypatch.setattr(command.LiveInputs, "placement", lambda *_: {"nodes": [row]})
 
-    assert explain("node", "n1").startswith(f"node n1: {state} (below buoyancy.filterBelow)")
+    assert explain("node", "n1").startswith(f"node n1: {state}")
+
+
+def test_a_node_between_the_thresholds_says_that_no_pod_moves(saved):
+    first_line = explain("node", "n1", *saved(loads=(0.93, 0.2))).splitlines()[0]
+
+    assert first_line == (
+        "node n1: overloaded (cpu 93%); new pods avoid it. Pods are moved off for load only above 100%"
+    )
+
+
+@pytest.mark.parametrize("subject", ["pod default/web-0", "node n1", "workload default/web", "eviction uid-gone"])
+def test_the_numbers_behind_an_answer_need_the_wide_output(saved, subject):
+    plain = explain(*subject.split(), *saved())
+
+    assert [word for word in ("headroom", "assumed", "evidence", "Rails", "evictable", "lifts") if word in plain] == []
+    assert "headroom" in explain(*subject.split(), "-owide", *saved())
+
+
+def test_nodes_are_listed_with_their_load_in_percent(saved):
+    assert "    n2  cpu 5%\n" in explain("pod", "default/web-0", *saved(loads=(0.5, 0.05)))
+
+
+def test_an_eviction_gives_the_pods_usage_and_requests_in_familiar_units(saved):
+    evidence = {"grace": 30.0, "pod.cpu": 0.000274, "request.cpu": 50.0, "request.memory": 2.0**26}
+
+    text = explain("eviction", "uid-gone", *saved(records=(replace(RECORD, evidence=evidence),)))
+
+    assert "used under 0.1% of its node's CPU; requested 50m CPU and 64Mi memory" in text
+
+
+@pytest.mark.parametrize(("unplaced", "left"), [(0, "no pod is"), (2, "2 pods are")])
+def test_a_plan_begins_with_its_moves_and_who_is_left_waiting(api, unplaced, left):
+    steps = tuple(PlanEntry(action=PlanAction.MOVE, namespace="default", pod=name, uid=name) for name in "ab")
+    api.server.put(encode_plan(Plan(name="p", entries=steps, vector={"D": 2, "U[0]": unplaced, "V[0]": 0}), OWN))
+
+    text = explain("plan", "p")
+
+    assert text.startswith(f"plan p: 2 moves, and {left} left waiting\n")
+    assert "U[0]" not in text
+    assert f"U[0] {unplaced}" in explain("plan", "p", "-owide")
+
+
+def test_what_bayplan_waits_for_comes_right_under_the_first_line(saved):
+    answer = json.loads(explain("pod", "default/web-0", "-ojson", *saved()))
+    answer["eviction"] |= {"proposed": False, "notEvaluated": [], "notProposed": []}
+    answer["waiting"] = [{"kind": "node", "name": "n1", "message": "A pod moves in about 4 min.", "inSeconds": 240}]
+
+    lines = [*render(answer, everything=False)]
+
+    assert lines[1] == "A pod moves in about 4 min."
+    assert "Reasons to move it" not in lines

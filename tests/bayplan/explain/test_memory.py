@@ -48,4 +48,4 @@ def test_a_failed_query_for_the_memory_of_pods_is_the_obstacle(full, monkeypatch
     text = desk(f"explain pod default/{web}")
 
     assert ("unknown-memory" in text) == (cause is not None)
-    assert (f"the memory of pods could not be read: {cause}" if cause else "memory wants it moved") in text
+    assert (f"the memory of pods could not be read: {cause}" if cause else "wants it moved (rule memory") in text

@@ -74,7 +74,15 @@ def test_the_table_names_destinations_and_reasons(snapshot: str, policy: str) ->
 
     assert "default/pod3 │ n2   │ n1" in printed
     assert "fits on n2 after default/pod3 leaves" in printed
+    assert printed.startswith("plan: 1 placed, 1 moved, 0 evicted\n")
+    assert "U[0]" not in printed
+
+
+def test_the_wide_output_adds_the_solvers_numbers(snapshot: str, policy: str) -> None:
+    printed = run(snapshot, "--policy", policy, "-o", "wide").stdout
+
     assert "doing nothing" in printed
+    assert "Placed pods against disruptions" in printed
     assert printed.endswith("improved, proven optimal\n")
 
 

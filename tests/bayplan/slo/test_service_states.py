@@ -150,7 +150,7 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
 
     guess = r"this service is taken to do well on nodes below \d+% CPU, which is a guess so far"
     assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; {guess}; shop/\S+ stays", text)
-    assert re.search(r"objectives wants it moved .*only a trial of one pod can show", text)
+    assert re.search(r"wants it moved \(rule objectives.*only a trial of one pod can show", text)
 
 
 def test_use_and_pressure_add_up_to_the_load_as_printed():

@@ -112,7 +112,7 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
 
     assert site.evictions() == []
     assert result.summary().startswith(
-        "0 of 2 evictable; mainly unreadable (2): poddisruptionbudgets could not be read"
+        "0 of 2 pods may move; blocked mainly by unreadable (2): poddisruptionbudgets could not be read"
     )
     assert process.count("unreadable", kind="poddisruptionbudgets") == 1
     assert process.count("refusals_total", rail="unreadable", rule="buoyancy") == 2

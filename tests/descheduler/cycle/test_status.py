@@ -96,7 +96,8 @@ def test_a_cycle_without_candidates_reports_its_state(change, state, cause):
     process.run()
 
     status = report(site)["status"]
-    assert (status["state"], status["lastRun"]["summary"]) == (state, "0 of 0 evictable")
+    summary = "no pod chosen" if status["lastRun"].get("troubles") else "nothing to move"
+    assert (status["state"], status["lastRun"]["summary"]) == (state, summary)
     assert cause in status["cause"]
     assert [one["type"].lower() for one in status["conditions"] if one["status"] == "True"] == [state.replace("-", "")]
     assert (process.count("state", state=state), process.count("state", state="acting")) == (1, state == "acting")

@@ -51,7 +51,7 @@ def computed(**changes: Any) -> ComputedPlan:
 
 def printed(attempt: ComputedPlan, curve: Sequence[PricePoint] = ()) -> str:
     console = Console(width=150, record=True, file=io.StringIO())
-    print_tables(attempt, curve, console)
+    print_tables(attempt, curve, console, wide=True)
     return console.export_text()
 
 
@@ -76,9 +76,9 @@ def test_the_tables_name_the_numbers_the_curve_and_who_is_left_out() -> None:
     assert "U[0] │ pods without a place of priority 5" in text
     assert "any   │ 2      │ 4           │ 3     │ 1" in text
     assert "not placed: too-large: default/huge: larger than each of the 1 eligible nodes even when empty" in text
-    assert "1 bound pod stays; docs/reference/rails.md describes each rail and its settings:" in text
-    assert "  1 by bare: default/task has no controller, so it would not be recreated\n" in text
-    assert "trouble: a plan was rejected" in text
+    assert "Safety checks keep 1 pod in place:" in text
+    assert "  1 pod: default/task has no controller, so it would not be recreated (bare)\n" in text
+    assert "warning: a plan was rejected" in text
     assert "0 placed, 0 moved, 0 evicted by solver bayplan in 1.50 s" in text
     assert text.endswith("improved, not proven optimal\n")
 
@@ -88,7 +88,7 @@ def test_each_rail_that_holds_pods_is_told_by_one_of_them_which_names_the_settin
     made = build(make_situation(make_cluster([make_node("n1")], pods), make_policy(ready_floor=7)))
     said = "0 Ready replicas of Deployment default/a would be left, but plan.eviction.minReadyReplicas is 7"
 
-    assert f"  2 by ready-floor, for example: {said}\n" in printed(computed(built=made, solution=None))
+    assert f"  2 pods, for example: {said} (ready-floor)\n" in printed(computed(built=made, solution=None))
     assert json.loads(as_json(computed(built=made, solution=None), []))["fixedExample"] == {"ready-floor": said}
 
 
@@ -152,7 +152,7 @@ def test_a_problem_that_nobody_was_asked_has_no_numbers() -> None:
     text = printed(computed(solution=solution(made, vector={}, baseline={}, troubles=("options.seed: seen -1",))))
 
     assert "compared, most important first" not in text
-    assert "trouble: options.seed: seen -1" in text
+    assert "warning: options.seed: seen -1" in text
 
 
 def test_an_attempt_without_anything_is_printed_as_well() -> None:

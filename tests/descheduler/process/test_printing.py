@@ -38,15 +38,15 @@ def test_a_program_gets_every_decision_with_its_numbers() -> None:
     assert (evicted["decision"], evicted["pod"], evicted["destination"]) == ("evicted", "default/api-0", "n2")
     assert evicted["evidence"]["pod.cpu"] == 0.25
     assert (whole["mode"], whole["leading"], whole["troubles"]) == ("enforce", True, {})
-    assert whole["summary"].startswith("1 of 2 evictable; mainly pdb (1): ")
+    assert whole["summary"].startswith("1 of 2 pods may move; blocked mainly by pdb (1): ")
 
 
 def test_a_person_sees_victims_refusals_and_the_sum() -> None:
     text = printed(refusing().process().run())
 
-    assert "refused buoyancy default/web-0 n1 - pdb: " in text
+    assert "blocked buoyancy default/web-0 n1 - PDB default/web allows 0 (pdb)" in text
     assert "evicted buoyancy default/api-0 n1 n2 n1's CPU was full for 3 min" in text
-    assert "enforce: 1 of 2 evictable" in text
+    assert "enforce: 1 of 2 pods may move" in text
 
 
 @pytest.mark.expects_blind("[timeout] of 5 s")
@@ -60,7 +60,7 @@ def test_landings_and_troubles_have_lines_of_their_own() -> None:
 
     result = process.run(after=60)
 
-    assert "default/web-0 from n1: Moved on n2" in printed(result)
+    assert "default/web-0 from n1: the replacement was scheduled on another node (n2)" in printed(result)
     assert "no eviction (signal/cpu.node): [timeout] of 5 s" in printed(result)
     (landing,) = json.loads(printing.as_json(result))["landings"]
     assert (landing["landing"], landing["node"]) == ("Moved", "n2")
@@ -79,7 +79,7 @@ def test_a_workload_that_was_scaled_down_needs_no_replacement() -> None:
 
     text = printed(process.run(after=60))
 
-    assert "default/web-0 from n1: ScaledDown" in text
+    assert "default/web-0 from n1: no replacement was needed" in text
 
 
 def test_a_plan_after_the_run_is_printed_with_its_steps() -> None:

@@ -54,7 +54,7 @@ def test_explain_node_promises_nothing_without_a_webhook(new_site, desk_at):
     site = new_site().add().start()
     add_services(site, "descheduler")
 
-    assert "now 1 with a gap (no webhook is Ready; run `bayplan doctor`)" in desk_at(site)("explain node n1")
+    assert "now 1 with downtime (no webhook is Ready; run `bayplan doctor`)" in desk_at(site)("explain node n1")
 
 
 def test_explain_node_checks_for_room_or_says_that_it_has_not(new_site, desk_at, monkeypatch):
@@ -62,7 +62,7 @@ def test_explain_node_checks_for_room_or_says_that_it_has_not(new_site, desk_at,
 
     assert "hangs hangs PDB default/web allows 0; its replacement fits on no other node" in run("explain node n1")
     monkeypatch.setattr("bayplan.explain.live_drains._MOST_NODES_LISTED", 1)
-    assert "1 without a gap by a surge, if the replacements find room" in run("explain node n1")
+    assert "1 replaced first, if the replacements find room" in run("explain node n1")
 
 
 @pytest.mark.slow
@@ -75,7 +75,7 @@ def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
     assert f"{stuck} and 1 more" in run("status")
     assert f"{stuck} gap gap" in run("explain node n1")
     text = run(f"explain pod default/{stuck}")
-    assert ("the caller's next try evicts it" in text, "Rails that protect it" in text) == (True, False)
+    assert ("the caller's next try evicts it" in text, "Safety checks" in text) == (True, False)
 
 
 @pytest.mark.slow
@@ -91,9 +91,7 @@ def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, de
 
     text = run("explain node n1")
 
-    assert (
-        "now, with drains 1 with a gap, 1 without a gap by a surge\nwithout drains 1 would hang, 1 with a gap" in text
-    )
+    assert "now, with drains 1 with downtime, 1 replaced first\nwithout drains 1 would hang, 1 with downtime" in text
     assert "no surge: Service canary selects on pod-template-hash" in text
     assert "kubectl refuses without --delete-emptydir-data: default/canary-" in text
     run.failures["services"] = Forbidden(403)

@@ -30,10 +30,10 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     lists = stage.run.write("lists.json", orjson.dumps(_lists(pods, stage.run.port("bayplan-admin"))).decode())
     sizes = f"--nodes={SIZES.nodes}", f"--pods={SIZES.pods}", f"--workloads={SIZES.workloads}", f"--rate={EVENTS}"
     kubeconfig = stage.plain_kubeconfig(stage.url("kube"))
-    options = f"--kubeconfig={kubeconfig}", f"--policy={stage.run.write('explain.yaml', policy)}"
+    options = f"--kubeconfig={kubeconfig}", f"--policy={stage.run.write('explain.yaml', policy)}", "-owide"
     subjects = {
         "pod": (f"{namespace}/{labels[-1]['pod']}", "What would open more nodes"),
-        "node": (population.node_name(_HOT), "below buoyancy.filterBelow"),
+        "node": (population.node_name(_HOT), "new pods avoid it"),
         "workload": (f"{namespace}/{population.workload_name(_HOT)}", "What would open more nodes"),
     }
     with (
@@ -48,7 +48,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
             outputs = [run.output.decode() for run in runs]
             processor = statistics.median(run.processor for run in runs)
             stage.run.write(f"explain-{subject}.txt", outputs[-1])
-            complete = all(expected in one and "buoyancy wants it moved" in one for one in outputs)
+            complete = all(expected in one and "wants it moved (rule buoyancy" in one for one in outputs)
             stage.side.report_decisions("complete answers", [subject] if complete else [])
             costs = f"{statistics.median(seconds):.1f} s, processor {processor:.1f} s"
             seen = costs if complete else "an incomplete answer"

@@ -1,0 +1,45 @@
+"""Lays out the text of an explanation: sections, columns and shortened lists."""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+Json = Mapping[str, Any]
+SHOWN: Final = 5  # items of a list, unless the user asks for all
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Detail:
+    """How much the user asked to see."""
+
+    most: int | None  # items of a list; None for all
+    wide: bool  # whether to add the numbers behind the answer
+
+    def rest(self, items: Sequence[object], *, indent: str = "") -> list[str]:
+        """Return the line that counts the items of a list that are not shown, if there are any."""
+        if self.most is None or len(items) <= self.most:
+            return []
+        return [f"{indent}and {len(items) - self.most} more (--all)"]
+
+
+def section(title: str, lines: Iterable[str]) -> list[str]:
+    """Return the lines indented under a title, or nothing if there are none."""
+    body = [f"  {line}".rstrip() for line in lines]
+    return ["", title, *body] if body else []
+
+
+def columns(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return each row as a line, with its cells padded to columns."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)) for row in rows]
+
+
+def some(names: Sequence[str]) -> str:
+    """Join the first names, and count the others."""
+    return ", ".join(names[:SHOWN]) + (f" and {len(names) - SHOWN} more" if len(names) > SHOWN else "")
+
+
+def to_the_second(timestamp: str | None) -> str:
+    """Return a timestamp without its fraction of a second."""
+    return re.sub(r"\.\d+Z$", "Z", timestamp or "undated")
