@@ -176,7 +176,7 @@ def test_explain_takes_the_rules_for_load_from_the_services(site):
     found = answer("explain pod default/api-0")
 
     assert "wants it moved (rule expectedOverload, in the descheduler's last cycle): hot" in proposed
-    assert "expectedOverload): its node is at cpu 138%" in other
+    assert "cannot be checked from here: its node is at cpu 138%" in other
     assert "not measured" not in proposed + other
     assert (found["eviction"]["verdict"], found["load"]["cpu"]) == ("evictable", 1.38)
     assert found["judgedBy"]["origin"] == "installed"

@@ -28,7 +28,9 @@ def site(tmp_path):
         (tmp_path / "policy").write_text(text + "eviction: {surge: {enabled: true}}\n")
         config, name = str(kubeconfig(tmp_path, cluster.url)), pods(site)[0]["metadata"]["name"]
         site.bayplan = lambda *words: CliRunner().invoke(main, [*words, "--kubeconfig", config], catch_exceptions=False)
-        site.explain = lambda: site.bayplan("explain", "pod", f"default/{name}", f"--policy={tmp_path}/policy").output
+        site.explain = lambda *options: (
+            site.bayplan("explain", "pod", f"default/{name}", f"--policy={tmp_path}/policy").output
+        )
         yield site
 
 
@@ -67,8 +69,8 @@ def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
     site.process().run()
     moving = site.explain()
 
-    assert "possible: its replacement would start first" in possible
-    assert "ready-floor" not in possible.partition("What would change that")[0]
+    assert "How it would move\n  its replacement would start first" in possible
+    assert "ready-floor" not in possible.partition("What would let it move")[0]
     assert "it is being replaced, and serves until the new pod is Ready" in moving
 
 
@@ -77,7 +79,7 @@ def test_explain_names_a_service_that_prevents_a_surge(site):
     metadata, spec = {"name": "pinned", "namespace": "default"}, {"selector": pods(site)[0]["metadata"]["labels"]}
     site.server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
 
-    assert "not possible: Service pinned selects on pod-template-hash" in site.explain()
+    assert "its replacement cannot start first: Service pinned selects on pod-template-hash" in site.explain()
 
 
 def test_explain_names_an_autoscaler_that_would_keep_the_extra_pod(site):
@@ -103,7 +105,7 @@ def test_explain_offers_surging_for_a_single_replica(site, tmp_path):
     policy = tmp_path / "policy"
     policy.write_text(policy.read_text().replace("enabled: true", "enabled: false"))
 
-    assert "if eviction.surge.enabled is true: nothing else keeps it" in site.explain()
+    assert "if eviction.surge.enabled is true: clears ready-floor" in site.explain("-owide")
 
 
 def test_give_back_lifts_the_steering_gate_or_says_that_it_could_not(site):

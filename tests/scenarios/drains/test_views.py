@@ -73,7 +73,7 @@ def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
     site.run(3)
 
     assert f"{stuck} and 1 more" in run("status")
-    assert f"{stuck} gap gap" in run("explain node n1")
+    assert f"{stuck} downtime downtime" in run("explain node n1")
     text = run(f"explain pod default/{stuck}")
     assert ("the caller's next try evicts it" in text, "Safety checks" in text) == (True, False)
 
@@ -95,7 +95,7 @@ def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, de
     assert "no surge: Service canary selects on pod-template-hash" in text
     assert "kubectl refuses without --delete-emptydir-data: default/canary-" in text
     run.failures["services"] = Forbidden(403)
-    assert "drain's surges: not checked: Services" in run("explain node n1")
+    assert "drain's surges: not checked: Services" in run("explain node n1 -o wide")
 
 
 @pytest.mark.slow

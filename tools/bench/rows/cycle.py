@@ -320,7 +320,7 @@ def read_cycles(stage: BenchEnvironment, service: ServiceProcess) -> tuple[float
 def moving_cycles(log: str) -> list[tuple[int, float]]:
     """Return the moves and the seconds of each cycle that found any, since the descheduler's last start."""
     last_run = log.rpartition("leadership acquired")[2]
-    lines = re.findall(r"(?m)cycle: \w+, (\d+) of \d+ evictable.*, ([\d.]+) s$", last_run)
+    lines = re.findall(r"(?m)cycle: \w+, (\d+) of \d+ (?:pods? may move|evictable).*, ([\d.]+) s$", last_run)
     return [(int(moves), float(seconds)) for moves, seconds in lines if int(moves)]
 
 
