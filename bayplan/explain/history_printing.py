@@ -135,7 +135,7 @@ def _effect(record: Json) -> str:
     if "headroom" in before and "headroom" in after:
         old_load = format_share(1 - before["headroom"])
         new_load = format_share(1 - after["headroom"])  # of the busier of the old node and the new one
-        changes.append(f"{record['node']} was at {old_load}; afterwards, neither node was above {new_load}")
+        changes.append(f"{record['node']} went from {old_load} to {new_load} or less")
     if "slack" in before and "slack" in after:
         changes.append(f"the service went from {format_slack(before['slack'])} to {format_slack(after['slack'])}")
     return "; ".join(changes)

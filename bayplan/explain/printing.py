@@ -291,7 +291,8 @@ def _busy_state(answer: Json) -> str:
     busiest = max(load, key=load.__getitem__)
     state = f"overloaded ({_load({busiest: load[busiest]}, answer['fullAt'])}); {effect}"
     # Between the two thresholds nothing moves, which looks like a fault unless it is said.
-    if busiest == CPU and load[CPU] <= answer.get("movesAbove", 0) and not answer.get("waiting"):
+    is_said = any(wait["kind"] == "node" for wait in answer.get("waiting", ()))
+    if busiest == CPU and load[CPU] <= answer.get("movesAbove", 0) and not is_said:
         return f"{state}. Pods are moved off for load only above {format_share(answer['movesAbove'])}"
     return state
 
@@ -375,7 +376,10 @@ def _verdict_headline(answer: Json, subject: str) -> str:
             blocked = f"nothing blocks a move now, but the last cycle was blocked ({refused[0]})"
             return f"{subject} on {answer['node']}: {blocked}"
         destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
-        return f"{subject} on {answer['node']}: {_verdict(eviction)}{destination}"
+        verdict = _verdict(eviction)
+        if verdict == _VERDICTS["stays"] and any(wait["inSeconds"] is not None for wait in answer.get("waiting", ())):
+            verdict += " for now"
+        return f"{subject} on {answer['node']}: {verdict}{destination}"
     if state := _node_state(answer):
         suspect = "; suspect, so services avoid it" if (answer.get("objectives") or {}).get("suspect") else ""
         return f"{subject}: {state}{suspect}"

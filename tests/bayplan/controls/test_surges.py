@@ -28,9 +28,8 @@ def site(tmp_path):
         (tmp_path / "policy").write_text(text + "eviction: {surge: {enabled: true}}\n")
         config, name = str(kubeconfig(tmp_path, cluster.url)), pods(site)[0]["metadata"]["name"]
         site.bayplan = lambda *words: CliRunner().invoke(main, [*words, "--kubeconfig", config], catch_exceptions=False)
-        site.explain = lambda *options: (
-            site.bayplan("explain", "pod", f"default/{name}", f"--policy={tmp_path}/policy").output
-        )
+        command = ("explain", "pod", f"default/{name}", f"--policy={tmp_path}/policy")
+        site.explain = lambda *options: site.bayplan(*command, *options).output
         yield site
 
 

@@ -138,7 +138,7 @@ def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):
     assert explain("node", "n1", *saved()).count("it stays unless Bayplan finds a reason to move it") == 3
-    assert "n1 was at 110%; afterwards, neither node was above 70%" in explain("eviction", "uid-gone", *saved())
+    assert "n1 went from 110% to 70% or less" in explain("eviction", "uid-gone", *saved())
 
 
 def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(saved):
