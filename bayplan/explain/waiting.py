@@ -33,8 +33,12 @@ def explain_waits(
         own_namespace=inputs.namespace,
         reported=reported,
         records=inputs.records,
-        plan=inputs.active_plan() if inputs.loaded.policy.plan.active else None,
         tolerances=inputs.tolerances,
     )
     services = {service_of(pod, inputs.tolerances) for pod in pods}
-    return [wait.as_json() for wait in list_waits(situation, loads=loads, services=services, pods=pods)]
+    waits = list_waits(situation, loads=loads, services=services, pods=pods)
+    # Listing the plans takes a request, which a subject without trouble does not need.
+    if any(wait.kind in {"node", "pod"} for wait in waits) and situation.policy.plan.active:
+        situation = replace(situation, plan=inputs.active_plan())
+        waits = list_waits(situation, loads=loads, services=services, pods=pods)
+    return [wait.as_json() for wait in waits]

@@ -286,10 +286,17 @@ def _next_for_busy_node(policy: Policy, resource: str) -> _Next:
     when = "if it is about to run out" if resource == MEMORY and memory_rules(policy) else f"above {threshold}"
     if not policy.moves_pods:
         return _Next(f"Pods would move off it only {when}, and Bayplan only observes.")
-    # The webhook places no new pods, and a second scheduler only those of the namespaces that Bayplan acts in.
-    avoiding = "Moved pods" if policy.steers_by_webhook else "New pods"
-    where = " of the namespaces in enforce" if policy.observes_others and policy.enrols else ""
-    return _Next(f"{avoiding}{where} avoid it. Pods move off it only {when}.")
+    # Without the extender, kube-scheduler places new pods by their requests alone.
+    avoiding = "Moved pods" if policy.steers_by_webhook else f"New pods{_in_namespaces(policy)}"
+    return _Next(f"{avoiding} avoid it. Pods move off it only {when}.")
+
+
+def _in_namespaces(policy: Policy) -> str:
+    """Return ` in shop` if Bayplan acts in some namespaces only."""
+    names = policy.enforce or ()
+    if not policy.observes_others:
+        return ""
+    return f" in {names[0]}" if len(names) == 1 else " in enforced namespaces"
 
 
 def _overloaded_line(
@@ -339,9 +346,10 @@ def _countdown(situation: Situation, node: str, overload: NodeOverload) -> _Next
     limit_frees_at = _limits_free_at(situation, node)
     seconds = _until_cycle(situation, max(due, limit_frees_at))
     why = " (a rate limit is used up until then)" if limit_frees_at > due else _why_wait_is_longer(situation)
+    can_move = f"A pod{_in_namespaces(situation.policy)} can move"
     if reported.interval is None:
-        return _Next(f"A pod can move {_in_about(seconds)}, at the CronJob's next run after that{why}.")
-    return _Next(f"A pod can move {_in_about(seconds)}{why}.", seconds)
+        return _Next(f"{can_move} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}{why}.")
+    return _Next(f"{can_move} {_in_about(seconds)}{why}.", seconds)
 
 
 def _limits_free_at(situation: Situation, node: str) -> float:
@@ -374,8 +382,8 @@ def _why_wait_is_longer(situation: Situation) -> str:
 
 def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[Wait]:
     services = situation.tolerances.services
-    missed = [name for name in {*names} & services.keys() if state_of(services[name]) is ServiceState.MISSED]
-    if not missed:
+    unmet = [name for name in {*names} & services.keys() if state_of(services[name]) is not ServiceState.MET]
+    if not unmet:
         return
     rules = objective_rules(situation.policy)
     records: dict[str, list[EvictionRecord]] = {}
@@ -388,7 +396,12 @@ def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[Wai
         if block.rule in rules:
             blocked.setdefault(service_in(services, *block.texts), []).append(block)
 
-    for name in sorted(missed, key=lambda name: (-services[name].missing, name)):
+    for name in sorted(unmet, key=lambda name: (-services[name].missing, name)):
+        if state_of(services[name]) is not ServiceState.MISSED:
+            # While its only replica is being replaced, a service is not measured.
+            if moving := _under_way(records.get(name, [])):
+                yield _line("objective", name, f"{name} missed its objective", moving)
+            continue
         worst = services[name].worst
         trouble = f"{name} misses its objective" + (f" ({worst})" if worst else "")
         following = _next_move(situation, records.get(name, []), blocked.get(name, []))
@@ -432,5 +445,6 @@ def _search_for_room(situation: Situation, pod: Pod) -> _Next:
         return _Next(f"Bayplan looks for room once plan {situation.plan.name} has ended.")
     # A reason from before the pod existed is about other pods.
     if reported.no_plan and (reported.no_plan_at or 0.0) >= pod.created_at:
-        return _Next(f"Bayplan has no plan for the Pending pods: {reported.no_plan.rstrip('.')}.")
+        why = reported.no_plan.removeprefix(f"{pod}: ").rstrip(".")
+        return _Next(f"The last search for room gave no plan: {why}.")
     return _Next("Bayplan is looking for moves that make room for it.")

@@ -1,0 +1,191 @@
+"""The line that says what Bayplan is waiting for. `tests/scenarios/combinations/test_waiting.py` checks its times."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.explain.situation import BlockedMove, NodeOverload, Reported, Situation
+from policies.explain.waiting import list_cluster_waits
+from policies.model.loading import load
+from policies.values.evictions import RecordState
+from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.tolerances import Service, Tolerances
+from sources.kube.report.waiting import decode_reported
+from tests.builders import NOW, make_pod
+from tests.policies.rules.worlds import make_record
+
+EVERYWHERE = "enforce: ['*']"
+OVERLOADED = {"node-2": {"cpu": 1.2, "memory": 0.3}}
+BUSY = {"node-2": {"cpu": 0.93}}
+ACTING = Reported(
+    state="acting",
+    cycle_at=NOW,
+    policy_hash="installed",
+    interval=15.0,
+    overload_wait=180.0,
+    overloads={"node-2": NodeOverload(resource="cpu", score=1.2, since=NOW - 120)},
+)
+PENDING = make_pod("big-0", node=None, unschedulable_since=NOW - 60, scheduler_name="default-scheduler")
+
+
+def waits(settings=EVERYWHERE, *, loads=OVERLOADED, pods=(), reported=ACTING, **known):
+    policy = load(f"preset: recommended-v2\n{settings}", file="policy.yaml").policy
+    situation = Situation(
+        now=NOW, policy=policy, policy_hash="installed", own_namespace="bayplan-system", reported=reported, **known
+    )
+    return list_cluster_waits(situation, loads=loads, pods=pods)
+
+
+def line(*settings, **known):
+    (wait,) = waits(*settings, **known)
+    return wait.message
+
+
+def blocked(*blocks):
+    return replace(ACTING, blocked=blocks)
+
+
+def block(check, pod=None, message="", **more):
+    return BlockedMove(rule="expectedOverload", check=check, message=message, node="node-2", pod=pod, **more)
+
+
+def test_rare_scrapes_are_named_as_the_cause_of_a_longer_wait():
+    (wait,) = waits(reported=replace(ACTING, overload_wait=360.0))
+
+    assert wait.as_json() == {
+        "kind": "node",
+        "name": "node-2",
+        "message": "node-2 has been overloaded for 2 min. A pod can move in about 4 min "
+        "(the wait is 3 min longer because Prometheus scrapes once a minute).",
+        "inSeconds": 240,
+    }
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        (EVERYWHERE, "New pods avoid it. Pods move off it only above 100%."),
+        ("enforce: [shop]", "New pods in shop avoid it. Pods move off it only above 100%."),
+        (f"{EVERYWHERE}\nsteering: {{by: webhook}}", "Moved pods avoid it. Pods move off it only above 100%."),
+        ("enforce: []", "Pods would move off it only above 100%, and Bayplan only observes."),
+    ],
+)
+def test_a_busy_node_says_who_avoids_it_and_when_pods_move(settings, expected):
+    assert line(settings, loads=BUSY) == f"node-2 is at 93% CPU. {expected}"
+
+
+def test_a_calm_cluster_waits_for_nothing_even_if_the_last_cycle_saw_an_overload():
+    assert waits(loads={"node-2": {"cpu": 0.9}}, pods=[make_pod()]) == []
+
+
+def test_a_policy_that_was_set_a_minute_ago_is_on_its_way():
+    observing = replace(ACTING, state="observing", observing=True, policy_hash="earlier")
+
+    policy, node = waits(reported=observing, policy_changed_at=NOW - 60)
+
+    assert policy.message == "A new policy is on its way to the descheduler. It should take effect within 2 min."
+    assert (policy.kind, policy.in_seconds) == ("policy", 75)
+    assert node.message.endswith("What happens next depends on the new policy, which has not taken effect yet.")
+
+
+def test_a_policy_that_is_long_overdue_is_not_said_to_be_on_its_way():
+    message = line(loads={"n1": {"cpu": 0.1}}, reported=replace(ACTING, policy_hash="old"), policy_changed_at=NOW - 600)
+
+    assert message.startswith("The policy was changed 10 min ago, but the descheduler still uses another one.")
+
+
+@pytest.mark.parametrize(
+    ("state", "expected"),
+    [
+        ("paused", "Nothing moves while Bayplan is paused."),
+        ("stale", "Nothing moves, because the descheduler is not reporting."),
+        ("blind", "Bayplan lacks metrics or other data that moves need."),
+        ("stopped", "A safety check has stopped all moves."),
+        ("no-right-to-evict", "Nothing moves, because Bayplan may not evict pods."),
+        (None, "Nothing moves until the descheduler reports."),
+    ],
+)
+def test_no_time_is_stated_while_the_descheduler_cannot_act(state, expected):
+    (wait,) = waits(reported=replace(ACTING, state=state))
+
+    assert wait.message.startswith(f"node-2 is at 120% CPU. {expected}")
+    assert wait.in_seconds is None
+
+
+def test_missing_metrics_do_not_look_like_a_calm_cluster():
+    assert line(loads={}, reported=Reported(state="blind")).startswith("Bayplan lacks metrics")
+    assert waits(loads={}, reported=Reported(state="blind", cause_kind="listing")) == []
+
+
+def test_an_observer_says_that_nothing_will_move():
+    message = line("enforce: []", reported=replace(ACTING, state="observing", observing=True))
+
+    assert message == "node-2 is at 120% CPU. Nothing will move, because Bayplan only observes (enforce is empty)."
+
+
+def test_an_observed_move_is_not_blamed_on_the_rate_limit_that_it_used_up():
+    record = make_record("web-0", node="node-2", state=RecordState.OBSERVED)
+
+    message = line("enforce: [shop]", records=[record], reported=blocked(block("limits", until=NOW + 540)))
+
+    assert message.endswith("Bayplan would move default/web-0, but only observes (default is not in enforce).")
+
+
+def test_the_pod_that_came_closest_to_moving_is_named():
+    reported = blocked(block("daemonset", "a/agent"), block("bare", "a/bare"), block("no-destination", "a/web"))
+
+    assert line(reported=reported).endswith("No pod may move for now. a/web stays: no other node can take it.")
+
+
+def test_a_long_message_of_a_safety_check_is_cut_off():
+    message = line(reported=blocked(block("pdb", "a/web", "many words " * 40)))
+
+    assert message.endswith(" ...")
+    assert len(message) <= 170 + len("node-2")
+
+
+def test_a_cron_job_gets_no_exact_time():
+    (wait,) = waits(reported=replace(ACTING, interval=None))
+
+    assert wait.message.endswith("A pod can move at the CronJob's first run after another 1 min.")
+    assert wait.in_seconds is None
+
+
+def test_the_report_of_an_earlier_release_gives_a_line_without_a_time():
+    run = {"at": "2026-01-01T00:00:00Z", "mode": "enforce", "policyHash": "installed"}
+
+    (wait,) = waits(reported=decode_reported({"state": "acting", "lastRun": run}, now=NOW))
+
+    assert wait.message.endswith("A pod can move once that has lasted 3 min, or longer if scrapes are rare.")
+    assert wait.in_seconds is None
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        (EVERYWHERE, "Bayplan is looking for moves that make room for it."),
+        ("enforce: [shop]", "Bayplan will not make room for it: it only observes (default is not in enforce)."),
+        (f"{EVERYWHERE}\nplan: {{trigger: 'off'}}", "Bayplan will not make room for it: plan.trigger is off."),
+    ],
+)
+def test_a_pending_pod_is_told_whether_bayplan_makes_room(settings, expected):
+    assert line(settings, loads={"n1": {"cpu": 0.1}}, pods=[PENDING]) == f"default/big-0 is Pending. {expected}"
+
+
+def test_a_plan_is_named_for_the_pod_that_it_places_and_the_node_that_it_relieves():
+    place = PlanEntry(action=PlanAction.PLACE, namespace="default", pod="big-0", uid=PENDING.uid, target="node-2")
+    move = PlanEntry(action=PlanAction.MOVE, namespace="default", pod="web-0", uid="web", source="node-2", target="n1")
+
+    node, pod = waits(pods=[PENDING], plan=Plan(name="p", phase=PlanPhase.EVICTING, entries=(place, move)))
+
+    assert node.message.endswith("Plan p is moving pods off it.")
+    assert pod.message.endswith("Plan p is making room for it (0 of 1 moves done).")
+
+
+def test_the_most_urgent_lines_come_first():
+    services = {"a/slow": Service(measured=2, missing=1), "a/fast": Service(measured=2)}
+    loads = {"n1": {"cpu": 0.95}, "n2": {"cpu": 1.1}, "n3": {"cpu": 1.5}}
+
+    found = waits(loads=loads, pods=[PENDING], tolerances=Tolerances(services=services))
+
+    assert [wait.name for wait in found] == ["a/slow", "n3", "n2", "default/big-0", "n1"]
