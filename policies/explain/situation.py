@@ -16,7 +16,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
-MOST_OVERLOADS: Final = 20  # arbitrary; it keeps the report small
+_MOST_OVERLOADS: Final = 20  # arbitrary; it keeps the report small
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -87,7 +87,7 @@ def find_overloads(contention: NodeContention, policy: Policy) -> dict[str, Node
     saturation = contention.saturation
     threshold = 1 - policy.buoyancy.deschedule_below
     rows = np.flatnonzero(contention.yes)
-    busiest_rows = rows[np.argsort(contention.headroom[rows], kind="stable")][:MOST_OVERLOADS]
+    busiest_rows = rows[np.argsort(contention.headroom[rows], kind="stable")][:_MOST_OVERLOADS]
     overloads = {}
     for row in busiest_rows.tolist():
         layer = contention.contested[row]

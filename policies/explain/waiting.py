@@ -57,7 +57,7 @@ _PLAIN_BLOCKS: Final = {
 }
 
 
-class Wait(NamedTuple):
+class _Wait(NamedTuple):
     """One line. `in_seconds` is the time that the message states, if it states one."""
 
     kind: str
@@ -87,7 +87,7 @@ def list_waits(
     loads: Mapping[str, Mapping[str, float]],
     services: Iterable[str] = (),
     pods: Iterable[Pod] = (),
-) -> list[Wait]:
+) -> list[_Wait]:
     """Return the lines for the policy and for those of the given subjects that are in trouble, most urgent first.
 
     `loads` has each node's scores by resource. They are empty for a node whose load the caller cannot read. A new
@@ -107,7 +107,7 @@ def list_waits(
 
 def list_cluster_waits(
     situation: Situation, *, loads: Mapping[str, Mapping[str, float]], pods: Iterable[Pod]
-) -> list[Wait]:
+) -> list[_Wait]:
     """Return the lines for a whole cluster. `loads` needs only the busiest nodes, and is empty if none is known."""
     is_measured = any(loads.values())
     if not is_measured:
@@ -115,15 +115,15 @@ def list_cluster_waits(
     waits = list_waits(situation, loads=loads, services=situation.tolerances.services, pods=pods)
     # Without metrics no node looks overloaded. An empty list would then read as "all is well".
     if situation.policy.signals.resources and _lacks_data(situation) and not is_measured:
-        waits.insert(0, Wait("node", "", _HALTS[State.BLIND]))
+        waits.insert(0, _Wait("node", "", _HALTS[State.BLIND]))
     return waits
 
 
-def _line(kind: str, name: str, trouble: str, following: _Next) -> Wait:
+def _line(kind: str, name: str, trouble: str, following: _Next) -> _Wait:
     message = textwrap.shorten(
         f"{trouble}. {following.sentence}", _LONGEST_LINE + len(name), placeholder=" ...", break_on_hyphens=False
     )
-    return Wait(kind, name, message, following.in_seconds)
+    return _Wait(kind, name, message, following.in_seconds)
 
 
 def _roughly(seconds: float) -> str:
@@ -139,12 +139,12 @@ def _in_about(seconds: float) -> str:
 # ---------------------------------------------------------------------- a new policy
 
 
-def _policy_lines(situation: Situation) -> Iterator[Wait]:
+def _policy_lines(situation: Situation) -> Iterator[_Wait]:
     reported = situation.reported
     if reported.state == State.POLICY_REJECTED:
-        yield Wait("policy", "", f"The descheduler rejected the new policy, so nothing moves. {_ASK_DOCTOR}")
+        yield _Wait("policy", "", f"The descheduler rejected the new policy, so nothing moves. {_ASK_DOCTOR}")
     elif situation.awaits_policy:
-        yield Wait("policy", "", *_next_for_policy(situation))
+        yield _Wait("policy", "", *_next_for_policy(situation))
 
 
 def _next_for_policy(situation: Situation) -> _Next:
@@ -249,7 +249,7 @@ def _until_cycle(situation: Situation, due: float) -> float:
 # ---------------------------------------------------------------------- nodes
 
 
-def _node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) -> tuple[list[Wait], list[Wait]]:
+def _node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) -> tuple[list[_Wait], list[_Wait]]:
     """Return the lines of the nodes that may lose pods, and of those that only take no new ones. Busiest first."""
     policy = situation.policy
     busiest = []
@@ -301,7 +301,7 @@ def _in_namespaces(policy: Policy) -> str:
 
 def _overloaded_line(
     situation: Situation, node: str, resource: str, *, trouble: str, records: Sequence[EvictionRecord]
-) -> Wait:
+) -> _Wait:
     policy = situation.policy
     rules_for_objectives = objective_rules(policy)
     blocked = [
@@ -380,7 +380,7 @@ def _why_wait_is_longer(situation: Situation) -> str:
 # ---------------------------------------------------------------------- objectives
 
 
-def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[Wait]:
+def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[_Wait]:
     services = situation.tolerances.services
     unmet = [name for name in {*names} & services.keys() if state_of(services[name]) is not ServiceState.MET]
     if not unmet:
