@@ -62,6 +62,8 @@ class PageRecorder:
         began = self._summaries[-1]["at"] if self._summaries else self._start
         self._replica.sync()
         frame = self._reader.frame(now=now, warnings=self._warnings())
+        # This replica's policy is not the descheduler's, and a recording has nothing to wait for.
+        del frame["waiting"]
         for text in events:
             key = f"event/{len(self._decisions)}"
             self._decisions[key] = {"id": key, "kind": "event", "at": began, "reason": _encodable(text)}
