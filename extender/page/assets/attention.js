@@ -82,7 +82,7 @@ function Concern({ concern }) {
 function Attention({ outdated }) {
   const view = useContext(View);
   const [warnings, moreWarnings] = useFirst(warningsOf(view), 3);
-  const [concerns, moreConcerns] = useFirst(concernsOf(view), 5);
+  const [concerns, moreConcerns] = useFirst(concernsOf(view), 7);
   const { cycle, nodes, objectives } = view;
   const paused = cycle.state === "paused";
   // Without current data an empty list proves nothing, so the page must not call the cluster well.
