@@ -1,6 +1,6 @@
 """Says what a status means: the state, then the troubles, then the rest. `layout` fits that on one screen."""
 
-import textwrap
+import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
@@ -13,7 +13,7 @@ from bayplan.status import layout
 from bayplan.status.layout import Entry, Section
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.totals.wording import Balance
-from policies.values.formatting import format_count, format_duration, format_share, name_some, printable
+from policies.values.formatting import format_count, format_duration, format_share, name_some, printable, shorten
 from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
@@ -25,6 +25,7 @@ _LONGEST_REASON: Final = 170  # characters, or two lines
 # Programs read the words on the left in the JSON, so only the text has the plainer ones.
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
+_LOAD_SENTENCE: Final = re.compile(r"^\S+ is at \S+% \S+\. ")  # as in "node-1 is at 123% CPU. "
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
@@ -118,19 +119,29 @@ def _service(service: _Json) -> str:
 
 def _last_cycle(status: _Json, now: float) -> str:
     run = status["lastRun"]
-    if run.get("candidates") is None:
-        summary = run["summary"] or "no summary"
-    elif run["candidates"]:
-        summary = f"{run['evictable']} of {format_count(run['candidates'], 'pod')} passed the safety checks"
-    elif any(refusal["lastCycle"] and refusal["rail"] in RAIL_NAMED for refusal in status["refusals"] or ()):
-        summary = "safety checks let no pod move"
-    else:
-        summary = "nothing to move"
+    summary = _cycle_summary(run, status["refusals"] or ())
     failed = [*(run["troubles"] or {}).items()]
     if failed and status["state"] != STALE:
         summary += f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}"
     when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
     return f"Last cycle: {when}, {summary}"
+
+
+def _cycle_summary(run: _Json, refusals: Sequence[_Json]) -> str:
+    if run.get("candidates") is None:
+        return run["summary"] or "no summary"
+    if run["evictable"]:
+        staying = run["candidates"] - run["evictable"]
+        return f"chose {format_count(run['evictable'], 'pod')} to move" + (
+            f"; {staying} had to stay" if staying else ""
+        )
+    if run["candidates"]:
+        return f"considered {format_count(run['candidates'], 'pod')}, but none may move"
+    checks = {refusal["rail"] for refusal in refusals if refusal["lastCycle"]}
+    if checks & RAIL_NAMED.keys():
+        return "safety checks let no pod move"
+    # A cycle that was blocked, or that lacked data, cannot tell whether a move is needed.
+    return "no pod chosen" if checks or run["troubles"] else "nothing to move"
 
 
 def _faults(faults: Sequence[_Json] | None) -> Iterator[Section]:
@@ -195,7 +206,9 @@ def _measured_nodes(status: _Json, *, wide: bool) -> Section:
     entries = []
     for node in hot:
         users = [f"{user['pod']} {describe_user(user)}" for user in node["topUsers"] or ()]
-        notes = [*_wait_messages(status, "node", node["node"]), *users[:most_users]]
+        # The node's row shows its load already.
+        waits = [_LOAD_SENTENCE.sub("", message) for message in _wait_messages(status, "node", node["node"])]
+        notes = [*waits, *users[:most_users]]
         entries.append(Entry((node["node"], describe(node)), notes))
     return Section(title=title, entries=entries, is_trouble=True)
 
@@ -286,14 +299,9 @@ def _move(move: _Json, now: float, *, outcome: str, wide: bool) -> Entry:
     notes = [move["message"]]
     if move.get("reason") and move["reason"] not in move["message"]:
         notes.append(f"reason: {move['reason']}")
-    return Entry(row, notes if wide else [*map(_shortened, notes)])
-
-
-def _shortened(note: str) -> str:
-    """Keep the start of a long reason. Those that older releases stored end with the numbers behind them."""
-    return textwrap.shorten(
-        printable(note), _LONGEST_REASON, placeholder=" ...", break_long_words=False, break_on_hyphens=False
-    )
+    if not wide:  # the reasons that older releases stored end with the numbers behind them
+        notes = [shorten(printable(note), _LONGEST_REASON) for note in notes]
+    return Entry(row, notes)
 
 
 def _consolidation(found: _Json | None, now: float) -> Iterator[Section]:
@@ -337,7 +345,8 @@ def _refusals(refusals: Sequence[_Json] | None, *, wide: bool) -> Iterator[Secti
 
 def _refusal(refusal: _Json) -> str:
     """Return an example in words, and then the name of the check, which the reader can search for."""
-    check = f"{refusal['rail']}, {format_count(refusal['lastCycle'], 'time')}"
+    times = refusal["lastCycle"]
+    check = f"safety check `{refusal['rail']}`" + (f", {times} times" if times > 1 else "")
     if (example := refusal["example"]) is None:
         return check
     subject = example.get("pod") or example.get("workload") or example.get("node")
@@ -376,8 +385,9 @@ def _next_step(step: str) -> Section:
 
 def _totals(totals: _Json, now: float) -> Iterator[Section]:
     """Yield the figures of `bayplan report`."""
-    for key, title in (("done", "Done"), ("observed", "Would have done (estimated)")):
+    for key, verb, label in (("done", "made", "Gain"), ("observed", "would have made", "Estimated gain")):
         if totals.get(key):
             balance = Balance(key == "observed", totals[key]["total"])
-            figures = f"{balance.gains}; cost: {balance.costs}"
-            yield Section(title=f"{title} in {_age(totals['since'], now)}: {figures}", is_extra=True)
+            gains = "none so far" if balance.gains == "no gain" else balance.gains
+            title = f"In the past {_age(totals['since'], now)}, Bayplan {verb} {balance.costs}. {label}: {gains}"
+            yield Section(title=title, is_extra=True)

@@ -6,7 +6,6 @@ Each part is read on its own. A part that cannot be read is null, and `missing` 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Final, TypeVar
@@ -51,13 +50,14 @@ from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
 from policies.explain.situation import Situation
-from policies.explain.waiting import list_cluster_waits
+from policies.explain.waiting import MOST_SUBJECTS, list_cluster_waits
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan
+from policies.values.pods import Pod
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
 from sources.kube.api import ApiError, StatusError, Unauthorized
@@ -73,6 +73,7 @@ from sources.kube.report.waiting import decode_reported
 _NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
+_MOST_UNBOUND: Final = 500  # more than get a line, since the new pods of a rollout get none
 _FIRST_CYCLE: Final = 120.0  # seconds after installing, in which the lack of a report is no fault
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 
@@ -201,15 +202,16 @@ class StatusReader:
         )
 
     def _waits(self, situation: Situation, load: Json | None) -> list[Json]:
-        """Say what Bayplan is waiting for. A user who may not list pods gets no lines about Pending pods."""
-        # Read apart from the other objects, so that a refusal does not make their pods unreadable too.
-        unbound = RelatedObjects(self._installation.api, self._pool)
-        with suppress(ApiError):
-            unbound.read([ObjectQuery(listing.PODS, fields="spec.nodeName=")])
+        pods = self._part("Pending pods", self._unbound_pods) or []
         rows = [] if load is None else [*load["hot"], *filter(None, [load["busiestOther"]])]
-        loads = {row["node"]: row["scores"] for row in rows}
-        waits = list_cluster_waits(situation, loads=loads, pods=unbound.cluster().pods.values())
+        loads = {row["node"]: row["scores"] for row in rows[:MOST_SUBJECTS]}
+        waits = list_cluster_waits(situation, loads=loads, pods=pods)
         return [wait.as_json() for wait in waits]
+
+    def _unbound_pods(self) -> list[Pod]:
+        select = {"fieldSelector": "spec.nodeName="}
+        found = listing.list_first_page(self._installation.api, listing.PODS, limit=_MOST_UNBOUND, select=select)
+        return [*found.values.values()]
 
     def _holds(self, policy: Policy | None, state: Json) -> Json | None:
         halted = state["pause"] is not None or state["state"] == State.POLICY_REJECTED

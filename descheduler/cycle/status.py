@@ -32,7 +32,7 @@ from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
 from policies.values.records import may_count
 from policies.values.signals import Freshness, Grid, SignalHistory
-from policies.values.status import CauseKind, State, Status
+from policies.values.status import WAITS_FOR_REPLICA, CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
 from sources.signals.reader import first_and_count
@@ -82,7 +82,7 @@ def status_of(
 def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, str]:
     lag = find_lagging_replica(context.policy, context.controls)
     states = texts.keys() & {State.ACTING, State.RESTING, State.STOPPED} if lag else ()
-    return texts | {state: f"{texts[state]}; {lag}, so moves there and all plans wait" for state in states}
+    return texts | {state: f"{texts[state]}; {lag}, {WAITS_FOR_REPLICA}" for state in states}
 
 
 def _describe_observing(policy: Policy) -> str:

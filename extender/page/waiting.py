@@ -2,17 +2,14 @@
 
 import heapq
 from collections.abc import Iterable, Sequence
-from typing import Final
 
 from extender.page.timeline import Json
 from extender.replica_state import ReplicaState
 from policies.explain.situation import Situation
-from policies.explain.waiting import list_cluster_waits
+from policies.explain.waiting import MOST_SUBJECTS, list_cluster_waits
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
 from sources.kube.report.waiting import decode_reported
-
-_MOST_SUBJECTS: Final = 50  # nodes, and as many pods; more would delay the scheduler's calls
 
 
 def describe_waits(
@@ -33,8 +30,8 @@ def describe_waits(
         tolerances=report.tolerances,
     )
     measured = ((node.name, scores) for node in nodes if (scores := _measured_scores(memory, node.name)))
-    loads = dict(heapq.nlargest(_MOST_SUBJECTS, measured, key=lambda load: max(load[1].values())))
-    pods = heapq.nsmallest(_MOST_SUBJECTS, memory.cache.pending(), key=lambda pod: pod.created_at)
+    loads = dict(heapq.nlargest(MOST_SUBJECTS, measured, key=lambda load: max(load[1].values())))
+    pods = heapq.nsmallest(MOST_SUBJECTS, memory.cache.pending(), key=lambda pod: pod.created_at)
     return [wait.as_json() for wait in list_cluster_waits(situation, loads=loads, pods=pods)]
 
 

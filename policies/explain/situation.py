@@ -51,6 +51,7 @@ class Reported:
 
     state: str | None = None
     cause_kind: str = ""
+    has_lagging_replica: bool = False
     cycle_at: float | None = None
     observing: bool = False
     policy_hash: str | None = None

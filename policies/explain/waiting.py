@@ -8,8 +8,8 @@ policy. What helps an objective or a Pending pod depends on measurements and sea
 """
 
 import math
-import textwrap
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import re
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from policies.buoyancy.saturation import above
@@ -17,24 +17,30 @@ from policies.eviction.rails.limits import frees_at, limit_usage
 from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration, Trait
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_HEADROOM, NO_USEFUL_MOVE
 from policies.explain.service_names import objective_rules, service_in
-from policies.explain.situation import BlockedMove, NodeOverload, Situation
-from policies.model.policy import Policy, memory_rules
+from policies.explain.situation import BlockedMove, Situation
+from policies.model.policy import Policy, memory_rules, rate_window
+from policies.model.rules.load import SOFT_SLO
+from policies.model.signals import DEFAULT_RATE_WINDOW
 from policies.plans.unheld import why_out_of_reach
 from policies.rules.load.expected_overload import CLUSTER_OVERLOADED
 from policies.rules.load.overloaded_nodes import NO_HISTORY
 from policies.scope import PodScope
 from policies.values.evictions import EvictionRecord, Landing, RecordState
-from policies.values.formatting import format_duration, format_share
+from policies.values.formatting import format_duration, format_resource, format_share, shorten
+from policies.values.messages import naming
 from policies.values.pods import Pod
-from policies.values.resources import CPU, MEMORY
+from policies.values.resources import MEMORY
 from policies.values.service_states import ServiceState, state_of
 from policies.values.status import STALE, CauseKind, State
 
 POLICY_ARRIVES_WITHIN: Final = 120.0  # seconds; a kubelet syncs a mounted ConfigMap every 60 to 90 s
-_LONGEST_LINE: Final = 170
+MOST_SUBJECTS: Final = 50  # nodes that get a line in the list for a cluster, and as many pods
+_LONGEST_LINE: Final = 170  # characters, not counting the subject's name
+_FIRST_ATTEMPT: Final = 30.0  # seconds in which it is normal that the scheduler has not tried a new pod
 _RECENT: Final = 600.0  # seconds for which an observed move is still news
 _MINUTE: Final = 60
-_WAIT_FOR_MINUTE_SCRAPES: Final = 180.0  # what `with_rate_windows` adds for a window of four scrapes
+_NEXT_POD_REASON: Final = re.compile(r"; (?=\S+/\S+: )")
+_POD_NAME: Final = re.compile(r"[-\w]+/[-\w]+")
 _ASK_DOCTOR: Final = "Run `bayplan doctor`."
 _HALTS: Final[Mapping[str | None, str]] = {
     None: f"Nothing moves until the descheduler reports. {_ASK_DOCTOR}",
@@ -93,14 +99,14 @@ def list_waits(
     `loads` has each node's scores by resource. They are empty for a node whose load the caller cannot read. A new
     policy comes first, because it changes what the other lines mean.
     """
-    pending = [pod for pod in pods if pod.node is None and not pod.ended and not pod.terminating]
-    pending.sort(key=lambda pod: (-pod.priority, pod.created_at, str(pod)))
+    services = set(services)
     overloaded, busy = _node_lines(situation, loads)
     return [
         *_policy_lines(situation),
         *_objective_lines(situation, services),
+        *_slo_lines(situation, services),
         *overloaded,
-        *(_line("pod", str(pod), f"{pod} is Pending", _next_for_pod(situation, pod)) for pod in pending),
+        *(_line("pod", str(pod), f"{pod} is Pending", _next_for_pod(situation, pod)) for pod in _pending(pods)),
         *busy,
     ]
 
@@ -112,17 +118,27 @@ def list_cluster_waits(
     is_measured = any(loads.values())
     if not is_measured:
         loads = {node: {} for node in situation.reported.overloads}
-    waits = list_waits(situation, loads=loads, services=situation.tolerances.services, pods=pods)
+    # Every rollout has pods that the scheduler is about to place. They are no trouble.
+    stuck = (
+        pod for pod in pods if pod.unschedulable_since is not None or situation.now - pod.created_at >= _FIRST_ATTEMPT
+    )
+    services = [*situation.tolerances.services, *_slo_misses(situation)]
+    waits = list_waits(situation, loads=loads, services=services, pods=_pending(stuck)[:MOST_SUBJECTS])
     # Without metrics no node looks overloaded. An empty list would then read as "all is well".
     if situation.policy.signals.resources and _lacks_data(situation) and not is_measured:
         waits.insert(0, _Wait("node", "", _HALTS[State.BLIND]))
     return waits
 
 
+def _pending(pods: Iterable[Pod]) -> list[Pod]:
+    """Return the pods that wait for a node, the most important first."""
+    pending = [pod for pod in pods if pod.node is None and not pod.ended and not pod.terminating]
+    return sorted(pending, key=lambda pod: (-pod.priority, pod.created_at, str(pod)))
+
+
 def _line(kind: str, name: str, trouble: str, following: _Next) -> _Wait:
-    message = textwrap.shorten(
-        f"{trouble}. {following.sentence}", _LONGEST_LINE + len(name), placeholder=" ...", break_on_hyphens=False
-    )
+    text = f"{trouble}. {following.sentence}"
+    message = shorten(text, _LONGEST_LINE + len(name) * text.count(name))
     return _Wait(kind, name, message, following.in_seconds)
 
 
@@ -184,6 +200,18 @@ def _halt(situation: Situation) -> _Next | None:
     return None
 
 
+def _delay(situation: Situation) -> _Next | None:
+    """Return what holds back some of the moves for an unknown time. The report does not say which ones."""
+    reported = situation.reported
+    if reported.cause_kind == CauseKind.NAMESPACE_STOPPED:
+        return _Next(f"A safety check has stopped moves in a namespace, so its pods may have to stay. {_ASK_DOCTOR}")
+    if reported.state == State.RESTING:
+        return _Next("Bayplan is backing off after moves that did not help, so the next move may have to wait.")
+    if reported.has_lagging_replica:
+        return _Next("A replica of Bayplan has not read the new policy yet, so the next move may have to wait.")
+    return None
+
+
 def _under_way(records: Iterable[EvictionRecord]) -> _Next | None:
     for record in records:
         pod = f"{record.namespace}/{record.pod}"
@@ -222,7 +250,8 @@ def _why_blocked(situation: Situation, blocked: Sequence[BlockedMove]) -> _Next 
     block = min(blocked, key=_block_order)
     if block.until is not None:
         seconds = _until_cycle(situation, block.until)
-        return _Next(f"A rate limit is used up, and allows the next move {_in_about(seconds)}.", seconds)
+        sentence = f"A rate limit is used up, and allows the next move {_in_about(seconds)}."
+        return _delay(situation) or _Next(sentence, seconds)
     why = _PLAIN_BLOCKS.get(block.check, block.message).rstrip(".")
     if block.pod is None:
         return _Next(f"No pod moves for now: {why}.")
@@ -265,13 +294,16 @@ def _node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) 
     for record in situation.records if busiest else ():
         records_by_node.setdefault(record.node, []).append(record)
 
+    free_at = _limits_free_at(situation) if busiest and situation.reported.overloads else {}
     overloaded = []
     busy = []
     for score, node, resource in busiest:
-        trouble = f"{node} is at {_percent(policy, resource, score)} {'CPU' if resource == CPU else resource}"
+        trouble = f"{node} is at {_percent(policy, resource, score)} {format_resource(resource)}"
         records = records_by_node.get(node, [])
         if above(score, 1 - policy.buoyancy.deschedule_below):
-            overloaded.append(_overloaded_line(situation, node, resource, trouble=trouble, records=records))
+            allowed_at = max(free_at.get(node, 0.0), free_at.get(None, 0.0))
+            line = _overloaded_line(situation, node, resource, trouble=trouble, records=records, allowed_at=allowed_at)
+            overloaded.append(line)
         elif above(score, 1 - policy.buoyancy.filter_below):
             busy.append(_line("node", node, trouble, _under_way(records) or _next_for_busy_node(policy, resource)))
     return overloaded, busy
@@ -286,8 +318,8 @@ def _next_for_busy_node(policy: Policy, resource: str) -> _Next:
     when = "if it is about to run out" if resource == MEMORY and memory_rules(policy) else f"above {threshold}"
     if not policy.moves_pods:
         return _Next(f"Pods would move off it only {when}, and Bayplan only observes.")
-    # Without the extender, kube-scheduler places new pods by their requests alone.
-    avoiding = "Moved pods" if policy.steers_by_webhook else f"New pods{_in_namespaces(policy)}"
+    # Without the extender, kube-scheduler places new pods by their requests alone. Whether it is up is not known here.
+    avoiding = "Moved pods" if policy.steers_by_webhook else f"New pods{_in_namespaces(policy)} are meant to"
     return _Next(f"{avoiding} avoid it. Pods move off it only {when}.")
 
 
@@ -300,8 +332,15 @@ def _in_namespaces(policy: Policy) -> str:
 
 
 def _overloaded_line(
-    situation: Situation, node: str, resource: str, *, trouble: str, records: Sequence[EvictionRecord]
+    situation: Situation,
+    node: str,
+    resource: str,
+    *,
+    trouble: str,
+    records: Sequence[EvictionRecord],
+    allowed_at: float,
 ) -> _Wait:
+    """Return the line of a node that may lose pods. `allowed_at` is when the rate limits next allow that."""
     policy = situation.policy
     rules_for_objectives = objective_rules(policy)
     blocked = [
@@ -316,65 +355,85 @@ def _overloaded_line(
         return _line("node", node, trouble, following)
     if resource == MEMORY and memory_rules(policy):
         return _line("node", node, trouble, _next_for_busy_node(policy, resource))
-    overload = situation.reported.overloads.get(node)
-    if overload is not None and (countdown := _countdown(situation, node, overload)):
-        lasted = _roughly(situation.now - overload.since)
-        return _line("node", node, f"{node} has been overloaded for {lasted}", countdown)
-    return _line("node", node, trouble, _without_countdown(situation, records))
+    if following := _delay(situation):
+        return _line("node", node, trouble, following)
+    return _timed_line(situation, node, trouble=trouble, records=records, allowed_at=allowed_at)
 
 
-def _without_countdown(situation: Situation, records: Sequence[EvictionRecord]) -> _Next:
-    """Describe the wait for an overload whose start the descheduler has not reported."""
-    reported_wait = situation.reported.overload_wait
-    wait = reported_wait or situation.policy.buoyancy.deschedule_after
-    # A rate still includes the load of a pod that has just left, which the descheduler subtracts.
+def _timed_line(
+    situation: Situation, node: str, *, trouble: str, records: Sequence[EvictionRecord], allowed_at: float
+) -> _Wait:
+    """Return the line of an overloaded node for which no move is under way or blocked."""
+    policy = situation.policy
+    reported = situation.reported
+    wait = reported.overload_wait or policy.buoyancy.deschedule_after
+    overload = reported.overloads.get(node)
+    if overload is None or reported.overload_wait is None or reported.cycle_at is None:
+        doubt = "" if reported.overload_wait else ", or longer if scrapes are rare"
+        waiting = _Next(f"A pod can move once that has lasted {format_duration(wait)}{doubt}.")
+        return _line("node", node, trouble, _just_left(situation, records, wait) or waiting)
+    due = overload.since + wait
+    if due + policy.signals.step > reported.cycle_at:
+        trouble = f"{node} has been overloaded for {_roughly(situation.now - overload.since)}"
+        return _line("node", node, trouble, _countdown(situation, due=due, allowed_at=allowed_at))
+    if following := _just_left(situation, records, wait):
+        return _line("node", node, trouble, following)
+    # The descheduler looks back only a little further than the wait, so the overload may be much older.
+    lasted = reported.cycle_at - overload.since
+    trouble = f"{node} has been overloaded for at least {format_duration(lasted // _MINUTE * _MINUTE or lasted)}"
+    unmoved = _Next(f"The last cycle moved no pod off it. Run `bayplan explain node {node}`.")
+    return _line("node", node, trouble, unmoved)
+
+
+def _just_left(situation: Situation, records: Sequence[EvictionRecord], wait: float) -> _Next | None:
+    """Name a pod whose load the rates still include. The descheduler subtracts that load."""
     for record in records:
         if record.happened and situation.now - record.at < wait:
             return _Next(f"{record.namespace}/{record.pod} has just left it, which the metrics show only gradually.")
-    doubt = "" if reported_wait else ", or longer if scrapes are rare"
-    return _Next(f"A pod can move once that has lasted {format_duration(wait)}{doubt}.")
+    return None
 
 
-def _countdown(situation: Situation, node: str, overload: NodeOverload) -> _Next | None:
-    """Say when an overload will have lasted long enough. Return None if it already had in the last cycle."""
-    reported = situation.reported
-    if reported.overload_wait is None or reported.cycle_at is None:
-        return None
-    due = overload.since + reported.overload_wait
-    if due + situation.policy.signals.step <= reported.cycle_at:
-        return None
-    limit_frees_at = _limits_free_at(situation, node)
-    seconds = _until_cycle(situation, max(due, limit_frees_at))
-    why = " (a rate limit is used up until then)" if limit_frees_at > due else _why_wait_is_longer(situation)
+def _countdown(situation: Situation, *, due: float, allowed_at: float) -> _Next:
+    """Say when a pod can move. `due` is when the overload will have lasted long enough."""
+    seconds = _until_cycle(situation, max(due, allowed_at))
+    why = " (a rate limit is used up until then)" if allowed_at > due else _why_wait_is_longer(situation)
     can_move = f"A pod{_in_namespaces(situation.policy)} can move"
-    if reported.interval is None:
-        return _Next(f"{can_move} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}{why}.")
-    return _Next(f"{can_move} {_in_about(seconds)}{why}.", seconds)
+    if situation.reported.interval is not None:
+        return _Next(f"{can_move} {_in_about(seconds)}{why}.", seconds)
+    if not seconds:
+        return _Next(f"{can_move} at the CronJob's next run.")
+    return _Next(f"{can_move} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}{why}.")
 
 
-def _limits_free_at(situation: Situation, node: str) -> float:
-    """Return when the rate limits of a node and of the cluster next allow a move, or 0 if they do now."""
+def _limits_free_at(situation: Situation) -> dict[object, float]:
+    """Return when the used-up rate limits next allow a move, by node. The cluster's time has the key None."""
     policy = situation.policy
-    times = [0.0]
+    times: dict[object, float] = {}
     for limit in policy.eviction.limits:
         # A limit that grows with the number of pods cannot be sized from here.
         if limit.scope not in {"node", "cluster"} or limit.or_share is not None:
             continue
         counted = (record for record in situation.records if record.uses_limits)
         counted = (record for record in counted if policy.counts_against(record.rule, limit))
-        usage = limit_usage(limit, counted, now=situation.now)
-        times.append(frees_at(limit, usage.get(node if limit.scope == "node" else None, ())) or 0.0)
-    return max(times)
+        for key, used_at in limit_usage(limit, counted, now=situation.now).items():
+            times[key] = max(times.get(key, 0.0), frees_at(limit, used_at) or 0.0)
+    return times
 
 
 def _why_wait_is_longer(situation: Situation) -> str:
+    """Explain what `with_rate_windows` has added to the wait, which is as much as it added to the rate window."""
     policy = situation.policy
     extra = (situation.reported.overload_wait or 0.0) - policy.buoyancy.deschedule_after
     if extra <= 0 or situation.awaits_policy:
         return ""
-    source = "Prometheus" if policy.signals.source == "prometheus" else policy.signals.source
-    how_often = "once a minute" if extra == _WAIT_FOR_MINUTE_SCRAPES else "less often than every 15 s"
-    return f" (the wait is {format_duration(extra)} longer because {source} scrapes {how_often})"
+    window = DEFAULT_RATE_WINDOW + extra
+    # Only a window that was measured tells the scrape interval, and only roughly, since it is rounded up.
+    is_measured = all(signal.rate_window == DEFAULT_RATE_WINDOW for signal in policy.signals.resources.values())
+    if policy.signals.source == "prometheus" and is_measured and window == rate_window(_MINUTE):
+        cause = "Prometheus scrapes about once a minute"
+    else:
+        cause = f"the metrics are averages over {format_duration(window)}"
+    return f" (the wait is {format_duration(extra)} longer because {cause})"
 
 
 # ---------------------------------------------------------------------- objectives
@@ -407,6 +466,32 @@ def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[_Wa
         following = _next_move(situation, records.get(name, []), blocked.get(name, []))
         measuring = _Next("A pod can move if the miss lasts and its node turns out to be the cause.")
         yield _line("objective", name, trouble, following or measuring)
+
+
+def _slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], list[BlockedMove]]]:
+    """Return the recent and the blocked moves for `slos`, by workload.
+
+    Under a policy that learns nothing about services, the report lists none. A miss then shows only in these moves.
+    """
+    misses: dict[str, tuple[list[EvictionRecord], list[BlockedMove]]] = {}
+    if situation.policy.learns_tolerances or not situation.policy.slos:
+        return misses
+    for record in situation.records:
+        if record.rule == SOFT_SLO and record.workload and situation.now - record.at <= _RECENT:
+            records, _ = misses.setdefault(f"{record.namespace}/{record.workload.name}", ([], []))
+            records.append(record)
+    for block in situation.reported.blocked:
+        if block.rule == SOFT_SLO and block.texts and (workload := block.texts[-1].rpartition(" ")[2]):
+            _, blocked = misses.setdefault(workload, ([], []))
+            blocked.append(block)
+    return misses
+
+
+def _slo_lines(situation: Situation, names: Container[str]) -> Iterator[_Wait]:
+    for name, (records, blocked) in sorted(_slo_misses(situation).items()):
+        is_open = blocked or _under_way(records) or _would_move(situation, records)
+        if is_open and name in names and (following := _next_move(situation, records, blocked)):
+            yield _line("objective", name, f"{name} missed its objective", following)
 
 
 # ---------------------------------------------------------------------- Pending pods
@@ -444,7 +529,18 @@ def _search_for_room(situation: Situation, pod: Pod) -> _Next:
     if situation.plan is not None:
         return _Next(f"Bayplan looks for room once plan {situation.plan.name} has ended.")
     # A reason from before the pod existed is about other pods.
-    if reported.no_plan and (reported.no_plan_at or 0.0) >= pod.created_at:
-        why = reported.no_plan.removeprefix(f"{pod}: ").rstrip(".")
-        return _Next(f"The last search for room gave no plan: {why}.")
-    return _Next("Bayplan is looking for moves that make room for it.")
+    is_current = (reported.no_plan_at or 0.0) >= pod.created_at
+    why = _reason_for(pod, reported.no_plan) if reported.no_plan and is_current else None
+    if why is None:
+        return _Next("Bayplan checks whether moving other pods would help.")
+    if why.startswith("larger than "):
+        return _Next("It is too large for every node that it may run on, so moving other pods cannot help.")
+    return _Next(f"The last search for room gave no plan: {why.rstrip('.')}.")
+
+
+def _reason_for(pod: Pod, no_plan: str) -> str | None:
+    """Return what the reason for having no plan says about this pod, or None if it is about other pods."""
+    for reason in _NEXT_POD_REASON.split(no_plan):
+        if reason.startswith(f"{pod}: "):
+            return reason.removeprefix(f"{pod}: ")
+    return no_plan if naming(str(pod)).search(no_plan) or not _POD_NAME.search(no_plan) else None

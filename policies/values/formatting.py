@@ -5,6 +5,7 @@ The results are for people. Nothing parses them, and they must not be stored or 
 
 import math
 import re
+import textwrap
 from bisect import bisect_left
 from collections.abc import Sequence
 
@@ -83,6 +84,11 @@ def format_quantity(resource: str, amount: int) -> str:
 def format_resource(resource: str) -> str:
     """Format a resource's name as a sentence has it: `CPU`, `IO`, `memory`."""
     return resource.upper() if resource in {CPU, "io"} else resource
+
+
+def shorten(text: str, width: int) -> str:
+    """Keep the start of a long text, on one line. It is cut between words, so that names stay whole."""
+    return textwrap.shorten(text, width, placeholder=" ...", break_long_words=False, break_on_hyphens=False)
 
 
 def format_count(count: int, noun: str) -> str:

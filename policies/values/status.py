@@ -7,6 +7,8 @@ from typing import Final
 
 # Shown in place of the state of a report that is no longer written.
 STALE: Final = "stale"
+# Part of a state's cause while a replica of the extender still has an earlier list `enforce`.
+WAITS_FOR_REPLICA: Final = "so moves there and all plans wait"
 
 
 class State(StrEnum):

@@ -396,6 +396,15 @@ def list_kind(
     return _retry_if_expired(lambda: _collect(raw_pages(api, where, limit=kind.page, select=select), kind))
 
 
+def list_first_page(api: KubeApi, kind: WatchedKind[T], *, limit: int, select: Mapping[str, str]) -> DecodedList[T]:
+    """Return up to `limit` of the selected objects, with a single request.
+
+    Raises:
+        ApiError: the request failed.
+    """
+    return _collect([next(raw_pages(api, kind.path, limit=limit, select=select))], kind)
+
+
 def _retry_if_expired(list_once: Callable[[], R]) -> R:
     for _ in range(_LIST_ATTEMPTS - 1):
         try:

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from policies.explain.situation import BlockedMove, NodeOverload, Reported
-from policies.values.status import STALE
+from policies.values.status import STALE, WAITS_FOR_REPLICA
 from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
 
 
@@ -24,6 +24,7 @@ def decode_reported(status: Mapping[str, Any], *, now: float) -> Reported:
     return Reported(
         state=STALE if stale_at is not None and stale_at < now else status.get("state"),
         cause_kind=status.get("causeKind") or "",
+        has_lagging_replica=WAITS_FOR_REPLICA in (status.get("cause") or ""),
         cycle_at=unix_seconds_or_none(run.get("at")),
         observing=run.get("mode") == "observe",
         policy_hash=run.get("policyHash"),

@@ -62,10 +62,10 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
         assert "is 3.\ndefault/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
 
     assert text.startswith("State: acting")
-    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120%\nn1 is at 120% CPU. No pod may move for now." in text
+    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120%\nNo pod may move for now." in text
     assert "eviction.minReadyReplicas is 3.\ndefault/web-0 uses 2 CPU, requests 0.1\n" in text
     assert "Blocked in the last cycle\ndefault/web-0: 2 Ready replicas" in text
-    assert "(ready-floor, 1 time)" in " ".join(text.split())
+    assert "(safety check `ready-floor`)" in " ".join(text.split())
     assert "Could not read" not in text
     assert all(query.keys() & {"fieldSelector", "labelSelector"} for path, query in api.asked if path.endswith("/pods"))
 
@@ -83,12 +83,13 @@ def test_the_figures_of_the_report_are_shown(api):
     assert status("-ojson")["totals"] is None
     api.answers["deschedulerreports"] = report_with(month(NOW), **REPORT)
 
-    done, observed = (line for line in wide_status().splitlines() if "; cost: " in line)
+    done, observed = (line for line in wide_status().splitlines() if line.startswith("In the past "))
 
     assert done in " ".join(status().split())
     assert "5 overloads ended (est. 6.5 node-hours)" in done
-    assert done.endswith("cost: 12 moves, 1 did not help, 1 downtime (20 s), 5 min added to drains")
-    assert observed.startswith("Would have done (estimated)")
+    assert "Bayplan made 12 moves, 1 did not help, 1 downtime (20 s), 5 min added to drains. Gain: " in done
+    assert "Bayplan would have made " in observed
+    assert ". Estimated gain: " in observed
     assert status("-ojson")["totals"]["done"]["total"]["moves"] == 12
 
 
@@ -313,10 +314,10 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
     text = status()
 
     assert "Overloaded nodes: 99 of 199 above 90%" in text
-    assert "n1 cpu 189%\nn1 is at 189% CPU. default/m0 is moving" in text
+    assert "n1 cpu 189%\ndefault/m0 is moving" in text
     assert "to be Ready.\ndefault/web-0 uses 1.5 CPU" in text
     assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
-    assert "rail-8, 8 times" in text
+    assert "safety check `rail-8`, 8 times" in text
     pod_lists = [path for path, _ in api.asked if path.endswith("/pods")]
     assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 4]
     assert [query.get("fieldSelector") for _, query in api.asked].count("spec.nodeName=") == 1  # the Pending pods

@@ -5,6 +5,7 @@ import shlex
 import pytest
 
 from bayplan.status.printing import render
+from sources.kube.api import Forbidden
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.status.installation import assert_fits_one_screen, status, wide_status
 from tests.builders import NOW
@@ -156,3 +157,39 @@ def test_pressure_that_is_not_measured_is_called_an_estimate(calm, source, kind)
 def test_what_never_changes_is_behind_wide():
     assert status() == "State: acting (eviction.mode is enforce)\nLast cycle: 20 s ago, nothing to move"
     assert all(title in wide_status() for title in ("Runs as: ", "Budgets\n", "What may act", "rights needed"))
+
+
+@pytest.mark.parametrize(
+    ("run", "check", "expected"),
+    [
+        ({}, "cluster-overloaded", "no pod chosen"),
+        ({}, "no-history", "no pod chosen"),
+        ({}, "limits", "safety checks let no pod move"),
+        ({"troubles": {"signals": "timed out"}}, None, "no pod chosen; 1 error, such as signals: timed out"),
+        ({"candidates": 1, "evictable": 1}, None, "chose 1 pod to move"),
+        ({"candidates": 3, "evictable": 1}, None, "chose 1 pod to move; 2 had to stay"),
+        ({"candidates": 2}, None, "considered 2 pods, but none may move"),
+    ],
+)
+def test_the_last_cycle_has_nothing_to_move_only_if_nothing_hindered_it(calm, run, check, expected):
+    refusals = [{"rail": check, "lastCycle": 1, "total": 1, "example": None}] if check else []
+
+    lines = render(calm | {"lastRun": calm["lastRun"] | run, "refusals": refusals})
+
+    assert f"Last cycle: 20 s ago, {expected}" in lines
+
+
+def test_pending_pods_are_read_with_one_bounded_request(api):
+    api.answers["/api/v1/pods"] = {"metadata": {"continue": "more"}, "items": []}
+
+    status("-ojson")
+
+    assert [query for path, query in api.asked if path == "/api/v1/pods"] == [
+        {"fieldSelector": "spec.nodeName=", "limit": "500"}
+    ]
+
+
+def test_a_refused_list_of_pending_pods_is_noted(api):
+    api.answers["/api/v1/pods"] = Forbidden(403, message='User "me" cannot list resource "pods"')
+
+    assert "Could not read\nPending pods: you may not list pods" in status()

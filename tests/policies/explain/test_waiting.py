@@ -7,8 +7,10 @@ import pytest
 from policies.explain.situation import BlockedMove, NodeOverload, Reported, Situation
 from policies.explain.waiting import list_cluster_waits
 from policies.model.loading import load
+from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.status import WAITS_FOR_REPLICA
 from policies.values.tolerances import Service, Tolerances
 from sources.kube.report.waiting import decode_reported
 from tests.builders import NOW, make_pod
@@ -16,6 +18,7 @@ from tests.policies.rules.worlds import make_record
 
 EVERYWHERE = "enforce: ['*']"
 OVERLOADED = {"node-2": {"cpu": 1.2, "memory": 0.3}}
+CALM = {"n1": {"cpu": 0.1}}
 BUSY = {"node-2": {"cpu": 0.93}}
 ACTING = Reported(
     state="acting",
@@ -56,7 +59,7 @@ def test_rare_scrapes_are_named_as_the_cause_of_a_longer_wait():
         "kind": "node",
         "name": "node-2",
         "message": "node-2 has been overloaded for 2 min. A pod can move in about 4 min "
-        "(the wait is 3 min longer because Prometheus scrapes once a minute).",
+        "(the wait is 3 min longer because Prometheus scrapes about once a minute).",
         "inSeconds": 240,
     }
 
@@ -64,8 +67,8 @@ def test_rare_scrapes_are_named_as_the_cause_of_a_longer_wait():
 @pytest.mark.parametrize(
     ("settings", "expected"),
     [
-        (EVERYWHERE, "New pods avoid it. Pods move off it only above 100%."),
-        ("enforce: [shop]", "New pods in shop avoid it. Pods move off it only above 100%."),
+        (EVERYWHERE, "New pods are meant to avoid it. Pods move off it only above 100%."),
+        ("enforce: [shop]", "New pods in shop are meant to avoid it. Pods move off it only above 100%."),
         (f"{EVERYWHERE}\nsteering: {{by: webhook}}", "Moved pods avoid it. Pods move off it only above 100%."),
         ("enforce: []", "Pods would move off it only above 100%, and Bayplan only observes."),
     ],
@@ -163,7 +166,7 @@ def test_the_report_of_an_earlier_release_gives_a_line_without_a_time():
 @pytest.mark.parametrize(
     ("settings", "expected"),
     [
-        (EVERYWHERE, "Bayplan is looking for moves that make room for it."),
+        (EVERYWHERE, "Bayplan checks whether moving other pods would help."),
         ("enforce: [shop]", "Bayplan will not make room for it: it only observes (default is not in enforce)."),
         (f"{EVERYWHERE}\nplan: {{trigger: 'off'}}", "Bayplan will not make room for it: plan.trigger is off."),
     ],
@@ -189,3 +192,112 @@ def test_the_most_urgent_lines_come_first():
     found = waits(loads=loads, pods=[PENDING], tolerances=Tolerances(services=services))
 
     assert [wait.name for wait in found] == ["a/slow", "n3", "n2", "default/big-0", "n1"]
+
+
+def overloaded_for(seconds, **reported):
+    return replace(
+        ACTING, overloads={"node-2": NodeOverload(resource="cpu", score=1.2, since=NOW - seconds)}, **reported
+    )
+
+
+def test_an_overload_that_has_outlasted_the_wait_is_not_said_to_wait():
+    assert line(reported=overloaded_for(285)) == (
+        "node-2 has been overloaded for at least 4 min. The last cycle moved no pod off it. "
+        "Run `bayplan explain node node-2`."
+    )
+
+
+@pytest.mark.parametrize("blocks", [(), (block("limits", until=NOW + 540),)])
+@pytest.mark.parametrize(
+    ("status", "expected"),
+    [
+        ({"state": "resting"}, "Bayplan is backing off"),
+        ({"causeKind": "namespace-stopped"}, "A safety check has stopped moves in a namespace"),
+        ({"cause": f"a replica lags, {WAITS_FOR_REPLICA}"}, "A replica of Bayplan has not read the new policy"),
+    ],
+)
+def test_no_time_is_stated_while_some_moves_are_held_back(status, expected, blocks):
+    reported = decode_reported({"state": "acting", **status}, now=NOW)
+    timed = replace(reported, cycle_at=NOW, interval=15.0, overload_wait=180.0, overloads=ACTING.overloads)
+
+    (wait,) = waits(reported=replace(timed, blocked=blocks))
+
+    assert wait.message.startswith(f"node-2 is at 120% CPU. {expected}")
+    assert wait.in_seconds is None
+
+
+def test_a_cron_job_moves_at_its_next_run_once_the_wait_is_over():
+    reported = overloaded_for(240, interval=None, cycle_at=NOW - 200)
+
+    assert line(reported=reported).endswith("A pod can move at the CronJob's next run.")
+
+
+def test_a_longer_wait_names_no_scrape_interval_that_is_not_known():
+    message = line(reported=replace(ACTING, overload_wait=240.0))
+
+    assert message.endswith("(the wait is 1 min longer because the metrics are averages over 2 min).")
+
+
+def test_io_is_written_in_capitals():
+    assert "% IO. " in line(loads={"node-2": {"io": 0.95}})
+
+
+def test_the_rate_limits_are_counted_once_for_all_nodes(monkeypatch):
+    counted = []
+    monkeypatch.setattr("policies.explain.waiting.limit_usage", lambda limit, *_, **__: counted.append(limit) or {})
+    overloads = {f"n{number}": ACTING.overloads["node-2"] for number in range(20)}
+
+    found = waits(loads={node: {"cpu": 1.2} for node in overloads}, reported=replace(ACTING, overloads=overloads))
+
+    assert len(found) == 20
+    assert 0 < len(counted) == len({*map(id, counted)})
+
+
+@pytest.mark.parametrize(
+    ("no_plan", "expected"),
+    [
+        ("shop/other: needs a GPU", "Bayplan checks whether moving other pods would help."),
+        ("default/big-0: needs a GPU; shop/other: is gated", "The last search for room gave no plan: needs a GPU."),
+        ("the time ran out", "The last search for room gave no plan: the time ran out."),
+        (
+            "default/big-0: larger than each of the 1 eligible nodes even when empty",
+            "It is too large for every node that it may run on, so moving other pods cannot help.",
+        ),
+    ],
+)
+def test_a_pending_pod_gets_only_its_own_reason(no_plan, expected):
+    reported = replace(ACTING, no_plan=no_plan, no_plan_at=NOW)
+
+    assert line(loads=CALM, pods=[PENDING], reported=reported) == f"default/big-0 is Pending. {expected}"
+
+
+def test_the_new_pods_of_a_rollout_are_no_trouble():
+    pods = [
+        make_pod("new", node=None, created_at=NOW - 5),
+        make_pod("forgotten", node=None, created_at=NOW - 30),
+        make_pod("refused", node=None, created_at=NOW - 5, unschedulable_since=NOW - 4),
+    ]
+
+    assert [wait.name for wait in waits(loads=CALM, pods=pods)] == ["default/forgotten", "default/refused"]
+
+
+def test_only_fifty_pending_pods_get_a_line():
+    pods = [make_pod(f"big-{number}", node=None, unschedulable_since=NOW - 60) for number in range(60)]
+
+    assert len(waits(loads=CALM, pods=pods)) == 50
+
+
+def test_a_miss_under_slos_gets_a_line_although_the_report_lists_no_services():
+    slo = "{name: p99, selector: {}, indicator: latency, atMost: 0.25}"
+    settings = f"preset: paper\neviction: {{mode: enforce}}\nslos: [{slo}]"
+    policy = load(settings, file="policy.yaml").policy
+    record = make_record("web-0", node="node-2", rule="soft-slo", workload=WorkloadRef("Deployment", "default", "web"))
+    refusal = BlockedMove(rule="soft-slo", check="no-history", message="", texts=("", "", str(record.workload)))
+    situation = Situation(now=NOW, policy=policy, policy_hash="installed", own_namespace="own", reported=ACTING)
+
+    (stuck,) = list_cluster_waits(replace(situation, reported=blocked(refusal)), loads=CALM, pods=())
+    (moving,) = list_cluster_waits(replace(situation, records=[record]), loads=CALM, pods=())
+
+    missed = "default/web missed its objective."
+    assert stuck.message == f"{missed} No pod moves for now: Bayplan has not measured for long enough."
+    assert moving.message.startswith(f"{missed} default/web-0 is moving")

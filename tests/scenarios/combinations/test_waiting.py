@@ -77,7 +77,7 @@ def watch(shop, name, read):
     ("source", "why"),
     [
         ("prometheus-15s", ""),
-        ("prometheus-60s", " (the wait is 3 min longer because Prometheus scrapes once a minute)"),
+        ("prometheus-60s", " (the wait is 3 min longer because Prometheus scrapes about once a minute)"),
     ],
 )
 def test_a_move_off_an_overloaded_node_starts_at_the_stated_time(install, source, why):
@@ -146,7 +146,7 @@ def test_a_pod_that_fits_on_no_node_is_told_so_without_a_time(install):
         shown = on_the_page(shop, entry["name"])
 
     assert re.fullmatch(
-        r"shop/huge-\S+ is Pending\. The last search for room gave no plan: larger .+", entry["message"]
+        r"shop/huge-\S+ is Pending\. It is too large for every node that it may run on, .+", entry["message"]
     )
     assert (entry["kind"], entry["inSeconds"]) == ("pod", None)
     assert explained == [entry] == [shown]
