@@ -2,12 +2,34 @@
 
 import json
 import re
+import sys
 from functools import cache
 from pathlib import Path
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
-_PAGE: Final = re.compile(r"(?<![\w/.-])(?P<file>docs/[a-z0-9/-]+\.md)(?:#[a-z0-9-]+)?")
+# The pages that messages name. Anything else that looks like a page is the user's text, such as a pod in `docs`.
+PAGES: Final = (
+    "docs/application-teams.md",
+    "docs/autoscalers.md",
+    "docs/consolidation.md",
+    "docs/devices.md",
+    "docs/enrolment.md",
+    "docs/install.md",
+    "docs/keeping-room.md",
+    "docs/kustomize.md",
+    "docs/large-clusters.md",
+    "docs/reference/deployment.md",
+    "docs/reference/objectives.md",
+    "docs/reference/rails.md",
+    "docs/reference/solver.md",
+    "docs/security.md",
+    "docs/steering.md",
+    "docs/surge.md",
+    "docs/without-prometheus.md",
+)
+_ANY_PAGE: Final = "|".join(map(re.escape, PAGES))
+_PAGE: Final = re.compile(rf"(?<![\w/.-])(?P<file>{_ANY_PAGE})(?![\w/-]|\.\w)(?:#[a-z0-9-]+)?")
 
 
 @cache
@@ -37,7 +59,8 @@ def locate_pages(message: str) -> str:
 
 
 def _locate_page(page: re.Match[str]) -> str:
-    if Path(page["file"]).is_file():
+    is_from_user = any(page["file"] in argument for argument in sys.argv[1:])
+    if is_from_user or Path(page["file"]).is_file():
         return page[0]
     checkout = find_checkout()
     if checkout is None:

@@ -217,7 +217,7 @@ class WorkloadTable:
         if obstacle is None or obstacle.kind is ObstacleKind.BUSY:
             movement = Movement(Method.SURGE)
         else:
-            movement = Movement(Method.EVICTION, f"no surge: {obstacle.message}")
+            movement = Movement(Method.EVICTION, f"its replacement cannot start first: {obstacle.message}")
         return movement if self._is_accepted_elsewhere(pod) else movement._replace(why="no other node accepts it today")
 
     def _is_accepted_elsewhere(self, pod: Pod) -> bool:

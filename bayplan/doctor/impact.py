@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
-from bayplan.cluster.installations import cause_kind
 from bayplan.doctor.drains import NO_REPLICA, why_not_held
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Severity
 from bayplan.doctor.installation import (
@@ -25,13 +24,13 @@ from policies.values.drains import HOLDS
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
 from policies.values.formatting import name_some
-from policies.values.status import CauseKind, State
+from policies.values.status import State
 from sources.kube.api import ApiError
 
 _DRAINS: Final = "drains"
 _PLANS: Final = "plans"
 _PLAN_CRDS: Final = frozenset({"placementplans", "planslots"})
-_HALTED: Final = frozenset({State.PAUSED, State.POLICY_REJECTED, State.NO_RIGHT_TO_EVICT, State.STOPPED})
+_HEALTHY: Final = frozenset(state for state in State if state.healthy)
 
 
 def describe_impact(installation: InstallationReader, result: DoctorResult) -> str:
@@ -102,8 +101,8 @@ def _is_otherwise_well(installation: InstallationReader, result: DoctorResult) -
         return False
     if installation.policy.eviction.paused or any(check_pause(installation)):
         return False
-    status = installation.report_status
-    if status.get("state") in _HALTED and cause_kind(status) is not CauseKind.NO_EXTENDER:
+    # The report shows only one state. `blind`, for example, hides that a safety check has stopped all evictions.
+    if installation.report_status.get("state") not in _HEALTHY:
         return False
     run = installation.last_run
     return bool(run) and not any(step.startswith("list/") for step in run.get("troubles") or ())

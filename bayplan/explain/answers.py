@@ -36,7 +36,7 @@ from policies.scope import PodScope
 from policies.slo.evaluation import soft_limit
 from policies.slo.slack import slacks_of
 from policies.values.cluster import RECORDS
-from policies.values.evictions import Action, Candidate, EvictionRecord, Verdict
+from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Verdict
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Traces
@@ -272,8 +272,10 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     else:
         plans = inputs.planning(pod)
         if pod.node is None and is_unheld(pod, policy, scope):
-            rivals = "a keeper closes the node meanwhile" if policy.plan.keeper else "plan.keeper would keep rivals out"
-            plans.append(f"no extender reserves room for it, so its plans move pods only by surges; {rivals}")
+            rivals = "a pause pod keeps other pods off the node meanwhile"
+            if not policy.plan.keeper:
+                rivals = "another pod may take the room first; set plan.keeper to prevent that"
+            plans.extend(("to make room for it, Bayplan moves only pods whose replacement can start first", rivals))
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
         if policy.eviction.paused:
@@ -414,6 +416,17 @@ def _plan_step(inputs: Inputs, pod: Pod, placement: Json | None) -> Json | None:
     return next(({"plan": plan.name, "to": step.target, "reason": step.reason} for step in steps), None)
 
 
+def _effect(record: EvictionRecord) -> str | None:
+    """Describe what a move has achieved. Without samples, only the measurements before and after it can tell."""
+    seen = record.verification
+    if seen.benefit is not None:
+        return describe_effect(record, seen.benefit)
+    verdict = verdict_of(record)
+    if verdict is Verdict.HELPED or "slack" in seen.after:
+        return describe_effect(record, Benefit(verdict=verdict))
+    return None
+
+
 def _records(records: Iterable[EvictionRecord]) -> list[Json]:
     return [
         {
@@ -438,6 +451,7 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(record)),
             "benefit": (benefit := record.verification.benefit)
             and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(record, benefit)},
+            "effect": _effect(record),
             "surge": record.surge
             and {"phase": record.surge.phase, "cause": record.surge.cause, "message": record.surge.message},
         }

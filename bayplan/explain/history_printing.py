@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from bayplan.explain.layout import Detail, Json, columns, some, to_the_second
+from bayplan.explain.layout import SHOWN, Detail, Json, columns, to_the_second
 from policies.values.evictions import REQUEST_PREFIX, Landing, RecordState
-from policies.values.formatting import format_count, format_quantity, format_share, format_slack, name_some
+from policies.values.formatting import format_count, format_quantity, format_share, name_some
 from policies.values.plans import PlanAction
 from policies.values.resources import CPU, MEMORY
 
@@ -98,7 +98,7 @@ def describe_records(records: Sequence[Json], detail: Detail, *, titles_only: bo
 def _story(record: Json) -> dict[str, str | None]:
     surge = record["surge"] or {}
     benefit = record["benefit"]
-    result = benefit["message"] + ("" if benefit["final"] else " so far") if benefit else _effect(record)
+    result = benefit["message"] + ("" if benefit["final"] else " so far") if benefit else record["effect"]
     return {
         "why": f"{record['reason']} (rule {record['rule']})",
         "the pod": _usage(record["evidence"]),
@@ -127,20 +127,6 @@ def _usage(evidence: Mapping[str, float]) -> str:
     return "; ".join(parts)
 
 
-def _effect(record: Json) -> str:
-    """Compare the measurements from before and after a move, where both are known."""
-    before = record["before"]
-    after = record["after"]
-    changes = []
-    if "headroom" in before and "headroom" in after:
-        old_load = format_share(1 - before["headroom"])
-        new_load = format_share(1 - after["headroom"])  # of the busier of the old node and the new one
-        changes.append(f"{record['node']} went from {old_load} to {new_load} or less")
-    if "slack" in before and "slack" in after:
-        changes.append(f"the service went from {format_slack(before['slack'])} to {format_slack(after['slack'])}")
-    return "; ".join(changes)
-
-
 def _figures(record: Json) -> dict[str, str | None]:
     def listed(numbers: Mapping[str, float]) -> str:
         return ", ".join(f"{name} {value:.3g}" for name, value in numbers.items())
@@ -149,7 +135,7 @@ def _figures(record: Json) -> dict[str, str | None]:
         "state": record["state"],
         "API server": record["answer"],
         "surge": (record["surge"] or {}).get("phase"),
-        "possible nodes": some(record["alternatives"]),
+        "possible nodes": name_some(record["alternatives"], most=SHOWN),
         "as expected": _AS_EXPECTED.get(record["landedOn"]),
         "evidence": listed(record["evidence"]),
         "before": listed(record["before"]),

@@ -1,4 +1,4 @@
-"""Lays out the text of an explanation: sections, columns and shortened lists."""
+"""Lays out the text of an explanation: sections and columns."""
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
@@ -33,11 +33,6 @@ def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return each row as a line, with its cells padded to columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)) for row in rows]
-
-
-def some(names: Sequence[str]) -> str:
-    """Join the first names, and count the others."""
-    return ", ".join(names[:SHOWN]) + (f" and {len(names) - SHOWN} more" if len(names) > SHOWN else "")
 
 
 def to_the_second(timestamp: str | None) -> str:

@@ -50,7 +50,7 @@ class LiveDrainPreviewer:
         for at, preview in enumerate(found):
             why = obstacles.get(preview.pod.namespace, {}).get(preview.pod.owner)
             if why and preview.held.outcome is Outcome.SURGES and preview.pod.detached is None:
-                found[at] = preview.without_surge(f"no surge: {why}")
+                found[at] = preview.without_surge(f"its replacement cannot start first: {why}")
         return found
 
     def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:

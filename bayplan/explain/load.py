@@ -129,7 +129,7 @@ def describe_load(
     pressure: Mapping[str, float] | None = None,
     estimated: bool = False,
 ) -> str:
-    """Describe a node's scores, the highest first: `cpu 112% (96% use + 16% pressure), memory 40% (limit 95%)`.
+    """Describe a node's scores, the highest first: `cpu 112% (96% usage + 16% pressure), memory 40% (limit 95%)`.
 
     A resource in `full_at` is shown as `kubectl top` and the records show it, since memory is never 102% used.
     `estimated` says that the pressure was not measured.
@@ -140,7 +140,7 @@ def describe_load(
         if full := (full_at or {}).get(name):
             return f"{name} {format_share(scores[name] * full)} (limit {format_share(full)})"
         total, use = (round(100 * score) for score in (scores[name], scores[name] - (pressure or {}).get(name, 0.0)))
-        parts = f" ({use}% use + {total - use}% {kind})" if total > use else ""  # rounded so that they add up
+        parts = f" ({use}% usage + {total - use}% {kind})" if total > use else ""  # rounded so that they add up
         return f"{name} {format_share(scores[name])}{parts}"
 
     return ", ".join(map(describe, sorted(scores, key=lambda name: -scores[name])))

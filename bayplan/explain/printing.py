@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from bayplan.explain import history_printing
-from bayplan.explain.layout import SHOWN, Detail, Json, section, some, to_the_second
+from bayplan.explain.layout import SHOWN, Detail, Json, section, to_the_second
 from bayplan.explain.layout import columns as columns  # noqa: PLC0414  # other commands import it from here
 from bayplan.explain.load import describe_load, describe_user, measured_scores
 from bayplan.explain.namespaced_printing import describe_moves, describe_past, describe_state
@@ -16,7 +16,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.explain.evaluation import NOT_PROPOSED
 from policies.explain.rule_reasons import NOT_MEASURED
 from policies.values.evictions import RecordState
-from policies.values.formatting import format_count, format_duration, format_share, format_slack
+from policies.values.formatting import format_count, format_duration, format_share, format_slack, name_some
 from policies.values.resources import CPU, MEMORY
 
 _NOT_PACKED: Final = "the pod is not packed: its peak is unknown, or no suitable node has room for that"
@@ -61,15 +61,25 @@ def render(answer: Json, *, everything: bool, wide: bool = False) -> Iterator[st
     """
     detail = Detail(most=None if everything else SHOWN, wide=wide)
     yield from _within_namespace(answer, detail.most) if answer.get("namespaceOnly") else _in_full(answer, detail)
-    yield from section("Not known", _gaps(answer["missing"], detail))
+    yield from section("Not known", _gaps(answer, detail))
 
 
-def _gaps(missing: Mapping[str, str], detail: Detail) -> Iterator[str]:
+def _gaps(answer: Json, detail: Detail) -> Iterator[str]:
+    missing = answer["missing"]
     folded = [] if detail.wide else [what for what in missing if what in _USUAL_GAPS]
     yield from (f"{_GAP_LABELS.get(what, what)}: {why}" for what, why in missing.items() if what not in folded)
-    if folded:
+    if folded and _expects_a_move(answer):
         labels = dict.fromkeys(_USUAL_GAPS[what] for what in folded)
         yield f"not fully checked here (-o wide says why): {'; '.join(labels)}"
+
+
+def _expects_a_move(answer: Json) -> bool:
+    """Return whether the answer says that a pod can move. A check that was left out could still prevent that."""
+    judged = [answer.get("eviction") or {}, *answer.get("pods", ())]
+    if any(pod.get("verdict") == "evictable" for pod in judged):
+        return True
+    drained = (answer.get("drain") or {}).get("pods", ())
+    return any(pod["withDrains"]["outcome"] == Outcome.SURGES for pod in drained)
 
 
 def _within_namespace(answer: Json, most: int | None) -> Iterator[str]:
@@ -95,10 +105,17 @@ def _policy_lines(answer: Json, detail: Detail) -> Iterator[str]:
         yield f"the policy ({origin}) is only tried here; {actual}"
     elif answer["mode"] == "observe" and "enforce" not in answer:
         yield "Bayplan only records the moves that it would make (eviction.mode is observe)"
-    if "enforce" in answer:
+    if "enforce" in answer and (detail.wide or not _has_said_observing(answer)):
         yield answer["enforce"]["message"]
     if detail.wide:
         yield f"policy {answer['policyHash']} ({origin}), mode {answer['mode']}"
+
+
+def _has_said_observing(answer: Json) -> bool:
+    """Return whether a line on what a node waits for already says that Bayplan acts nowhere."""
+    if answer["kind"] != "node" or answer["mode"] != "observe":
+        return False
+    return any("only observes" in wait["message"] for wait in answer.get("waiting", ()))
 
 
 def _describe_if_enrolled(eviction: Json) -> list[str]:
@@ -147,7 +164,10 @@ def _in_full(answer: Json, detail: Detail) -> Iterator[str]:
         yield from section(
             "Nodes that Bayplan would allow (kube-scheduler also has its own filters)", _nodes(answer, detail)
         )
-        opened = (f"if {what_if['change']}: {some(what_if['opens'])}" for what_if in placement.get("whatIf", ()))
+        opened = (
+            f"if {what_if['change']}: {name_some(what_if['opens'], most=SHOWN)}"
+            for what_if in placement.get("whatIf", ())
+        )
         yield from section("What would open more nodes", opened if detail.wide or pending else ())
     if answer.get("plan"):
         yield from section("Plan", history_printing.describe_plan(answer["plan"], detail))
@@ -247,14 +267,14 @@ def _drain(drain: Json | None, detail: Detail) -> Iterator[str]:
     if drain["whyOff"]:
         rows = [("now", f"{off} ({drain['whyOff']})"), ("with drains", on)]
     elif drain["observedIn"]:
-        unlisted = f"in neither enforce nor drains.enforce: {some(drain['observedIn'])}"
+        unlisted = f"in neither enforce nor drains.enforce: {name_some(drain['observedIn'], most=SHOWN)}"
         rows = [("now", f"{now} ({unlisted})"), ("with drains", on), ("without drains", off)]
     else:
         rows = [("now, with drains", on), ("without drains", off)]
     yield from [on] if on == off else columns(rows)
     needs = [(flag, pod["pod"]) for pod in drain["pods"] for flag in pod["kubectlNeeds"]]
     for flag in sorted({flag for flag, _ in needs}):
-        yield f"kubectl refuses without {flag}: {some([pod for other, pod in needs if other == flag])}"
+        yield f"kubectl refuses without {flag}: {name_some([pod for other, pod in needs if other == flag], most=SHOWN)}"
     quiet = () if detail.most is None else (Outcome.NO_GAP, Outcome.STAYS)
     pods = [_drained_cells(pod) for pod in drain["pods"] if pod["withDrains"]["outcome"] not in quiet]
     yield from columns([("", "pod", "without", "with drains", "why"), *pods[: detail.most]]) if pods else ()
@@ -284,7 +304,7 @@ def _node_state(answer: Json) -> str | None:
 
 def _busy_state(answer: Json) -> str:
     by_webhook = answer.get("steeredBy") == "webhook"
-    effect = "Bayplan moves no pod here, but the scheduler may place new ones" if by_webhook else "new pods avoid it"
+    effect = "Bayplan moves no pod to it, but the scheduler may place new ones" if by_webhook else "new pods avoid it"
     if not answer.get("overloaded"):
         return f"avoided, for the load expected from new pods or for a slow service; {effect}"
     load = answer["load"]
@@ -324,7 +344,7 @@ def _node_summary(answer: Json, detail: Detail) -> Iterator[tuple[str, str]]:
     proposed = f", {wanted} that Bayplan wants to move" if wanted else ""
     yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(pod['rails']) for pod in pods)} that may not move"
     if rails:
-        yield "blocked by", some([f"{rail} ({count})" for rail, count in rails.most_common()])
+        yield "blocked by", name_some([f"{rail} ({count})" for rail, count in rails.most_common()], most=SHOWN)
     if evictable:
         yield "next", f"{evictable[0]['pod']}: {_verdict(evictable[0])}"
     for decision in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
@@ -395,7 +415,7 @@ def _workload_state(answer: Json) -> str:
         return "it has no pods"
     if wanted := sum(bool(pod["rules"]) for pod in answer["pods"]):
         return f"Bayplan wants to move {wanted} of its pods"
-    return f"its pods run on {some(sorted({pod['node'] for pod in answer['pods']}))}"
+    return f"its pods run on {name_some(sorted({pod['node'] for pod in answer['pods']}), most=SHOWN)}"
 
 
 def _verdict(eviction: Json) -> str:

@@ -27,7 +27,7 @@ def explain_steering(pod: Pod, context: EvictionContext | None) -> dict[str, Any
     why_not = None if context is None else _why_not_steered(pod, context)
     messages = [_describe_arrival(pod, node)]
     if why_not:
-        messages.append(f"its replacement would not be steered: {why_not}")
+        messages.append(f"Bayplan would not choose its replacement's node: {why_not}")
     elif context is not None:
         has_gates = context.policy.steering.gates
         gate = ", and in a surge wait behind a gate until that is nominated" if has_gates else ""
@@ -37,12 +37,12 @@ def explain_steering(pod: Pod, context: EvictionContext | None) -> dict[str, Any
 
 def _describe_arrival(pod: Pod, node: str | None) -> str:
     if node is None:
-        return f"it was not steered: its node is the choice of {pod.scheduler_name} alone"
+        return f"{pod.scheduler_name} {'chose' if pod.node else 'chooses'} its node without Bayplan"
     if pod.node is not None:
-        landing = "and landed there" if pod.node == node else f"but {pod.scheduler_name} chose {pod.node}"
-        return f"it was steered to {node}, {landing}"
+        landing = "and it was scheduled there" if pod.node == node else f"but {pod.scheduler_name} chose {pod.node}"
+        return f"Bayplan chose {node} for it, {landing}"
     if pod.gated:
-        return f"it is steered to {node}, and is gated; if the gate {GATE} stays, run `bayplan give-back`"
+        return f"Bayplan chose {node} for it, and it is gated; if the gate {GATE} stays, run `bayplan give-back`"
     return f"it prefers {node}, which keeps it off no other node"
 
 

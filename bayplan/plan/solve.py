@@ -134,7 +134,12 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     show_default=True,
     help="Random seed for the solver. Results may still vary if the time limit is reached.",
 )
-@click.option("--no-curve", "alone", is_flag=True, help="Skip the comparison with other values of --price.")
+@click.option(
+    "--no-curve",
+    "alone",
+    is_flag=True,
+    help="Skip the comparison with other values of --price, which only -o wide and -o json show.",
+)
 @wide_output_option
 def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     snapshot: Path | None,

@@ -1,7 +1,6 @@
 """Chooses the moves that a report lists, from the EvictionRecords that still exist."""
 
 from dataclasses import dataclass
-from typing import Final
 
 from policies.eviction.benefit import describe_effect, verdict_of
 from policies.totals.moves import count_moves
@@ -9,11 +8,6 @@ from policies.totals.wording import Balance, in_utc
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verdict
 from policies.values.formatting import format_count
 from policies.values.totals import Figure
-
-_FAILURES: Final = {
-    Landing.RETURNED: "the new pod came back to the same node",
-    Landing.TIMED_OUT: "the new pod was not Ready in time",
-}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -106,8 +100,8 @@ def _effect(record: EvictionRecord) -> str:
     if verdict is Verdict.UNKNOWN:
         return ""
     words = "Helped" if verdict is Verdict.HELPED else "Did not help"
-    if seen.landing in _FAILURES:
-        return f"{words}: {_FAILURES[seen.landing]}."
+    if seen.landing in {Landing.RETURNED, Landing.TIMED_OUT}:
+        return f"{words}: {seen.landing.in_words}."
     if seen.benefit is None:
         return f"{words}."
     so_far = "" if seen.benefit.final else " so far"

@@ -266,8 +266,8 @@ class _Trial:
 
 
 def _lacks_headroom(survey: Survey, nodes: Mask) -> _Objection:
-    least = format_share(survey.context.policy.buoyancy.filter_below)
-    why = f"its load at the peak would leave less than {least} headroom (buoyancy.filterBelow)"
+    most = format_share(1 - survey.context.policy.buoyancy.filter_below)
+    why = f"its load at the peak would be above {most} (buoyancy.filterBelow)"
     return _Objection(StayReason.HEADROOM, why, nodes)
 
 

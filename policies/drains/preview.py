@@ -124,10 +124,10 @@ class DrainPreviewer:
         if plain.outcome is Outcome.HANGS and why_never_evicted(pod, self._context):
             return found  # no surge helps, and `plain` says why
         if why := eligibility.why_not_held(pod, self._context):
-            return found.without_surge(f"no surge: {why}")
+            return found.without_surge(f"its replacement cannot start first: {why}")
         shared = None if pod.uid in self._siblings_unknown else eligibility.why_budget_is_shared(pod, self._context)
         if why := shared or eligibility.why_host_path_is_shared(pod, self._context, closed=True):
-            return found.without_surge(f"no surge: {why}")
+            return found.without_surge(f"its replacement cannot start first: {why}")
         return self._predict_surge(found)
 
     def _predict_plain(self, pod: Pod) -> Effect:
@@ -179,20 +179,22 @@ class DrainPreviewer:
         if eligibility.is_evictable(pod, self._context):
             longest = min(longest, spare_time(node, Drainer.KUBECTL, shutdown=pod.grace_seconds))
         if not longest:
-            return found.without_surge("no surge: the pod needs a spot node's whole notice to shut down")
+            return found.without_surge(
+                "its replacement cannot start first: the pod needs a spot node's whole notice to shut down"
+            )
         start = self._estimate_start(pod)
         deadline = format_duration(longest)
         took = f"it took {format_duration(start)} to start"
         if start > longest:
             return found.without_surge(f"{took}, and the deadline is {deadline}")
         if pod.detached is None and add_ons.preempts_others(pod) and self._is_rival(pod):
-            return found.without_surge(f"no surge: {add_ons.NO_FREE_ROOM}")
+            return found.without_surge(f"its replacement cannot start first: {add_ons.NO_FREE_ROOM}")
         if not self._fits_elsewhere(pod, surging=True):
             why = self._why_not_awaited(pod)
             end = f"and {why}" if why else f"unless one is added within {deadline}"
             return found.without_surge(f"its replacement fits on no other node, {end}")
         if pod.detached is None and (why := self._why_short_of_room(pod) or self._why_hurried(pod)):
-            return found.without_surge(f"no surge: {why}")
+            return found.without_surge(f"its replacement cannot start first: {why}")
         message = "its replacement starts first"
         if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
             message += f"; {took}, too long for the {format_duration(shortest)} that Cluster Autoscaler gets"

@@ -122,7 +122,7 @@ def _has_cut_overload(benefit: Benefit) -> bool:
 
 
 def _describe_fall_in_load(record: EvictionRecord) -> str | None:
-    """Return a sentence such as `node-2 went from 153% to 52%`, or None if the record does not show such a fall."""
+    """Return a sentence such as `node-2's highest load went from 153% to 52%`, or None if no fall is on record."""
     # One half of a swap leaves the quieter node. A memory score is not the share that `kubectl top` shows.
     if record.is_swap or _contended(record) == MEMORY:
         return None
@@ -131,7 +131,8 @@ def _describe_fall_in_load(record: EvictionRecord) -> str | None:
     after = seen.after.get(SOURCE_HEADROOM, seen.after.get("headroom"))
     if before is None or after is None or after <= before + _MIN_IMPROVEMENT:
         return None
-    sentence = f"{record.node} went from {format_share(1 - before)} to {format_share(1 - after)}"
+    # Each figure is that of the node's busiest resource at the time, which may be CPU before and memory after.
+    sentence = f"{record.node}'s highest load went from {format_share(1 - before)} to {format_share(1 - after)}"
     # Earlier releases stored only the load of the busier of the two nodes.
     return sentence if SOURCE_HEADROOM in seen.after else f"{sentence} or less"
 

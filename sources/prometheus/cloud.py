@@ -26,6 +26,7 @@ from sources.prometheus.responses import SourceUnreachable
 
 _Signer: TypeAlias = Callable[[requests.PreparedRequest], None]
 
+_INSTALL: Final = "run `pipx install --force '.[optimiser,cloud]'` in a checkout of Bayplan"
 _THREAD: Final = "cloud-auth"
 _LIBRARIES: Final = {
     "aws": ("botocore.auth", "botocore.session"),
@@ -61,7 +62,7 @@ class CloudAuth(AuthBase):
                 import_module(module)
             self._sign_in_time(request)
         except ModuleNotFoundError as problem:
-            raise SourceUnreachable(f"cloudAuth needs {problem.name}: pip install 'bayplan[cloud]'") from problem
+            raise SourceUnreachable(f"cloudAuth needs {problem.name}: {_INSTALL}") from problem
         except Exception as problem:  # the three libraries have no base class in common
             cause = " ".join(str(problem).split())[:_SHOWN]
             raise SourceUnreachable(f"cannot get credentials for cloudAuth {self._cloud}: {cause}") from problem

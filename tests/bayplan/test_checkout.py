@@ -56,3 +56,25 @@ def test_only_a_published_command_installs_the_solver_by_name(monkeypatch):
     monkeypatch.setattr(extras, "is_published", lambda: True)
 
     assert extras.how_to_install_solver() == "run `pipx install --force 'bayplan[optimiser]'`"
+
+
+@pytest.mark.usefixtures("installed")
+@pytest.mark.parametrize(
+    "text",
+    ["pod docs/site.mdbook-7d9", "cannot read docs/notes.md", "pod docs/install.md-7d9", "docs/install.md.bak"],
+)
+def test_text_that_only_looks_like_a_page_stays_as_it_is(text, capsys):
+    echo(text)
+
+    assert capsys.readouterr().out == f"{text}\n"
+
+
+@pytest.mark.usefixtures("installed")
+def test_a_path_that_the_user_passed_stays_as_it_is(monkeypatch):
+    monkeypatch.setattr("sys.argv", ["bayplan", "assess", "--policy=docs/install.md"])
+
+    assert checkout.locate_pages("cannot read docs/install.md") == "cannot read docs/install.md"
+
+
+def test_every_page_that_is_located_exists():
+    assert [page for page in checkout.PAGES if not (ROOT / page).is_file()] == []

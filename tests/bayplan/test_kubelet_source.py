@@ -88,7 +88,7 @@ def test_loop_is_blind_until_it_has_history_and_then_relieves_the_hot_node(psi):
     assert site.evictions() == ["web-0"]
     assert [one["state"] for one in states] == ["blind"] * 12 + ["acting"]
     assert "not enough history" in str(states[0])
-    assert ("estimated from use" in str(site.server.all("evictionrecords"))) != psi
+    assert ("estimated from usage" in str(site.server.all("evictionrecords"))) != psi
 
 
 @pytest.mark.parametrize(

@@ -248,7 +248,7 @@ def test_move_for_memory_surges_only_if_there_is_time(start, in_time):
         surge_first=True,
     )
 
-    assert ("no surge: memory runs out" in victim.candidate.reason) is not in_time
+    assert ("its replacement cannot start first: memory runs out" in victim.candidate.reason) is not in_time
 
 
 def test_restart_reserves_nothing():

@@ -86,13 +86,13 @@ def _too_slow(candidate: Candidate, context: EvictionContext) -> SurgeObstacle |
 def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim | Refusal:
     if isinstance(plain, Refusal):
         return replace(explain_no_surge(plain, obstacle.message), no_surge=obstacle) if plain.rail in _LIFTED else plain
-    reason = prefixed(f"{plain.candidate.reason}; no surge", obstacle.message)
+    reason = prefixed(f"{plain.candidate.reason}; its replacement cannot start first", obstacle.message)
     return replace(plain, candidate=replace(plain.candidate, reason=reason))
 
 
 def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
     """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
-    message = prefixed(f"{refusal.message}; no surge", why)
+    message = prefixed(f"{refusal.message}; its replacement cannot start first", why)
     return replace(refusal, message=message) if refusal.rail in _LIFTED else refusal
 
 

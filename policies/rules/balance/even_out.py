@@ -178,7 +178,7 @@ def _find_protection(candidate: Candidate, context: EvictionContext) -> Refusal 
     """Return what keeps a pod from surging for longer than a few minutes."""
     obstacle = find_obstacle(candidate, context)
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
-        return Refusal(NEEDS_SURGE, f"{_ONLY_SURGES}; no surge: {obstacle.message}")
+        return Refusal(NEEDS_SURGE, f"{_ONLY_SURGES}; its replacement cannot start first: {obstacle.message}")
     return next(filter(None, (rail.check(candidate, context) for rail in _PROTECTING)), None)
 
 

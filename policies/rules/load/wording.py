@@ -24,7 +24,7 @@ def describe_load(analysis: SignalAnalysis, node: str, resource: str) -> str:
     pressure, _ = analysis.contention.pressure_on(node, resource)
     if not round(pressure, 2) > 0:
         return f"{subject} is at {format_share(score)}"
-    kind = "pressure, estimated from use" if node in analysis.saturation.by_use else "pressure"
+    kind = "pressure, estimated from usage" if node in analysis.saturation.by_use else "pressure"
     parts = f"{format_share(score - pressure)} usage + {format_share(pressure)} {kind}"
     return f"{subject} is at {format_share(score)} ({parts})"
 
@@ -38,7 +38,7 @@ def describe_lasting_overload(analysis: SignalAnalysis, node: str, resource: str
     state = "full" if is_full else "overloaded"
     sentence = f"{node}'s {format_resource(resource)} was {state} for {format_duration(settings.deschedule_after)}"
     if node in analysis.saturation.by_use and round(pressure, 2) > 0:
-        return f"{sentence} (its pressure is estimated from use)"
+        return f"{sentence} (its pressure is estimated from usage)"
     return sentence
 
 

@@ -39,7 +39,7 @@ from policies.rules.slo.recent_latency import pods_getting_faster
 from policies.rules.slo.replicas import lacks_another_resource
 from policies.slo.evaluation import Objective, SloReading
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
-from policies.values.formatting import format_count, format_duration, format_headroom, format_share, format_slack
+from policies.values.formatting import format_count, format_duration, format_share, format_slack
 from policies.values.pods import Pod
 
 NAME: Final = SOFT_SLO
@@ -135,12 +135,16 @@ def _check_breached_share(analysis: SignalAnalysis, slo: Slo, readings: Sequence
 def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iterator[Candidate]:
     for pod in reading.pods:
         room = analysis.contention.headroom_of(pod.node or "")
-        where = f"{pod.node} with {'unknown headroom' if room is None else format_headroom(room)}"
-        reason = (
-            f"{slo.name} is on average {format_slack(reading.average or 0.0)} "
-            f"(evictBelow is {format_share(slo.evict_below)}), on {where}"
-        )
+        wanted = f" (evictBelow is {format_slack(slo.evict_below)})" if slo.evict_below else ""
+        where = _describe_node(pod.node or "", room)
+        reason = f"{slo.name} is on average {format_slack(reading.average or 0.0)}{wanted}, on {where}"
         yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
+
+
+def _describe_node(node: str, headroom: float | None) -> str:
+    if headroom is None or math.isnan(headroom):
+        return f"{node}, whose load is not known"
+    return f"{node} at {format_share(1 - headroom)} load"
 
 
 def _propose_if_node_is_cause(
@@ -215,16 +219,16 @@ def _sort_key(candidate: Candidate) -> tuple[float, float, str]:
 
 def _not_placement(roomy: Sequence[Candidate], headroom: Mapping[str, float | None], *, limit: float) -> Refusal:
     where = _listed(
-        f"{candidate.pod} on {candidate.node} with {format_headroom(headroom[candidate.node] or 0.0)}"
-        for candidate in roomy
+        f"{candidate.pod} on {_describe_node(candidate.node, headroom[candidate.node])}" for candidate in roomy
     )
-    message = f"not a placement problem: {where}; eviction.onlyIfNodeBelow is {format_share(limit)}"
+    threshold = f"pods move only off nodes above {format_share(1 - limit)} (eviction.onlyIfNodeBelow)"
+    message = f"not a placement problem: {where}; {threshold}"
     return Refusal(NOT_PLACEMENT, message, Scope.POD)
 
 
 def _unknown_headroom(unknown: Sequence[Candidate]) -> Refusal:
     where = _listed(f"{candidate.pod} on {candidate.node}" for candidate in unknown)
-    message = f"unknown headroom: {where}; cannot tell whether a move would help"
+    message = f"the node's load is not known: {where}; cannot tell whether a move would help"
     return Refusal("unknown-headroom", message, Scope.POD)
 
 

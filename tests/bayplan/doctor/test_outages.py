@@ -65,7 +65,7 @@ def test_prometheus_without_a_pod_comes_first_and_its_consequences_take_one_line
     result = examine(without_prometheus(**ENFORCE))
 
     assert [*result.short_lines()][:5] == [
-        "Prometheus has no Ready pod. Moves for load have stopped; repairs go on.",
+        "Prometheus has no Ready pod. Moves for load have stopped; repairs do not depend on this.",
         "   no Ready pod serves port 9090 of the Service monitoring/prometheus",
         "   fix: start Prometheus; to see its pods: kubectl -n monitoring get pods -l app=prometheus",
         "   This explains 4 findings (clocks, signals, descheduler).",
@@ -83,11 +83,24 @@ def test_prometheus_that_runs_but_is_cut_off_is_not_called_down(without_promethe
 
     text = printed(fake)
 
-    assert text.startswith(f"Bayplan cannot read Prometheus. Moves for load have stopped; repairs go on.\n   {LOST}\n")
+    impact = "Moves for load have stopped; repairs do not depend on this."
+    assert text.startswith(f"Bayplan cannot read Prometheus. {impact}\n   {LOST}\n")
+
+
+@pytest.mark.parametrize(
+    ("state", "words"),
+    [("acting", "go on"), ("blind", "do not depend on this"), ("stopped", "do not depend on this")],
+)
+def test_repairs_are_said_to_go_on_only_if_the_state_can_hide_no_stop(without_prometheus, state, words):
+    fake = without_prometheus(**ENFORCE)
+    fake.named("DeschedulerReport", "descheduler")["status"]["state"] = state
+
+    assert f"Moves for load have stopped; repairs {words}." in printed(fake)
 
 
 def test_nothing_is_said_to_go_on_while_bayplan_observes_or_is_paused(without_prometheus):
     paused = without_prometheus(eviction={"mode": "enforce", "paused": True})
+    paused.named("DeschedulerReport", "descheduler")["status"]["state"] = "acting"  # it has not seen the pause yet
 
     assert "pod. Bayplan only observes, so no move is held up.\n" in printed(without_prometheus())
     assert "go on" not in printed(paused)
@@ -96,6 +109,7 @@ def test_nothing_is_said_to_go_on_while_bayplan_observes_or_is_paused(without_pr
 def test_findings_with_a_cause_of_their_own_are_not_folded(without_prometheus):
     fake = without_prometheus(**ENFORCE)
     fake.named("Lease", "n1")["spec"]["renewTime"] = rfc3339(NOW + 60)
+    fake.named("DeschedulerReport", "descheduler")["status"]["state"] = "acting"
     fake.run["troubles"]["list/pods"] = "forbidden"
 
     text = printed(fake)

@@ -14,7 +14,10 @@ from tests.raw import raw_pod
 
 GROUP = {"kind": "APIResourceList"}
 EXTENDED = {FENCE_PATH: documents(DEPLOY / "components/surge-extended/fence.yaml")[0]}
-REFUSED = {"pod": "shop/web", "message": "no surge: a dry run of the patch failed: 403 cannot set an ownerRef"}
+REFUSED = {
+    "pod": "shop/web",
+    "message": "its replacement cannot start first: a dry run of the patch failed: 403 cannot set an ownerRef",
+}
 REPORT = {reports_path(NAMESPACE, "descheduler"): {"status": {"lastRun": {"decisions": [REFUSED]}}}}
 
 

@@ -7,7 +7,9 @@ from dataclasses import replace
 import pytest
 
 from bayplan.explain import command
-from bayplan.explain.printing import render, sparkline
+from bayplan.explain.layout import Detail
+from bayplan.explain.printing import _gaps, render, sparkline
+from policies.drains.preview import Outcome
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
@@ -132,13 +134,13 @@ def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
     record = replace(RECORD, verification=replace(MOVED, benefit=benefit))
 
     text = " ".join(explain("eviction", "uid-gone", *saved(records=(record,))).split())
-    assert "result n1 went from 110% to 70% or less so far" in text
+    assert "result n1's highest load went from 110% to 70% or less so far" in text
     assert text.startswith("eviction of default/gone from n1: evicted, and that helped")
 
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):
     assert explain("node", "n1", *saved()).count("it stays unless Bayplan finds a reason to move it") == 3
-    assert "n1 went from 110% to 70% or less" in explain("eviction", "uid-gone", *saved())
+    assert "n1's highest load went from 110% to 70% or less" in explain("eviction", "uid-gone", *saved())
 
 
 def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(saved):
@@ -457,3 +459,36 @@ def test_what_bayplan_waits_for_comes_right_under_the_first_line(saved):
 
     assert lines[1] == "A pod moves in about 4 min."
     assert "Reasons to move it" not in lines
+
+
+def test_a_memory_score_is_not_given_as_the_load_before_and_after(saved):
+    record = replace(RECORD, evidence={"node.memory": 1.1})
+
+    text = explain("eviction", "uid-gone", *saved(records=(record,)))
+
+    assert "went from" not in text
+    assert "its effect on overload was not measured" in text
+
+
+@pytest.mark.parametrize(
+    ("findings", "wide", "is_named"),
+    [
+        ({"eviction": {"verdict": "stays"}}, False, False),
+        ({"eviction": {"verdict": "stays"}}, True, True),
+        ({"eviction": {"verdict": "evictable"}}, False, True),
+        ({"drain": {"pods": [{"withDrains": {"outcome": Outcome.GAP}}]}}, False, False),
+        ({"drain": {"pods": [{"withDrains": {"outcome": Outcome.SURGES}}]}}, False, True),
+    ],
+)
+def test_the_usual_gaps_are_named_only_if_they_could_change_the_answer(findings, wide, is_named):
+    answer = findings | {"missing": {"anti-affinity": "not read"}}
+
+    assert ("anti-affinity" in "".join(_gaps(answer, Detail(most=None, wide=wide)))) is is_named
+
+
+def test_a_node_says_once_that_bayplan_only_observes(saved):
+    answer = json.loads(explain("node", "n1", "-ojson", *saved()))
+    answer["enforce"] = {"message": "Bayplan only observes moves: enforce is empty"}
+    answer["waiting"] = [{"kind": "observing", "message": "Nothing will move, because Bayplan only observes."}]
+
+    assert "\n".join(render(answer, everything=False)).count("only observes") == 1

@@ -188,7 +188,7 @@ def test_older_moves_with_downtime_or_a_result_are_listed_before_plain_ones(repo
 
     assert re.findall(r"UTC  \S+/(\S+),", text) == ["plain-1", "plain-2", "plain-3", "back", "down"]
     assert "    Why: <b>full</b>\n    Caused downtime.\n" in text
-    assert "Did not help: the new pod came back to the same node." in text
+    assert "Did not help: the replacement came back to the same node." in text
     assert "These are 5 of the 7 moves on record.\n  The EvictionRecords of 5 other moves have expired." in text
     assert "Why: &lt;b&gt;full" in (tmp_path / "r.html").read_text()
 

@@ -154,5 +154,5 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
 
 
 def test_use_and_pressure_add_up_to_the_load_as_printed():
-    assert describe_load({"cpu": 1.108}, pressure={"cpu": 0.184}) == "cpu 111% (92% use + 19% pressure)"
+    assert describe_load({"cpu": 1.108}, pressure={"cpu": 0.184}) == "cpu 111% (92% usage + 19% pressure)"
     assert describe_load({"cpu": 0.801}, pressure={"cpu": 0.001}) == "cpu 80%"

@@ -151,7 +151,7 @@ def test_a_long_command_can_still_be_pasted(calm):
 def test_pressure_that_is_not_measured_is_called_an_estimate(calm, source, kind):
     lines = render(calm | overloaded(["node-2"], ["shop/web"], source))
 
-    assert f"  node-2  cpu 117% (96% use + 21% {kind})" in lines
+    assert f"  node-2  cpu 117% (96% usage + 21% {kind})" in lines
 
 
 def test_what_never_changes_is_behind_wide():

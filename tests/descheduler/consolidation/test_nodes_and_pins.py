@@ -232,7 +232,10 @@ def test_a_single_replica_moves_only_where_it_can_surge():
 
     assert pins_of(find(cluster), "n1") == [("solo-0", "ready-floor", True)]
     assert [move.surge_only for move in find(cluster, ask=ONLY_N1, eviction=surging).moves] == [True]
-    assert "no surge: it has no readiness probe" in find(unprobed, eviction=surging).stays["n1"].message
+    assert (
+        "its replacement cannot start first: it has no readiness probe"
+        in find(unprobed, eviction=surging).stays["n1"].message
+    )
 
 
 def test_a_closed_node_waits_for_a_young_pod_but_not_for_a_job():

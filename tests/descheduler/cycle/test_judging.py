@@ -33,7 +33,7 @@ def test_the_overload_removed_is_summed_across_restarts():
     assert counted == pytest.approx(benefit["removed"]["cpu"])
     totals = site.server.find("deschedulerreports", "descheduler", OWN)["status"]["totals"]
     assert (totals["verdicts/buoyancy/Helped"], totals["overload-seconds/cpu/removed"]) == (1, round(counted))
-    assert "Helped; n1 went from 110% to 80%" in site.events("EvictionHelped")[0][1]
+    assert "Helped; n1's highest load went from 110% to 80%" in site.events("EvictionHelped")[0][1]
 
 
 def test_the_overload_ended_is_counted_across_restarts_and_after_the_verdict():

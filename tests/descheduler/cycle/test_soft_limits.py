@@ -120,7 +120,7 @@ def test_a_large_breach_is_over_before_the_eviction_and_a_lasting_one_takes_long
 # Breaches that no move would mend, each with the words of its refusal.
 NOT_MENDED_BY_A_MOVE = {
     "every replica": ({"slow_pods": ("web-0", "web-1", "web-2")}, "3 of 3 measured replicas breach p99 at once"),
-    "idle node": ({"node_use": 0.1}, "with 90% headroom"),
+    "idle node": ({"node_use": 0.1}, "at 10% load"),
 }
 
 

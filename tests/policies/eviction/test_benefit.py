@@ -43,8 +43,8 @@ def test_overload_that_the_source_would_have_is_removed():
 @pytest.mark.parametrize(
     ("resource", "after", "words"),
     [
-        ("cpu", {"headroom": 0.3, "source.headroom": 0.48}, "n1 went from 153% to 52%"),
-        ("cpu", {"headroom": 0.3}, "n1 went from 153% to 70% or less"),
+        ("cpu", {"headroom": 0.3, "source.headroom": 0.48}, "n1's highest load went from 153% to 52%"),
+        ("cpu", {"headroom": 0.3}, "n1's highest load went from 153% to 70% or less"),
         ("cpu", {"headroom": -0.6, "source.headroom": -0.6}, "lowered CPU overload over 10 min (an estimate)"),
         ("cpu", {}, "lowered CPU overload over 10 min (an estimate)"),
         ("memory", {"headroom": 0.3, "source.headroom": 0.48}, "lowered memory overload over 10 min (an estimate)"),

@@ -39,8 +39,8 @@ def test_obstacle_leaves_the_decision_to_the_rails():
     small, large = chosen(obstacle="no quota"), chosen(("n2", "n3"), obstacle="no quota")
 
     assert (small.rail, large.candidate.surge) == ("ready-floor", False)
-    assert small.message.endswith("; no surge: no quota")
-    assert large.candidate.reason.endswith("; no surge: no quota")
+    assert small.message.endswith("; its replacement cannot start first: no quota")
+    assert large.candidate.reason.endswith("; its replacement cannot start first: no quota")
 
 
 def test_workload_that_opts_out_is_evicted_plainly():

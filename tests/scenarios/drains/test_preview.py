@@ -35,7 +35,12 @@ CASES = {
     "veto": ({"pdb": {"maxUnavailable": 0}}, "hangs", "hangs", "PDB default/veto never allows"),
     "twice": ({"pdb": {"maxUnavailable": 1}}, "hangs", "hangs", "default/again, default/twice"),
     "alone": ({"patch": RECREATE}, "gap", "gap", "strategy Recreate"),
-    "stuck": ({"patch": RECREATE, "pdb": {"minAvailable": 1}}, "hangs", "hangs", "default/stuck allows 0; no surge"),
+    "stuck": (
+        {"patch": RECREATE, "pdb": {"minAvailable": 1}},
+        "hangs",
+        "hangs",
+        "default/stuck allows 0; its replacement cannot start first",
+    ),
     "system": ({"namespace": "kube-system"}, "gap", "gap", "kube-system"),
     "slowish": ({"patch": starts_in(20)}, "gap", "surges", "too long for the 15 s that Cluster Autoscaler gets"),
     "slow": ({"patch": starts_in(100)}, "gap", "gap", "took 102 s to start, and the deadline is 30 s"),

@@ -92,7 +92,7 @@ def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, de
     text = run("explain node n1")
 
     assert "now, with drains 1 with downtime, 1 replaced first\nwithout drains 1 would hang, 1 with downtime" in text
-    assert "no surge: Service canary selects on pod-template-hash" in text
+    assert "its replacement cannot start first: Service canary selects on pod-template-hash" in text
     assert "kubectl refuses without --delete-emptydir-data: default/canary-" in text
     run.failures["services"] = Forbidden(403)
     assert "drain's surges: not checked: Services" in run("explain node n1 -o wide")

@@ -36,7 +36,7 @@ def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
     outcome = run(trial(growth, duration="5m", installed=True, **slow))
 
     assert (outcome.measures["kubeletEvictions"], outcome.measures["oomKills"]) == (0, 0)
-    assert "no surge: memory runs out in" in outcome.evictions[0].reason
+    assert "its replacement cannot start first: memory runs out in" in outcome.evictions[0].reason
 
 
 @pytest.mark.slow

@@ -55,7 +55,7 @@ def test_a_full_node_gives_one_pod(shop, resolution):
 
     (record,) = shop.records()
     assert record.rule == "expectedOverload"
-    assert "estimated from use" in record.reason
+    assert "estimated from usage" in record.reason
 
 
 def test_the_earlier_preset_that_assess_writes_relieves_a_node_too(shop, monkeypatch):

@@ -149,7 +149,7 @@ def test_a_pod_that_cannot_surge_is_named_and_stays():
         shop.start()
 
         assert shop.until(lambda: "shop/right" in shop.why_none(), 120), shop.why_none()
-        assert ("no surge" in shop.why_none(), shop.plans()) == (True, [])
+        assert ("cannot start first" in shop.why_none(), shop.plans()) == (True, [])
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)

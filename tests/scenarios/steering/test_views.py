@@ -72,7 +72,7 @@ def hot(observed, monkeypatch):
         ("status", "Overloaded nodes: 1 of 3"),
         ("status -owide", "steering observe steering.by: a replacement gets a preferred node; enrolled now: shop"),
         ("assess", "1 node is overloaded now"),
-        ("explain node hot", "Bayplan moves no pod here, but the scheduler may place new ones"),
+        ("explain node hot", "Bayplan moves no pod to it, but the scheduler may place new ones"),
         ("explain workload shop/web", "its replacement would prefer the checked node"),
         ("plan solve --live --consolidate", "using the load that Bayplan's services measured"),
     ],
@@ -113,12 +113,12 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
     connect(monkeypatch, site)
     explain = "explain", "pod", f"shop/{site.steered()[0]['metadata']['name']}"
 
-    assert "it was steered to calm, and landed there if Bayplan moved it" in run(*explain)
+    assert "Bayplan chose calm for it, and it was scheduled there if Bayplan moved it" in run(*explain)
     site.kill_webhooks()
     site.run(10)
-    assert "would not be steered: no live replica" in run(*explain)
+    assert "would not choose its replacement's node: no live replica" in run(*explain)
     site.server.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}})
-    assert "would not be steered: out of scope: shop lacks the label" in run(*explain)
+    assert "would not choose its replacement's node: out of scope: shop lacks the label" in run(*explain)
     assert "kept by a namespace without the label" in run("assess")
     gated = {"metadata": {"annotations": {STEERED_TO: "calm"}}, "spec": {"schedulingGates": [{"name": GATE}]}}
     site.server.put(raw_pod("new", node=None, patch=gated))

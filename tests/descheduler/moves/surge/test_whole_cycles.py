@@ -288,7 +288,7 @@ def test_refusal_says_why_no_surge_was_possible_and_nothing_is_written(why):
     (decision,) = site.process().run().decisions
 
     assert decision.rail == "ready-floor"
-    assert why in decision.message.partition("; no surge: ")[2]
+    assert why in decision.message.partition("; its replacement cannot start first: ")[2]
     assert (pod_writes(site), site.records()) == ([], {})
 
 
@@ -298,7 +298,9 @@ def test_large_workload_that_cannot_surge_is_evicted_plainly():
     (decision,) = site.process().run().decisions
 
     assert decision.kind is DecisionKind.EVICTED
-    assert decision.reason.endswith("no surge: Deployment default/web has the strategy Recreate")
+    assert decision.reason.endswith(
+        "its replacement cannot start first: Deployment default/web has the strategy Recreate"
+    )
 
 
 def test_observing_records_the_surge_and_changes_no_pod():

@@ -225,7 +225,10 @@ def test_without_the_right_to_patch_the_ordinary_rails_decide(rails, expected):
 def test_a_pod_that_stays_says_why_it_cannot_surge():
     result = one_move(web={"change": NO_SURGE}).attempt()
 
-    assert any("no surge: annotation" in refusal.message for refusal in result.computed.built.fixed.values())
+    assert any(
+        "its replacement cannot start first: annotation" in refusal.message
+        for refusal in result.computed.built.fixed.values()
+    )
 
 
 @pytest.mark.slow

@@ -52,4 +52,4 @@ def test_method(given, order, expected):
     answer = surge_or_evict(candidate, context, check, surge_first=given.get("surge_first", True))
 
     outcome = answer.rail if isinstance(answer, Refusal) else method(answer.candidate)
-    assert (" ".join(tried), outcome + ", explained" * ("no surge:" in str(answer))) == (order, expected)
+    assert (" ".join(tried), outcome + ", explained" * ("cannot start first:" in str(answer))) == (order, expected)

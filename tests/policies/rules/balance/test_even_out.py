@@ -104,7 +104,10 @@ def test_nothing_is_amiss(given):
         "the next node of an upgrade": ({"records": [make_record("x", node="n2", ago=1500, **EVENED)]}, "evened off"),
         "a broken node": ({"records": [surged(cause="not-ready", landed_on="n2", **EVENED)]}, "did not start"),
         "a drain goes on": ({"among": nodes({}, {}, {"cordoned": True}), "pods": pile(9, 0, 3)}, "n3 is cordoned"),
-        "no probe": ({"probed": False}, "only by surges; no surge: it has no readiness probe"),
+        "no probe": (
+            {"probed": False},
+            "only by surges; its replacement cannot start first: it has no readiness probe",
+        ),
         "no surges": ({"eviction": {"surge": {"enabled": False}}}, "only by surges"),
         "a veto": ({"pods": pile(6, 0, 6, annotations={NO_EVICT: "true"})}, NO_EVICT),
     },
@@ -136,7 +139,9 @@ def test_an_obstacle_that_only_the_api_shows_causes_no_plain_eviction():
     (outcome,) = Evening().decide(surge_obstacle=lambda _: "a quota is used up")
 
     assert outcome.victim is None
-    assert outcome.refused[0][1].message.endswith("only by surges; no surge: a quota is used up")
+    assert outcome.refused[0][1].message.endswith(
+        "only by surges; its replacement cannot start first: a quota is used up"
+    )
 
 
 def test_one_pod_tries_the_node_before_waves_of_max_surge():

@@ -20,9 +20,7 @@ def test_a_lasting_breach_on_a_contended_node_is_proposed() -> None:
     assert proposal.trouble == "p99 of Deployment default/web"
     candidate = proposal.candidates[0]
     assert candidate.rule == soft_slo.NAME
-    assert (
-        candidate.reason == "p99 is on average 20% worse than its objective (evictBelow is 0%), on n0 with 20% headroom"
-    )
+    assert candidate.reason == "p99 is on average 20% worse than its objective, on n0 at 80% load"
     assert candidate.evidence == pytest.approx({"headroom": 0.2, "slack": -0.2, "node.cpu": 0.8})
 
 
@@ -34,8 +32,8 @@ def test_where_the_node_has_headroom_it_is_not_a_placement_problem() -> None:
     assert str(proposal.workload) == proposal.trouble.removeprefix("p99 of ")
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "not-a-placement-problem: not a placement problem: default/web-0 on n0 with 55% headroom; "
-        "eviction.onlyIfNodeBelow is 30%"
+        "not-a-placement-problem: not a placement problem: default/web-0 on n0 at 45% load; "
+        "pods move only off nodes above 70% (eviction.onlyIfNodeBelow)"
     )
 
 
@@ -50,7 +48,7 @@ def test_where_the_headroom_is_unknown_nobody_is_moved() -> None:
 
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "unknown-headroom: unknown headroom: default/web-0 on n0; cannot tell whether a move would help"
+        "unknown-headroom: the node's load is not known: default/web-0 on n0; cannot tell whether a move would help"
     )
 
 
@@ -100,7 +98,7 @@ def test_the_paper_needs_no_headroom_at_all() -> None:
     (proposal,) = given.proposals()
 
     assert names(proposal) == ["web-0"]
-    assert proposal.candidates[0].reason.endswith("on n0 with unknown headroom")
+    assert proposal.candidates[0].reason.endswith("on n0, whose load is not known")
 
 
 @pytest.mark.parametrize("breaching", [2, 3])
@@ -219,7 +217,7 @@ def test_many_pods_are_named_a_few_and_counted() -> None:
     (proposal,) = given.proposals()
 
     assert proposal.refusal is not None
-    assert "default/web-2 on n0 with 90% headroom and 2 more; eviction" in proposal.refusal.message
+    assert "default/web-2 on n0 at 10% load and 2 more; pods move" in proposal.refusal.message
 
 
 def test_a_daemon_does_not_use_up_the_papers_one_try() -> None:
