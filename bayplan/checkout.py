@@ -9,7 +9,7 @@ from typing import Final
 from urllib.parse import unquote, urlsplit
 
 # The pages that messages name. Anything else that looks like a page is the user's text, such as a pod in `docs`.
-PAGES: Final = (
+_PAGES: Final = (
     "docs/application-teams.md",
     "docs/autoscalers.md",
     "docs/consolidation.md",
@@ -28,7 +28,7 @@ PAGES: Final = (
     "docs/surge.md",
     "docs/without-prometheus.md",
 )
-_ANY_PAGE: Final = "|".join(map(re.escape, PAGES))
+_ANY_PAGE: Final = "|".join(map(re.escape, _PAGES))
 _PAGE: Final = re.compile(rf"(?<![\w/.-])(?P<file>{_ANY_PAGE})(?![\w/-]|\.\w)(?:#[a-z0-9-]+)?")
 
 

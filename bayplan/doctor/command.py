@@ -271,7 +271,8 @@ def doctor(
         more = {"prometheus": load.as_json() if load else None, "idle": idle, "lists": lists, "next": steps}
         echo_document(json.dumps(diagnosis.as_json() | more, indent=2))
     else:
-        acts = [f"Bayplan acts {describe_lists(lists)}"] if lists else []
+        verb = "is set to act" if diagnosis.outages else "acts"  # while a part is down, it may not act at all
+        acts = [f"Bayplan {verb} {describe_lists(lists)}"] if lists else []
         why_idle = idle["message"] if idle else ""
         if output == "wide":
             lines = diagnosis.lines([*acts, *steps, *(load.lines() if load else ())], idle=why_idle)

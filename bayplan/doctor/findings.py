@@ -179,7 +179,8 @@ class DoctorResult:
         consequences = [(name, finding) for name, finding in self.findings if _follows(finding, self.parts_down)]
         if consequences:
             checks = ", ".join(dict.fromkeys(name for name, _ in consequences))
-            yield f"   This explains {format_count(len(self._alike(consequences)), 'finding')} ({checks})."
+            count = format_count(len(self._alike(consequences)), "finding")
+            yield f"   This also explains {count} of these checks: {checks}."
 
     def _numbered(self, findings: Sequence[tuple[str, Finding]]) -> Iterator[str]:
         groups = self._alike(findings)

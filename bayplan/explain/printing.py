@@ -482,6 +482,10 @@ def _surge(surge: Json | None) -> list[str]:
 
 def _what_if(changes: Sequence[Json], detail: Detail) -> Iterator[str]:
     """Yield the changes that would let a pod move. Those that are not enough are shown only if none is."""
+    has_no_reason = bool(changes) and all(NOT_PROPOSED in what_if["leaves"] for what_if in changes)
+    if has_no_reason and not detail.wide:
+        yield "no change of the safety checks, because it has no reason to move now"
+        return
     enough = [what_if for what_if in changes if not what_if["leaves"]]
     for what_if in changes if detail.wide else enough or changes:
         cleared = f"clears {', '.join(what_if['lifts'])}; " if detail.wide and what_if["lifts"] else ""

@@ -11,6 +11,7 @@ from bayplan.explain.printing import service_cells
 from bayplan.policy.powers import describe_power_troubles, describe_powers
 from bayplan.status import layout
 from bayplan.status.layout import Entry, Section
+from policies.eviction.rails.cluster import PAUSED
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.totals.wording import Balance
 from policies.values.formatting import format_count, format_duration, format_share, name_some, printable, shorten
@@ -119,7 +120,8 @@ def _service(service: _Json) -> str:
 
 def _last_cycle(status: _Json, now: float) -> str:
     run = status["lastRun"]
-    summary = _cycle_summary(run, status["refusals"] or ())
+    is_move_due = any(wait["inSeconds"] is not None for wait in status.get("waiting") or () if wait["kind"] != "policy")
+    summary = _cycle_summary(run, status["refusals"] or (), is_move_due=is_move_due)
     failed = [*(run["troubles"] or {}).items()]
     if failed and status["state"] != STALE:
         summary += f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}"
@@ -127,7 +129,7 @@ def _last_cycle(status: _Json, now: float) -> str:
     return f"Last cycle: {when}, {summary}"
 
 
-def _cycle_summary(run: _Json, refusals: Sequence[_Json]) -> str:
+def _cycle_summary(run: _Json, refusals: Sequence[_Json], *, is_move_due: bool) -> str:
     if run.get("candidates") is None:
         return run["summary"] or "no summary"
     if run["evictable"]:
@@ -139,9 +141,11 @@ def _cycle_summary(run: _Json, refusals: Sequence[_Json]) -> str:
         return f"considered {format_count(run['candidates'], 'pod')}, but none may move"
     checks = {refusal["rail"] for refusal in refusals if refusal["lastCycle"]}
     if checks & RAIL_NAMED.keys():
-        return "safety checks let no pod move"
+        return "no pod moved, because of the pause" if checks == {PAUSED} else "safety checks let no pod move"
     # A cycle that was blocked, or that lacked data, cannot tell whether a move is needed.
-    return "no pod chosen" if checks or run["troubles"] else "nothing to move"
+    if checks or run["troubles"]:
+        return "no pod chosen"
+    return "nothing to move yet" if is_move_due else "nothing to move"
 
 
 def _faults(faults: Sequence[_Json] | None) -> Iterator[Section]:

@@ -77,4 +77,4 @@ def test_a_path_that_the_user_passed_stays_as_it_is(monkeypatch):
 
 
 def test_every_page_that_is_located_exists():
-    assert [page for page in checkout.PAGES if not (ROOT / page).is_file()] == []
+    assert [page for page in checkout._PAGES if not (ROOT / page).is_file()] == []

@@ -68,7 +68,7 @@ def test_prometheus_without_a_pod_comes_first_and_its_consequences_take_one_line
         "Prometheus has no Ready pod. Moves for load have stopped; repairs do not depend on this.",
         "   no Ready pod serves port 9090 of the Service monitoring/prometheus",
         "   fix: start Prometheus; to see its pods: kubectl -n monitoring get pods -l app=prometheus",
-        "   This explains 4 findings (clocks, signals, descheduler).",
+        "   This also explains 4 findings of these checks: clocks, signals, descheduler.",
         "",
     ]
     assert "clock of Prometheus" not in "\n".join(result.short_lines())

@@ -186,6 +186,8 @@ def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
     text = run(command, fake, monkeypatch, *["-owide"] * (command == "status"))
 
     assert said in text
+    if "The descheduler is not running" in text:
+        assert "Bayplan acts " not in text
     assert [one for one in ("can do nothing", "label namespace", "labelled", "could ever be") if one in text] == []
     assert ("namespace: shpo" in text or "shpo does not exist" in text) == bool(names)
 

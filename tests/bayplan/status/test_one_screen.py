@@ -165,6 +165,7 @@ def test_what_never_changes_is_behind_wide():
         ({}, "cluster-overloaded", "no pod chosen"),
         ({}, "no-history", "no pod chosen"),
         ({}, "limits", "safety checks let no pod move"),
+        ({}, "paused", "no pod moved, because of the pause"),
         ({"troubles": {"signals": "timed out"}}, None, "no pod chosen; 1 error, such as signals: timed out"),
         ({"candidates": 1, "evictable": 1}, None, "chose 1 pod to move"),
         ({"candidates": 3, "evictable": 1}, None, "chose 1 pod to move; 2 had to stay"),
@@ -177,6 +178,12 @@ def test_the_last_cycle_has_nothing_to_move_only_if_nothing_hindered_it(calm, ru
     lines = render(calm | {"lastRun": calm["lastRun"] | run, "refusals": refusals})
 
     assert f"Last cycle: 20 s ago, {expected}" in lines
+
+
+def test_the_last_cycle_is_no_all_clear_while_a_move_is_due(calm):
+    due = {"kind": "node", "name": "n1", "message": "A pod can move in about 4 min.", "inSeconds": 240}
+
+    assert "Last cycle: 20 s ago, nothing to move yet" in render(calm | {"waiting": [due]})
 
 
 def test_pending_pods_are_read_with_one_bounded_request(api):
