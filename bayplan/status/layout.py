@@ -11,6 +11,7 @@ from policies.values.formatting import printable
 MOST_LINES: Final = 24
 _WIDTH: Final = 100
 _MOST_ENTRIES: Final = 3
+_URGENT_ENTRIES: Final = 2  # of each trouble
 _LINES_PER_SENTENCE: Final = 4  # so that one long error cannot fill the screen
 _INDENT: Final = "  "
 _CUT: Final = " ..."
@@ -58,9 +59,10 @@ def on_one_screen(head: Sequence[Section], sections: Sequence[Section]) -> list[
     # With many troubles, the blank lines between sections are the first thing to give up.
     spaced = len(top) + len(_screen(sections, troubles, spaced=True)) <= MOST_LINES
 
-    # Every section gets its first entry before any gets a second.
+    # Troubles get two entries first, or a second overloaded node could give way to a list of old moves.
+    # Among equals, every section gets its first entry before any gets a second.
     attempts = [(index, count) for count in range(1, _MOST_ENTRIES + 1) for index in range(len(sections))]
-    attempts.sort(key=lambda attempt: sections[attempt[0]].is_extra)
+    attempts.sort(key=lambda attempt: _priority(sections[attempt[0]], count=attempt[1]))
     shown: dict[int, int] = {}  # how many entries each section shows, by its index
     for index, count in attempts:
         longer = shown | {index: count}
@@ -69,6 +71,11 @@ def on_one_screen(head: Sequence[Section], sections: Sequence[Section]) -> list[
 
     lines = [*top, *_screen(sections, shown, spaced=spaced)]
     return lines if len(lines) <= MOST_LINES else [*lines[: MOST_LINES - 1], _MORE]
+
+
+def _priority(section: Section, *, count: int) -> tuple[bool, bool]:
+    is_urgent = section.is_trouble and count <= _URGENT_ENTRIES
+    return section.is_extra, not is_urgent
 
 
 def _screen(sections: Sequence[Section], shown: Mapping[int, int], *, spaced: bool) -> list[str]:
