@@ -47,7 +47,7 @@ class Outage:
 
     parts: frozenset[str]
     headline: str
-    evidence: Sequence[Finding]
+    own_findings: Sequence[Finding]
 
 
 def error(seen: str, fix: str) -> Finding:
@@ -101,11 +101,11 @@ class DoctorResult:
     @property
     def unexplained(self) -> list[tuple[str, Finding]]:
         """The findings that have a cause of their own, rather than an outage."""
-        evidence = {finding for outage in self.outages for finding in outage.evidence}
+        own_findings = {finding for outage in self.outages for finding in outage.own_findings}
         return [
             (name, finding)
             for name, finding in self.findings
-            if finding not in evidence and not _follows(finding, self.parts_down)
+            if finding not in own_findings and not _follows(finding, self.parts_down)
         ]
 
     @property
@@ -169,10 +169,10 @@ class DoctorResult:
         causes = [
             outage
             for outage in self.outages
-            if not all(_follows(finding, self.parts_down - outage.parts) for finding in outage.evidence)
+            if not all(_follows(finding, self.parts_down - outage.parts) for finding in outage.own_findings)
         ]
         yield " ".join([*(outage.headline for outage in causes), self.impact]).rstrip()
-        for group in self._alike([("", finding) for outage in causes for finding in outage.evidence]):
+        for group in self._alike([("", finding) for outage in causes for finding in outage.own_findings]):
             yield from _describe(group, f"   {group[0][1].seen}")
 
     def _count_consequences(self) -> Iterator[str]:

@@ -52,7 +52,7 @@ def find_outages(installation: InstallationReader, result: DoctorResult) -> list
     return [
         outage
         for outage in found
-        if any(finding in outage.evidence or finding.needs & outage.parts for finding in findings)
+        if any(finding in outage.own_findings or finding.needs & outage.parts for finding in findings)
     ]
 
 
@@ -131,9 +131,9 @@ def _service(installation: InstallationReader, *, service: str) -> Iterator[Outa
     containers = installation.running(service)
     if any(_is_up(installation, container) for container in containers):
         return
-    evidence = [finding for container in containers for finding in services.check_workload(installation, container)]
-    if evidence:
-        yield Outage(frozenset({service}), _HEADLINES[service], evidence)
+    own_findings = [finding for container in containers for finding in services.check_workload(installation, container)]
+    if own_findings:
+        yield Outage(frozenset({service}), _HEADLINES[service], own_findings)
 
 
 def _is_up(installation: InstallationReader, container: InstalledContainer) -> bool:

@@ -99,7 +99,7 @@ class GuidedInstallation:
             *waits,
             f"kubectl run asks --image=registry.k8s.io/pause:3.10 --overrides='{overrides}'",
             "kubectl wait pod/asks --for=condition=Ready --timeout=2m",
-            "bayplan explain pod default/asks",
+            "bayplan explain pod default/asks -o wide",
             "kubectl delete pod asks",
             doctor.replace("bayplan doctor", self.doctor),
         )

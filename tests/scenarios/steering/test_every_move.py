@@ -321,4 +321,4 @@ def test_a_destination_keeps_room_for_the_load_of_a_replacement_that_is_still_st
         shop.wait(330)
 
         assert [(one.workload.name, one.destination) for one in shop.records()] == [("first", "n3")]
-        assert "headroom" in shop.refusals["no-useful-move"]
+        assert "2 too busy (threshold 90%)" in shop.refusals["no-useful-move"]
