@@ -7,4 +7,4 @@ components:
 - ../../components/descheduler-deployment
 images:
 - name: bayplan-descheduler
-  newTag: 0.2.0
+  newTag: 0.3.0
