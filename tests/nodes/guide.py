@@ -19,19 +19,17 @@ from tests.samples import samples_in
 
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
-OWN_SCHEDULER = "The cluster's own scheduler"
+OWN_SCHEDULER = "Add the extender to kube-scheduler"
 OLDER_OVERLAYS = "Older overlays"
-PAGES = ("install.md", "reference/deployment.md", "reference/older-settings.md")
-JOBS = (PROTECT, MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) = (
-    "protect-a-service",
-    "mend-placement",
-    "relieve-overload",
-    "drain-without-a-gap",
-    "make-room",
-    "run-fewer-nodes",
-    "upgrade",
-    "remove",
-)
+PAGES = ("install.md", "setup/layouts.md", "reference/older-settings.md")
+PROTECT = "tasks/protect-a-service"
+MEND = "tasks/fix-placement"
+RELIEVE = "tasks/rebalance-nodes"
+DRAIN = "tasks/drain-without-downtime"
+MAKE_ROOM = "tasks/make-room"
+FEWER_NODES = "tasks/run-fewer-nodes"
+UPGRADE = "operate/upgrade"
+JOBS = (PROTECT, MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE)
 _YAML = re.compile(r"(?s)```yaml\n(.*?)```")
 
 
@@ -43,17 +41,15 @@ def read(page):
 def section(heading):
     """Return the section whose heading begins like this, such as "5.", or a job's page, with the registry filled in."""
     if heading in JOBS:
-        return read(f"docs/jobs/{heading}.md").replace("REGISTRY", REGISTRY)
+        return read(f"docs/{heading}.md").replace("REGISTRY", REGISTRY)
     manual = "".join(read(f"docs/{page}") for page in PAGES)
     (found,) = [text for text in manual.split("\n## ") if text.startswith(heading)]
     return found.replace("REGISTRY", REGISTRY)
 
 
 def commands(heading):
-    """Return the commands in a section's indented blocks, or in a job's samples."""
-    if heading in JOBS:
-        return [one.command for one in samples_in(section(heading))]
-    return _indented(section(heading))
+    """Return the commands in the `console` blocks of a section or a job's page."""
+    return [sample.command for sample in samples_in(section(heading))]
 
 
 def quick_start():
@@ -141,6 +137,12 @@ class Checkout:
         text = (self.folder / name).read_text()
         assert old in text
         (self.folder / name).write_text(text.replace(old, new))
+
+    def edit_values(self, text):
+        """Add YAML to values.yaml, as a reader does who is told to. Settings that are there already are replaced."""
+        file = self.folder / "values.yaml"
+        values = merged(yaml.safe_load(file.read_text()), yaml.safe_load(text))
+        file.write_text(yaml.safe_dump(values))
 
     def set_policy(self, **sections):
         """Set fields of policy.yaml. With `enforce`, the overlay loses the component `observing`."""
