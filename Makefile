@@ -29,7 +29,7 @@ BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources webhook
-CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching releasing make_targets.py)
+CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching manual releasing make_targets.py)
 PYTEST_UNIT = $(BIN)/pytest -n auto --dist worksteal $(addprefix --ignore=tests/,e2e evaluation kernels nodes)
 # pytest, with one retry for tests in which only a wait timed out.
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying
@@ -67,7 +67,7 @@ format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
 
 .PHONY: docs
 docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
-	$(BIN)/python -m bayplan.reference
+	$(BIN)/python -m manual
 	$(BIN)/python -m bayplan.doctor.crds
 	$(BIN)/python -m bayplan.chart_schema
 	$(BIN)/python -m releasing.pages

@@ -1,4 +1,7 @@
-"""`python -m bayplan.reference`: generates pages in docs/reference from the code that they describe."""
+"""`python -m bayplan.reference [FOLDER]`: writes the settings, rules and safety checks as Markdown, without a checkout.
+
+The pages of the manual contain the same texts. `make docs` writes those.
+"""
 
 import sys
 from collections.abc import Callable, Mapping
@@ -8,7 +11,7 @@ from typing import Final
 from policies.eviction.rails import reference
 from policies.model import reference as policy
 
-FOLDER: Final = Path("docs/reference")
+FOLDER: Final = Path("build/reference")
 PAGES: Final[Mapping[str, Callable[[], str]]] = {
     "policy.md": policy.render,
     "rails.md": reference.render,
