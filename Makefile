@@ -323,7 +323,7 @@ bench: $(BENCH)/.installed chromium build-control-plane ## measure the outdated 
 	$(BENCH)/bin/python -m bench $(ROW) $(if $(BESIDE),--beside='$(BESIDE)') $(if $(NODES),--nodes='$(NODES)')
 
 .PHONY: evaluate
-evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time, then their tests (ARGS=--help)
+evaluate: $(INSTALLED) ## run the unfinished experiments of docs/measurements/, 30 minutes at a time, then their tests (ARGS=--help)
 	$(BIN)/python -m evaluation $(ARGS)
 	$(if $(ARGS),,$(BIN)/pytest -n auto --dist worksteal tests/evaluation)
 

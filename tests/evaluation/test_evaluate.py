@@ -27,16 +27,14 @@ def piece(folder, seconds):
 
 @pytest.fixture
 def evaluate(tmp_path, monkeypatch):
-    (tmp_path / "evaluation").mkdir()
-    (tmp_path / "evaluation" / "runs.md").write_text("# Running\n")
-    (tmp_path / "evaluation.md").write_text("It is <!-- mean -->old<!-- /mean -->.\n")
+    (tmp_path / "results.md").write_text("It is <!-- mean -->old<!-- /mean -->.\n")
     study = pages.Study(
         experiments=[SUMS, replace(SUMS, name="more", optional=True)],
         blocks=lambda results: {"mean": f"{mean_interval(results['sums'].values('sum')):.0f}"},
     )
     monkeypatch.setattr(command, "STUDIES", [study])
     monkeypatch.setattr(command, "RESULTS", tmp_path / "results")
-    monkeypatch.setattr(pages, "DOCS", tmp_path)
+    monkeypatch.setattr(pages, "FOLDER", tmp_path)
     monkeypatch.setattr(pages, "TABLES", tmp_path / "results" / "tables")
     return lambda *arguments: CliRunner().invoke(command.main, arguments)
 
@@ -81,7 +79,7 @@ def test_intervals_follow_students_t(count, quantile):
 def test_the_command_says_how_long_it_takes_runs_and_writes_the_page(evaluate, tmp_path):
     assert "The rest takes about 12.0 min" in evaluate("--status", "--all").output
     assert evaluate().output.endswith("sums: 6 of 6 runs\nNothing is left to run.\n")
-    assert (tmp_path / "evaluation.md").read_text() == "It is <!-- mean -->21 ± 9<!-- /mean -->.\n"
+    assert (tmp_path / "results.md").read_text() == "It is <!-- mean -->21 ± 9<!-- /mean -->.\n"
     assert "\n`more`,0 of 6," in (tmp_path / "results" / "tables" / "runs.csv").read_text()
 
 
@@ -108,6 +106,20 @@ def test_errors_name_their_place(evaluate, tmp_path):
 
     assert "sums.csv, line 3: could not convert string to float: 'twelve'" in evaluate().output
     assert "no experiment matches less; available: sums, more" in evaluate("less").output
+
+
+def test_an_excerpt_has_the_named_rows_and_columns_under_their_new_labels():
+    whole = pages.table(["variant", "seeds", "gain"], [["stock", 3, 0], ["ours", 3, 7]])
+
+    part = pages.excerpt(whole, rows={"ours": "Bayplan", "not run": "later"}, columns={"gain": "gain, %"})
+
+    assert part == pages.table(["", "gain, %"], [["Bayplan", 7]])
+
+
+def test_pages_can_be_written_before_anything_has_run(tmp_path):
+    written = pages.render(command.STUDIES, pages.load_all(command.STUDIES, tmp_path))
+
+    assert "<!-- nodes-saved -->n/a" in written[pages.FOLDER / "results.md"]
 
 
 def test_committed_pages_and_tables_show_the_committed_results():

@@ -1,4 +1,4 @@
-"""Experiments on the simulated cluster, their results as data, and the tables of `docs/evaluation.md`.
+"""Experiments on the simulated cluster, their results as data, and the tables of `docs/measurements/`.
 
 A development tool (`make evaluate`); it is not shipped.
 

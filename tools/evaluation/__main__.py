@@ -50,7 +50,7 @@ STUDIES: Final[Sequence[pages.Study]] = (
 def main(  # noqa: PLR0913  # one for each option
     *, names: Sequence[str], everything: bool, minutes: float, pieces: int, seeds: int | None, commit: bool, action: str
 ) -> None:
-    """Run the experiments missing from tools/evaluation/results, then write the tables and plots in docs/.
+    """Run the experiments missing from tools/evaluation/results, then write the tables and plots of the manual.
 
     NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved at once, so
     the command can be interrupted and resumed. To run an experiment again, delete its CSV file.
@@ -69,7 +69,7 @@ def main(  # noqa: PLR0913  # one for each option
             if not count:
                 break
             if commit:
-                _commit(count, [RESULTS, pages.DOCS / "evaluation.md", pages.DOCS / "evaluation"])
+                _commit(count, [RESULTS, pages.FOLDER])
             _status(chosen)
             done += 1
     except (IncidentError, ResultsError, subprocess.CalledProcessError) as error:
@@ -103,12 +103,12 @@ def _status(experiments: Sequence[Experiment]) -> None:
 
 
 def _report() -> None:
-    pages.write(STUDIES, pages.load_all(STUDIES, RESULTS), pages.DOCS)
+    pages.write(STUDIES, pages.load_all(STUDIES, RESULTS), pages.FOLDER)
 
 
 def _commit(count: int, paths: Sequence[Path]) -> None:
     for arguments in (["add"], ["commit", "--quiet", "--message", f"Add results of {count} evaluation runs"]):
-        command = ["git", "-C", str(pages.DOCS), *arguments, "--", *map(str, paths)]
+        command = ["git", "-C", str(pages.FOLDER), *arguments, "--", *map(str, paths)]
         subprocess.run(command, check=True)  # noqa: S603  # every argument is ours
 
 

@@ -1,4 +1,4 @@
-"""Fills the generated parts of the evaluation's pages, and writes every table as CSV beside the results.
+"""Fills the generated parts of the pages in `docs/measurements/`, and writes every table as CSV beside the results.
 
 A generated part stands between `<!-- NAME -->` and `<!-- /NAME -->`: a table, or one figure inside a sentence. The text
 around it is edited in the page itself. Inside a sentence a marker must not begin a line: Markdown would see raw HTML.
@@ -14,7 +14,7 @@ from typing import Final
 
 from evaluation.experiments import RESULTS, Experiment, ResultSet, load
 
-DOCS: Final = Path(__file__).parents[2] / "docs"
+FOLDER: Final = Path(__file__).parents[2] / "docs" / "measurements"
 TABLES: Final = RESULTS / "tables"
 _BLOCK: Final = re.compile(r"<!-- ([^\s/]\S*) -->.*?<!-- /\1 -->", re.DOTALL)
 _MOST_MINUTES: Final = 120
@@ -40,6 +40,27 @@ def table(head: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
     return "".join(f"| {' | '.join(map(str, row))} |\n" for row in (head, ["---"] * len(head), *rows))
 
 
+def excerpt(markdown: str, *, rows: Mapping[str, str], columns: Mapping[str, str]) -> str:
+    """Return a part of a table, narrow enough for a page. Rows that have not run are left out.
+
+    `rows` maps each row's first cell to its label on the page, and `columns` does the same for the headings.
+    """
+    if not markdown.startswith("| "):
+        return markdown
+    lines = _cells(markdown)
+    places = [lines[0].index(heading) for heading in columns]
+    by_first_cell = {line[0]: [line[place] for place in places] for line in lines[1:]}
+    shown = ([label, *by_first_cell[name]] for name, label in rows.items() if name in by_first_cell)
+    return table(["", *columns.values()], shown)
+
+
+def span(values: Sequence[float], spec: str) -> str:
+    """Return the lowest and the highest value, as in `9 to 13`, or one figure if they read the same."""
+    if not values:
+        return "n/a"
+    return " to ".join(dict.fromkeys(format(value, spec) for value in (min(values), max(values))))
+
+
 def duration(seconds: float) -> str:
     """Format seconds as minutes or hours."""
     return f"{seconds / 60:.1f} min" if seconds < _MOST_MINUTES * 60 else f"{seconds / 3600:.1f} h"
@@ -63,31 +84,36 @@ def fill(text: str, blocks: Mapping[str, str]) -> str:
     return _BLOCK.sub(replace, text)
 
 
-def render(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> dict[Path, str]:
+def render(studies: Sequence[Study], results: ResultsByName, folder: Path = FOLDER) -> dict[Path, str]:
     """Return the text that each page and each table's file should have."""
     blocks = {"runs": _runs(results)}
     for study in studies:
         blocks |= study.blocks(results)
-    pages = [docs / "evaluation.md", *sorted(docs.glob("evaluation/*.md"))]
+    pages = sorted(folder.glob("*.md"))
     tables = {TABLES / f"{name}.csv": _as_csv(block) for name, block in blocks.items() if block.startswith("| ")}
     return {page: fill(page.read_text(encoding="utf-8"), blocks) for page in pages} | tables
 
 
 def _as_csv(markdown: str) -> str:
-    head, _, *rows = (line[2:-2].split(" | ") for line in markdown.splitlines())
     text = io.StringIO()
-    csv.writer(text, lineterminator="\n").writerows([head, *rows])
+    csv.writer(text, lineterminator="\n").writerows(_cells(markdown))
     return text.getvalue()
 
 
-def write(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> None:
+def _cells(markdown: str) -> list[list[str]]:
+    """Return the head and the rows of a table."""
+    lines = markdown.splitlines()
+    return [line[2:-2].split(" | ") for line in (lines[0], *lines[2:])]
+
+
+def write(studies: Sequence[Study], results: ResultsByName, folder: Path = FOLDER) -> None:
     """Write pages, tables and plots."""
     TABLES.mkdir(parents=True, exist_ok=True)
-    for page, text in render(studies, results, docs).items():
+    for page, text in render(studies, results, folder).items():
         page.write_text(text, encoding="utf-8")
     for study in studies:
         if study.draw is not None:
-            study.draw(results, docs / "evaluation")
+            study.draw(results, folder)
 
 
 def _runs(results: ResultsByName) -> str:
@@ -99,10 +125,11 @@ def _runs(results: ResultsByName) -> str:
             duration(sum(one.seconds for one in found)),
             duration(found.seconds_left()) if found.remaining else "",
             _distinct([found], "commit"),
+            _distinct([found], "machine"),
         ]
         for name, found in results.items()
     ]
-    head = ["experiment", "runs", "complete seeds", "processor time", "the rest takes", "commit"]
+    head = ["experiment", "runs", "complete seeds", "processor time", "the rest takes", "commit", "machine"]
     return table(head, rows)
 
 

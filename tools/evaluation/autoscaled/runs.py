@@ -10,7 +10,7 @@ from evaluation import pages
 from evaluation.autoscaled.playing import play
 from evaluation.autoscaled.workloads import draw_workloads
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
-from evaluation.intervals import MeanInterval, paired_ratio
+from evaluation.intervals import MeanInterval, mean_interval, paired_ratio
 from evaluation.recorded.services import by_webhook, cpu_only, enforcing
 from evaluation.recorded.strategies import RECOMMENDED, preset
 from evaluation.recorded.tables import rounded
@@ -110,6 +110,9 @@ EXPERIMENTS: Final = (
 )
 
 
+_SUMMARY_ARMS: Final = {"alone": "autoscaler alone", "packing": "with `MostAllocated`", "v2": "with Bayplan"}
+
+
 def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     """Return the comparisons, the layout `webhook`, and other settings. The rows of a table share their seeds."""
     parts = [results[experiment.name] for experiment in _COMPARED]
@@ -121,15 +124,49 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         return ResultSet([one for one in every if one.run.seed in seeds])
 
     varied = ResultSet([one for one in every if one.run.seed == _VARIED_SEED]).where(cluster=_VARIED_CLUSTER)
-    head = ["", "", "node-hours", "% of `MostAllocated`", "overloaded time, %", "no Ready replica, s", "moves"]
-    head += ["nodes removed (bought again)", "Pending, pod-minutes"]
+    head = ["", "", "node-hours", "% of `MostAllocated`", "time on overloaded nodes, %", "downtime, s", "moves"]
+    head += ["nodes removed (added again)", "Pending, pod-minutes"]
     settings = _rows(varied, ["alone", "consolidation", *_SETTINGS])
+    shipped = on_seeds_of(_V2)
     return {
+        "fewer-nodes": pages.table(["", *_SUMMARY_ARMS.values()], _summary(shipped)),
+        "nodes-saved": pages.span([*_savings(shipped)], ".0f") + "%",
         "autoscaled": pages.table(head, _rows(compared.whole(), ARMS)),
-        "autoscaled-v2": pages.table(head, _rows(on_seeds_of(_V2), ["alone", "packing", "v2"])),
+        "autoscaled-v2": pages.table(head, _rows(shipped, _SUMMARY_ARMS)),
         "autoscaled-webhook": pages.table(head, _rows(on_seeds_of(_WEBHOOK), ["alone", "consolidation", "webhook"])),
         "autoscaled-settings": pages.table(head[1:], (row[1:] for row in settings)),
     }
+
+
+def _summary(results: ResultSet) -> Iterator[list[str]]:
+    """Yield a row for each figure, with its mean over all clusters in each arm."""
+    if not results:
+        return
+    by_arm = [_means(results.where(arm=arm)) for arm in _SUMMARY_ARMS]
+    for heading in by_arm[0]:
+        yield [heading, *(means[heading] for means in by_arm)]
+
+
+def _means(runs: ResultSet) -> dict[str, str]:
+    def mean(*figures: str) -> float:
+        return sum(mean_interval(runs.values(figure)).mean for figure in figures)
+
+    return {
+        "node-hours": f"{mean('node_hours'):.0f}",
+        "time on overloaded nodes, %": f"{mean('hot_pod_time'):.1f}",
+        "downtime, s": f"{mean('autoscaler_gap_seconds', 'bayplan_gap_seconds'):.0f}",
+        "pods moved": f"{mean('autoscaler_moves', 'bayplan_moves'):.0f}",
+        "Pending, pod-minutes": f"{mean('pending_pod_seconds') / 60:.0f}",
+    }
+
+
+def _savings(results: ResultSet) -> Iterator[float]:
+    """Yield for each cluster the percentage of the autoscaler's node-hours that the shipped preset saves."""
+    for cluster in CLUSTERS:
+        runs = results.where(cluster=cluster)
+        ratio = paired_ratio(runs.where(arm="v2"), runs.where(arm="alone"), "node_hours")
+        if ratio.count:
+            yield 100 * (1 - ratio.mean)
 
 
 def _rows(results: ResultSet, arms: Iterable[str]) -> Iterator[Sequence[str]]:

@@ -9,7 +9,7 @@ from evaluation.contention.runs import GROUPS, SIZES
 from evaluation.contention.variants import SWEEP, VARIANTS, soft_limit
 from evaluation.experiments import ResultSet, RunResult
 from evaluation.intervals import MeanInterval, mean_interval, paired
-from evaluation.pages import ResultsByName, table
+from evaluation.pages import ResultsByName, excerpt, table
 
 # Heading and format by figure. In a list of columns, `Δfigure` is the paired difference to the table's baseline.
 _COLUMNS: Final = {
@@ -34,16 +34,21 @@ _COLUMNS: Final = {
 }
 _OUTCOMES: Final = ("admitted", "compliance", "violation", "node_evictions", "allocated", "compliant_cpu")
 _BALANCE: Final = ("compliance", "Δcompliance", "violation", "evictions")
-_HEADLINE_BALANCERS: Final = (
-    "stock",
-    "LowNodeUtilization by requests ±10",
-    "LowNodeUtilization by use ±10",
-    "extender alone",
-    "defaults",
-    "defaults + pinning",
-    "oracle",
-    "both",
-)
+_BRIEF_BALANCERS: Final = {
+    "stock": "kube-scheduler alone",
+    "LowNodeUtilization by use ±10": "LowNodeUtilization by usage",
+    "defaults": "Bayplan with safety checks",
+    "both": "Bayplan with `paper`",
+    "oracle": "oracle",
+}
+_BRIEF_BALANCE: Final = {"Δ compliance": "compliance gained, points", "evictions": "evictions"}
+_BRIEF_CLAIMS: Final = {
+    "compliance of stock Kubernetes, %": "compliance without Bayplan, %",
+    "compliance with buoyancy, %": "compliance with buoyancy, %",
+    "evictions, window 60 s against 0 s, %": "evictions with a 60 s window, % change",
+    "compliant CPU, window 60 s against stock": "compliant CPU gained with it, points",
+}
+_BRIEF_SIZES: Final = {"paper, 1 node": "paper, 1 node", "1 node": "1 node", "100 nodes": "100 nodes"}
 _MOVES: Final = ("compliance", "Δcompliance", "violation", "Δviolation", "evictions")
 _SCORES: Final = ("Δcompliance", "Δcompliant_cpu", "median_violation", "cpu", "llc", "bandwidth", "Δscore")
 HEADLINE: Final = (*GROUPS["windows"][:-1], "buoyancy", "both", "defaults")
@@ -162,9 +167,12 @@ def blocks(results: ResultsByName) -> dict[str, str]:
     balancers, sweep, relief, hold = (results[name].whole() for name in ("balancers", "sensitivity", "relief", "hold"))
     balancers = ResultSet([*balancers, *results["balancers-paper"]])
     waiting, planned = GROUPS["plans"]
+    beside_paper = _beside_paper(sizes)
+    all_balancers = _comparison(balancers, _BALANCE)
     return {
         "sizing": _sizing(),
-        "beside-paper": _beside_paper(sizes),
+        "beside-paper": beside_paper,
+        "beside-paper-brief": excerpt(beside_paper, rows=_BRIEF_CLAIMS, columns=_BRIEF_SIZES),
         **{f"outcomes-{nodes}": _comparison(found, _OUTCOMES, only=VARIANTS) for nodes, found in sizes.items()},
         **{f"scores-{nodes}": _comparison(found, _SCORES, only=VARIANTS) for nodes, found in sizes.items()},
         "with-plans": _comparison(
@@ -175,8 +183,8 @@ def blocks(results: ResultsByName) -> dict[str, str]:
         ),
         "plans-gain": _cell(sizes[8], planned, "Δcompliant_cpu", waiting),
         "plans-gain-100": _cell(sizes[100], planned, "Δcompliant_cpu", waiting),
-        "balancers": _comparison(balancers, _BALANCE, only=_HEADLINE_BALANCERS),
-        "balancers-all": _comparison(balancers, _BALANCE),
+        "balancers": excerpt(all_balancers, rows=_BRIEF_BALANCERS, columns=_BRIEF_BALANCE),
+        "balancers-all": all_balancers,
         "balancers-against-defaults": _comparison(balancers, (*_MOVES, "Δevictions", "pending"), baseline="defaults"),
         "defaults-overload": _cell(sizes[8], "defaults", "Δcompliance"),
         "defaults-overload-32": _cell(sizes[32], "defaults", "Δcompliance"),

@@ -20,7 +20,7 @@ from policies.model.policy import Policy
 PRESET: Final = "recommended-v2"
 HOURS: Final = 12
 ARMS: Final = {
-    "stock": "stock",
+    "stock": "kube-scheduler alone",
     "without": "Bayplan without objectives",
     "with": "Bayplan with objectives",
     "webhook": "the same, layout `webhook`",
@@ -29,10 +29,10 @@ _BASELINES: Final = ("stock", "without")
 _SEEDS: Final = range(3)
 _SECONDS: Final = 150.0  # of processor time for a run with the services
 _COLUMNS: Final = {
-    "others_missed": "the other pods' missed time, %",
-    "hot_pod_time": "overloaded time, %",
+    "missed": "time above objective, %",
+    "others_missed": "the same for other pods, %",
+    "hot_pod_time": "time on overloaded nodes, %",
     "moves": "moves",
-    "node_share": "replicas on one node, %",
 }
 _USUAL_PEAK: Final = 80  # percent of the cluster's CPU
 _LOWER_PEAKS: Final = (50, 65)
@@ -74,49 +74,54 @@ _AT_LOWER_PEAKS: Final = {peak: _experiment(f"objectives-peak-{peak}", *_PEAK_AR
 
 
 def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
-    runs = ResultSet([run for one in _EXPERIMENTS for run in results[one.name].whole()])
-    head = ["", "runs", "missed time, %", "of stock's", "of that without objectives", *_COLUMNS.values()]
+    runs = ResultSet([run for experiment in _EXPERIMENTS for run in results[experiment.name].whole()])
+    runs_by_peak = {peak: results[experiment.name].whole() for peak, experiment in _AT_LOWER_PEAKS.items()}
+    runs_by_peak[_USUAL_PEAK] = runs
+    peaks_head = ["cluster's peak", _COLUMNS["missed"], _COLUMNS["hot_pod_time"], "moves"]
+    details_head = ["peak", "trace", "", "runs", *_COLUMNS.values(), "replicas on one node, %"]
     return {
-        "objectives": pages.table(head, _rows(runs)),
-        "objectives-traces": pages.table(["", *TRACES.values()], _by_trace(runs)),
-        "objectives-peaks": pages.table(["peak", *head[:3], *_COLUMNS.values()], _by_peak(results, runs)),
+        "objectives": pages.table(["", *_COLUMNS.values()], _by_arm(runs)),
+        "objectives-peaks": pages.table(peaks_head, _by_peak(runs_by_peak)),
+        "objectives-traces": pages.table(details_head, _by_trace(runs_by_peak)),
         "objectives-floor": _mean(runs.where(arm="stock"), "floor"),
+        "less-missed": _reduction(runs, "missed"),
+        "less-overload": _reduction(runs, "hot_pod_time"),
     }
 
 
-def _rows(runs: ResultSet) -> Iterator[list[object]]:
-    for at, (arm, label) in enumerate(ARMS.items()):
-        if own := runs.where(arm=arm):
-            ratios = (_ratio(own, runs.where(arm=one)) if one in _BASELINES[:at] else "" for one in _BASELINES)
-            yield [label, len(own), _mean(own, "missed"), *ratios, *(_mean(own, one) for one in _COLUMNS)]
-
-
-def _by_peak(results: pages.ResultsByName, at_usual_peak: ResultSet) -> Iterator[list[object]]:
-    runs_by_peak = {peak: results[experiment.name].whole() for peak, experiment in _AT_LOWER_PEAKS.items()}
-    runs_by_peak[_USUAL_PEAK] = at_usual_peak
-    for (peak, runs), arm in product(runs_by_peak.items(), _PEAK_ARMS):
-        if own := runs.where(arm=arm):
-            yield [f"{peak}%", ARMS[arm], len(own), *(_mean(own, figure) for figure in ("missed", *_COLUMNS))]
-
-
-def _by_trace(runs: ResultSet) -> Iterator[list[str]]:
+def _by_arm(runs: ResultSet) -> Iterator[list[str]]:
     for arm, label in ARMS.items():
         if own := runs.where(arm=arm):
-            cells = ([_mean(own.where(trace=trace), one) for one in ("missed", *_COLUMNS)] for trace in TRACES)
-            yield [label, *map(" / ".join, cells)]
+            yield [label, *(_mean(own, figure) for figure in _COLUMNS)]
+
+
+def _by_peak(runs_by_peak: Mapping[int, ResultSet]) -> Iterator[list[str]]:
+    for peak, runs in runs_by_peak.items():
+        alone = runs.where(arm="stock")
+        ours = runs.where(arm="with")
+        changes = [f"{_mean(alone, figure)} → {_mean(ours, figure)}" for figure in ("missed", "hot_pod_time")]
+        yield [f"{peak}%", *changes, _mean(ours, "moves")]
+
+
+def _by_trace(runs_by_peak: Mapping[int, ResultSet]) -> Iterator[list[object]]:
+    for peak, trace, arm in product(runs_by_peak, TRACES, ARMS):
+        if own := runs_by_peak[peak].where(trace=trace, arm=arm):
+            means = [_mean(own, figure) for figure in (*_COLUMNS, "node_share")]
+            yield [f"{peak}%", TRACES[trace], ARMS[arm], len(own), *means]
 
 
 def _mean(runs: ResultSet, figure: str) -> str:
     return f"{mean_interval(runs.values(figure)).mean:.1f}" if runs else "n/a"
 
 
-def _ratio(ours: ResultSet, theirs: ResultSet) -> str:
-    """Return the ratio of the missed times over the seeds that both have."""
-    seeds = {one.run.seed for one in ours} & {one.run.seed for one in theirs}
-    mine, other = (
-        math.fsum(one.figures["missed"] or 0 for one in runs if one.run.seed in seeds) for runs in (ours, theirs)
-    )
-    return f"{mine / other:.2f}" if other else "n/a"
+def _reduction(runs: ResultSet, figure: str) -> str:
+    """Return how much Bayplan with objectives lowers a figure of kube-scheduler alone, over the seeds of both."""
+    ours = runs.where(arm="with")
+    alone = runs.where(arm="stock")
+    seeds = {result.run.seed for result in ours} & {result.run.seed for result in alone}
+    before = math.fsum(result.figures[figure] or 0 for result in alone if result.run.seed in seeds)
+    after = math.fsum(result.figures[figure] or 0 for result in ours if result.run.seed in seeds)
+    return f"{1 - after / before:.0%}" if before else "n/a"
 
 
 STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values()), blocks=_blocks)

@@ -11,7 +11,7 @@ from typing import Final
 
 from evaluation.experiments import ResultSet, RunResult, Setting
 from evaluation.intervals import MeanInterval, mean_interval
-from evaluation.pages import ResultsByName, Study, table
+from evaluation.pages import ResultsByName, Study, excerpt, table
 from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, GAPS, NODES, PRESET, PRIORITIES, TRIGGERS, WAITS
 
 _CELL: Final = ("nodes", "priorities", "gap")
@@ -128,6 +128,13 @@ _SUMMARY: Final[_Columns] = {
     "pods that never ran": _both("never_ran"),
     **_COST,
 }
+_BRIEF: Final = {
+    "usage gained, points": "usage gained, points",
+    "in the paper": "the same in the paper",
+    "mean latency, s": "mean wait, s",
+    "pods that never ran": "pods that never ran",
+    "evictions by plans": "evictions by plans",
+}
 _BY_CELL: Final[_Columns] = {
     "default's usage": lambda runs: f"{runs.default('usage'):.1%}",
     **_USAGE,
@@ -224,9 +231,11 @@ def blocks(results: ResultsByName) -> dict[str, str]:
         "the same, on a sample": PairedRuns.of(lifted, default),
         f"`{PRESET}`, on that sample": PairedRuns.of(preset, default),
     }
-    summary = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in columns.values()), strict=True)
+    rows = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in columns.values()), strict=True)
+    summary = table(["", *columns], rows)
     return {
-        "placement-summary": table(["", *columns], summary),
+        "placement-summary": summary,
+        "placement-brief": excerpt(summary, rows=_BRIEF, columns={trigger: f"`{trigger}`" for trigger in TRIGGERS}),
         "placement-cells": _by_cell(matrix, CELLS, _BY_CELL),
         "placement-losses": _losses(matrix),
         "placement-prices": _prices(results["placement-price"], results["placement-scheduling-failure"], default),

@@ -7,7 +7,7 @@ from typing import Final
 from evaluation import pages
 from evaluation.experiments import ResultSet
 from evaluation.intervals import mean_interval, paired_ratio
-from evaluation.recorded.runs import DAYS, EXPERIMENTS, MAIN, OTHER_KINDS, WEBHOOK
+from evaluation.recorded.runs import DAYS, MAIN, OTHER_KINDS, WEBHOOK
 from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, PEERS, RECOMMENDED, STOCK
 from evaluation.recorded.traces import TRACES
 
@@ -48,14 +48,12 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     model, services = results_of(results, "recorded-model"), results_of(results, "recorded-services")
     main, titles = model.where(cluster=MAIN, hours=0), [*TRACES.values()]
     names = (STOCK, *TOOLS, BASELINE, RECOMMENDED, CLAIRVOYANT)
-    missing = sum(len(results[experiment.name].remaining) for experiment in EXPERIMENTS)
     return {
         "recorded-strategies": pages.table(["", *titles], _rows(main, names)),
         "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
         "recorded-days": pages.table(["cluster", "", *titles], _days(model, services)),
         "recorded-steering": pages.table(["steered by", *titles], _steering(results["recorded-steering-rule"])),
         "recorded-landed": " and ".join(_landed(services)),
-        "recorded-missing": f" {missing} runs have not been made yet, and their rows are left out." if missing else "",
     }
 
 

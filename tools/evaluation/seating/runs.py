@@ -86,37 +86,37 @@ def _seated(runs: ResultSet) -> ResultSet:
     return ResultSet([one for one in runs if one.figures["seconds"] is not None])
 
 
-def _row(runs: ResultSet) -> list[str]:
-    seated, seconds = _seated(runs), runs.values("seconds")
+def _figures(runs: ResultSet) -> dict[str, str]:
+    """Return the figures of some cases by their headings."""
+    seated = _seated(runs)
+    seconds = runs.values("seconds")
     moves = sum(seated.values("moves"))
-    return [
-        f"{len(seated)} of {len(runs)}",
-        f"{median(seconds):.0f}, {max(seconds):.0f}" if seconds else "n/a",
-        f"{moves:.0f} / {sum(seated.values('fewest')):.0f}",
-        f"{sum(runs.values('moves')) - moves:.0f}",
-        f"{sum(runs.values('outright')):.0f}",
-        str(sum(one > 0 for one in runs.values("gap_seconds"))),
-    ]
+    return {
+        "pods scheduled": f"{len(seated)} of {len(runs)}",
+        "median wait, s": f"{median(seconds):.0f}" if seconds else "n/a",
+        "longest wait, s": f"{max(seconds):.0f}" if seconds else "n/a",
+        "moves (fewest possible)": f"{moves:.0f} ({sum(seated.values('fewest')):.0f})",
+        "moves that did not help": f"{sum(runs.values('moves')) - moves:.0f}",
+        "evictions before the replacement started": f"{sum(runs.values('outright')):.0f}",
+        "cases with downtime": str(sum(gap > 0 for gap in runs.values("gap_seconds"))),
+    }
 
 
 def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
-    runs = ResultSet([run for one in EXPERIMENTS for run in results[one.name]])
-    head = [
-        "steered by",
-        "cluster",
-        "seated",
-        "seconds: median, longest",
-        "moves / fewest",
-        "moves in vain",
-        "plain evictions",
-        "cases with a gap",
-    ]
-    rows = (
-        [layout, CLUSTERS[name].label, *_row(own)]
+    runs = ResultSet([run for experiment in EXPERIMENTS for run in results[experiment.name]])
+    overall = _figures(runs)
+    by_layout = [_figures(runs.where(layout=layout)) for layout in LAYOUTS]
+    summary = ([heading, *(figures[heading] for figures in by_layout)] for heading in overall)
+    details = (
+        [layout, CLUSTERS[name].label, *_figures(own).values()]
         for layout, name in product(LAYOUTS, CLUSTERS)
         if (own := runs.where(layout=layout, cluster=name))
     )
-    return {"seating": pages.table(head, rows)}
+    return {
+        "seating": pages.table(["", *LAYOUTS], summary),
+        "seating-clusters": pages.table(["layout", "cluster", *overall], details),
+        "scheduled": overall["pods scheduled"],
+    }
 
 
 STUDY: Final = pages.Study(experiments=EXPERIMENTS, blocks=_blocks)
