@@ -116,8 +116,14 @@ def prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[s
     return [*nested("prometheus", settings), *nested("resources", resources)]
 
 
-def next_commands(assessment: Assessment, written: Path | None, given: Invocation) -> list[str]:
-    """Return the commands that write the values, install Bayplan, and let it act. `written` is a policy file."""
+def next_commands(
+    assessment: Assessment, written: Path | None, given: Invocation, *, for_script: bool = True
+) -> list[str]:
+    """Return the commands that write the values, install Bayplan, and let it act. `written` is a policy file.
+
+    A person is told to edit the values file, since the next upgrade from that file would undo a `--set`.
+    A script cannot follow a comment, so its last command has the placeholder NAMESPACE.
+    """
     if obstacle := assessment.layout.obstacle:
         instead = assessment.layout.instead
         remedy = f"assess it again with --layout {instead}" if instead else "upgrade the cluster, then assess it again"
@@ -137,7 +143,12 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         if gains_from_drains(assessment):
             flags.append("--set drains.enabled=true")
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
-    examples = f", such as {','.join(names)}" if (names := _namespaces(assessment)) else ""
+    names = _namespaces(assessment)
+    if for_script:
+        how_to_act = "name where it may act" + (f", such as {','.join(names)}" if names else "")
+    else:
+        example = json.dumps(names or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
+        how_to_act = f"list namespaces in {printable(str(given.values))}, such as `enforce: {example}`"
     # Under an older preset, kube-scheduler must search every node. So its file has to be made for that policy.
     policy_file = written if has_mode and layout.name is Layout.HOST else None
     return [
@@ -146,8 +157,8 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         *_preparing(layout, given),
         helm_command(verb, *flags, namespace=namespace),
         *_scheduler_step(layout, given),
-        f"# it now observes; when `bayplan status` looks right, name where it may act{examples}",
-        helm_command("upgrade", *flags, ENFORCE_FLAG, MODE_FLAG * has_mode, namespace=namespace),
+        f"# it now observes; when `bayplan status` looks right, {how_to_act}",
+        helm_command("upgrade", *flags, ENFORCE_FLAG * for_script, MODE_FLAG * has_mode, namespace=namespace),
     ]
 
 

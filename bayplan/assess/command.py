@@ -227,7 +227,7 @@ def _answer(
     values = write_values_text(assessment, prometheus, registry=given.registry)
     advice = _Advice(
         policy=write_policy_text(assessment, prometheus),
-        commands=looking or next_commands(assessment, write_policy, given),
+        commands=looking or next_commands(assessment, write_policy, given, for_script=output == "json"),
         values=None if looking or assessment.layout.obstacle else values,
     )
     try:  # files first, so that a closed pipe does not lose them

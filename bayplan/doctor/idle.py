@@ -14,7 +14,7 @@ from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader, Raw
 from bayplan.doctor.scheduler import lacks_entry
 from bayplan.doctor.versions import lacks_enrolment
-from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, cluster_flags, helm_command
+from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, cluster_flags, helm_command
 from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import load, load_preset
@@ -35,13 +35,21 @@ _UNREADABLE: Final = (ApiError, CannotCheckError, MalformedObject)
 _SAMPLED_PODS: Final = 500
 _MARGIN: Final = 60.0  # seconds, for calls to a replica that was being replaced, or since the metrics were read
 _OWN_SCHEDULER: Final = "docs/reference/deployment.md#the-clusters-own-scheduler"
+# A later upgrade from the values file would undo a `--set`, so messages tell the user to edit that file.
+# `--reuse-values` keeps what the file lacks, such as a policy that was passed by `--set-file`.
+_FROM_VALUES: Final = f"--reuse-values -f {VALUES_FILE}"
+_ADD_NAMESPACE: Final = "`enforce: [NAMESPACE]`"
+_LIFT_MODE: Final = "`mode: enforce` under `policy.eviction`"
 
 
 class _Idle(NamedTuple):
+    """`flags` end it in one command. `edit` is what to write into the values file instead, if that is enough."""
+
     reason: str
     flags: str
     purpose: str = f"To switch to {_PRESET}, observing"
     only_load: bool = True
+    edit: str = ""
 
 
 def find_idle(installation: InstallationReader) -> dict[str, str] | None:
@@ -56,7 +64,10 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
                 how = _caveat(installation, idle)
                 if "kubelets=unverified" in command:
                     how += ", and without checking the kubelets' certificates"
-                message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{how}: {command}"
+                remedy = f"{how}: {command}"
+                if idle.edit and _release(installation):
+                    remedy = _edit_values(installation, idle.edit)
+                message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{remedy}"
                 return {"reason": idle.reason, "command": command, "message": message}
     return None
 
@@ -79,9 +90,16 @@ def next_steps(installation: InstallationReader) -> Iterator[str]:
             yield f"kube-scheduler has not called the extender yet. If you have not configured it: {_OWN_SCHEDULER}"
     with suppress(*_UNREADABLE):
         if installation.policy.enforce == ():
-            flags = f"--reuse-values {ENFORCE_FLAG} {MODE_FLAG * _says_observe(installation)}"
-            by_helm = _release(installation) and _upgrade(installation, flags)
-            yield f"To let it act in a namespace: {by_helm or 'add it to `enforce` (docs/kustomize.md)'}"
+            edit = f"{_ADD_NAMESPACE} and {_LIFT_MODE}" if _says_observe(installation) else _ADD_NAMESPACE
+            if _release(installation):
+                yield f"To let it act{_edit_values(installation, edit)}"
+            else:
+                yield "To let it act in a namespace: add it to `enforce` (docs/kustomize.md)"
+
+
+def _edit_values(installation: InstallationReader, edit: str) -> str:
+    """Return the end of a sentence that tells the user to change the values file, and to upgrade."""
+    return f", write {edit} into {VALUES_FILE}, and run: {_upgrade(installation, _FROM_VALUES)}"
 
 
 def _says_observe(installation: InstallationReader) -> bool:
@@ -111,7 +129,8 @@ def _held_back(installation: InstallationReader) -> _Idle | None:
     if not (policy.enforce or policy.drains.enforce) or policy.eviction.mode == "enforce":
         return None
     reason = "eviction.mode is observe, which overrides the list enforce"
-    return _Idle(reason, f"--reuse-values {MODE_FLAG}", "To let it act where the list says", only_load=False)
+    purpose = "To let it act where the list says"
+    return _Idle(reason, f"--reuse-values {MODE_FLAG}", purpose, only_load=False, edit=_LIFT_MODE)
 
 
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
@@ -119,7 +138,7 @@ def _lists_nothing(installation: InstallationReader) -> _Idle | None:
     if not names or {*installation.absent_namespaces(installation.policy)} != {*names}:
         return None
     reason = f"no listed namespace exists ({', '.join(names)})"
-    return _Idle(reason, f"--reuse-values {ENFORCE_FLAG}", "To name another", only_load=False)
+    return _Idle(reason, f"--reuse-values {ENFORCE_FLAG}", "To name another", only_load=False, edit=_ADD_NAMESPACE)
 
 
 def _unused(installation: InstallationReader) -> _Idle | None:

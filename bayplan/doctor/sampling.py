@@ -15,7 +15,7 @@ from sources.kube.api import Forbidden
 
 _NOMINATE: Final = "or set `plan.nominate: true` in the policy and, with Kustomize, add deploy/components/plan-nominate"
 _GRANT: Final = (
-    "upgrade the chart with `--set extender.nominate=true` or, with Kustomize, add deploy/components/extender-nominate"
+    "set `extender.nominate: true` in the chart's values or, with Kustomize, add deploy/components/extender-nominate"
 )
 
 

@@ -57,7 +57,9 @@ def check_sizes(installation: InstallationReader) -> Iterator[Finding]:
             values = ",".join(f"{row.values}.{path}={wanted}" for path, wanted, _ in short)
             yield warning(
                 "\n".join((head, *lines)),
-                f"with Helm, --set {values}\nwith Kustomize, patch {container}; docs/large-clusters.md has the table",
+                f"with Helm, --set {values}\n"
+                "write the same into your values file, or the next upgrade from that file drops it\n"
+                f"with Kustomize, patch {container}; docs/large-clusters.md has the table",
             )
 
 

@@ -87,6 +87,7 @@ def _advise(installation: InstallationReader, container: InstalledContainer, ser
     )
     return (
         f"add to `helm upgrade`: {flags}{'' if enabled else ' --set networkPolicy.enabled=true'}\n"
+        "write the same into your values file, or the next upgrade from that file drops it\n"
         f"these are {proposal.remark}\n"
         f"{evidence}; afterwards, `{installation.kubectl} rollout restart {container}` and run `bayplan doctor` again\n"
         f"for Kustomize, or client certificates instead, see {_MANUAL}"

@@ -6,7 +6,7 @@ from typing import Final
 import click
 
 from bayplan.exits import Exit
-from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, helm_command
+from bayplan.helm import VALUES_FILE, helm_command
 from bayplan.importing.finding import FoundPolicy, find_policies
 from bayplan.importing.settings import CannotImportError, Outcome
 from bayplan.importing.translation import Translation, translate
@@ -70,10 +70,11 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
     flags = f"-f {VALUES_FILE} --set-file policyText=FILE"
     lines += [
-        "Install it, observe, and then name where it may act:",
+        "Install it, and let it observe:",
         f"  bayplan assess --layout descheduler --write-values {VALUES_FILE}",
         f"  {helm_command('install', flags)}",
-        f"  {helm_command('upgrade', flags, ENFORCE_FLAG, MODE_FLAG)}",
+        f"To let it act, list namespaces under `enforce` in {VALUES_FILE}, remove `mode: observe` from FILE, and run:",
+        f"  {helm_command('upgrade', flags)}",
     ]
     if policy.needs_extender:
         settings = "descheduler.kind=Deployment and surge.enabled=true"

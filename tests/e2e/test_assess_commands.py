@@ -4,6 +4,7 @@ NetworkPolicies are not enforced here, so the test reads the port from the insta
 """
 
 import contextlib
+import re
 import socket
 from dataclasses import dataclass
 
@@ -125,7 +126,8 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
         assert "through the API server" not in checkout.run(f"bayplan explain node {CPU_HOT}")
 
     enforcing = screen.splitlines()[-1]
-    assert checkout.attempt(enforcing)[0], "pasted unchanged, it must not enforce"
-    checkout.run(enforcing.replace("NAMESPACE", SHOP))
+    assert "Bayplan only observes." in checkout.run(enforcing), "pasted unchanged, it must not enforce"
+    checkout.edit_values(re.search(r"such as `(enforce: \[.+\])`", screen)[1])
+    checkout.run(enforcing)
     status = checkout.run("bayplan status -o wide")
     assert (f"What may act, in {SHOP};" in status, "rights lacking" in status) == (True, False)

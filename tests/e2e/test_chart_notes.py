@@ -25,9 +25,9 @@ IN_SHOP = "policy.eviction.mode=enforce,policy.scope.namespaces.include={shop}"
 QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
 UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
 SWITCH = f"{UPGRADE} --reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={{}}'"
-OBSERVES = (
-    f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --reuse-values --set 'enforce={{NAMESPACE}}'"
-)
+APPLY = f"into values.yaml, and run: {UPGRADE} --reuse-values -f values.yaml"
+LIST_IT = "Bayplan only observes. To let it act, write `enforce: [NAMESPACE]`"
+OBSERVES = f"{LIST_IT} {APPLY}"
 
 
 class Server:
@@ -50,7 +50,7 @@ class Server:
 
     def follow(self, line):
         """Run the command with which a line ends, and return the release."""
-        command = line.partition(": helm ")[2].replace("NAMESPACE", "shop").replace("CHART", str(CHART))
+        command = line.partition(": helm ")[2].replace("CHART", str(CHART))
         return json.loads(self.helm(*shlex.split(command), *QUICK))
 
 
@@ -103,7 +103,7 @@ def server(plane, small_chart):
         ("layout=descheduler,preset=kubelet-psi", "Bayplan can do nothing: the policy has no rule"),
         (f"layout=descheduler,{IN_SHOP}", f"Bayplan acts in shop.\nTo switch to recommended-v2, observing: {SWITCH}\n"),
         (f"{V2},enforce={{}}", f"{OBSERVES}\n\n"),
-        (f"{V2},policy.eviction.mode=observe", f"{OBSERVES} --set policy.eviction.mode=enforce\n"),
+        (f"{V2},policy.eviction.mode=observe", f"{LIST_IT} and `mode: enforce` under `policy.eviction` {APPLY}\n"),
         (f"{V2},enforce={{}},drains.enforce={{kube-system}}", "Bayplan only holds drains, in kube-system. To let"),
         (f"{V2},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
         (f"{V2},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
@@ -220,7 +220,9 @@ def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(ser
         running = server.plane.admin.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
         assert pod_spec(running)["containers"][0]["image"].startswith("registry.example/us/")
 
-    acting = server.follow(OBSERVES)
+    values = tmp_path / "values.yaml"
+    values.write_text("enforce: [shop]")
+    acting = server.follow(OBSERVES.replace("-f values.yaml", f"-f {values}"))
 
     objects = by_identity(acting["manifest"])
     assert lines_of(acting)[0] == "Bayplan acts in shop, and observes the other namespaces in scope."

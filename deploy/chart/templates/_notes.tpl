@@ -104,17 +104,20 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
   {{- $listed := hasKey .policy "enforce" -}}
   {{- $names := ternary .policy.enforce (dig "scope" "namespaces" "include" list .policy | default (list "*")) $listed -}}
   {{- $drained := and (include "bayplan.drains" .root) (.policy.drains).enabled (.policy.drains).enforce -}}
-  {{- $command := print (include "bayplan.upgrade" .root) " --reuse-values" -}}
-  {{- if not .policy.enforce }}{{ $command = print $command " --set 'enforce={NAMESPACE}'" }}{{ end -}}
+  {{- /* A later upgrade from the values file would undo a --set. --reuse-values keeps what the file lacks. */ -}}
+  {{- $apply := printf "into values.yaml, and run: %s --reuse-values -f values.yaml" (include "bayplan.upgrade" .root) -}}
+  {{- $edits := list -}}
+  {{- if not .policy.enforce }}{{ $edits = append $edits "`enforce: [NAMESPACE]`" }}{{ end -}}
   {{- if eq (include "bayplan.ownSettings" .root | fromJson | dig "eviction" "mode" "") "observe" -}}
-    {{- $command = print $command " --set policy.eviction.mode=enforce" -}}
+    {{- $edits = append $edits "`mode: enforce` under `policy.eviction`" -}}
   {{- end -}}
+  {{- $how := printf "write %s %s" (join " and " $edits) $apply -}}
   {{- if or (ne (dig "eviction" "mode" "" .policy) "enforce") (not (or $names $drained)) -}}
-    Bayplan only observes. To let it act in {{ include "bayplan.where" (.policy.enforce | default (list "a namespace")) }}: {{ $command }}
+    Bayplan only observes. To let it act{{ with .policy.enforce }} in {{ include "bayplan.where" . }}{{ end }}, {{ $how }}
   {{- else if dig "eviction" "paused" false .policy -}}
-    Bayplan's evictions are paused. To go on: {{ include "bayplan.upgrade" .root }} --reuse-values --set policy.eviction.paused=false
+    Bayplan's evictions are paused. To go on, write `paused: false` under `policy.eviction` {{ $apply }}
   {{- else if not $names -}}
-    Bayplan only holds drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace: {{ $command }}
+    Bayplan only holds drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace, {{ $how }}
   {{- else -}}
     Bayplan acts in {{ include "bayplan.where" $names }}{{ if and $listed (not (has "*" $names)) }}, and observes the other namespaces in scope{{ end }}.
     {{- with $drained }} It also holds drains in {{ include "bayplan.where" . }}.{{ end -}}

@@ -1,5 +1,6 @@
 """`bayplan assess --write-values`: the file, the three commands, and where the chart is."""
 
+import json
 import shlex
 from pathlib import Path
 
@@ -24,10 +25,17 @@ def test_five_lines_with_their_reasons_and_the_two_commands_that_follow(write):
     usual = {"preset": "recommended-v2", "layout": "webhook", "kubelets": "verified", "enforce": []}
     assert written() == usual | {"image": {"registry": "r.example:5000/team"}}
     assert ["  # " in line for line in FILE.read_text().splitlines()[1:]] == [True] * 5
-    install, _, upgrade = result.output.splitlines()[-3:]
+    install, how_to_act, upgrade = result.output.splitlines()[-3:]
     where = f"bayplan {shlex.quote(str(DEPLOY / 'chart'))} -n bayplan-system"
     assert install == f"  helm install {where} --create-namespace -f values.yaml"
-    assert upgrade == f"  helm upgrade {where} -f values.yaml --set 'enforce={{NAMESPACE}}'"
+    assert upgrade == f"  helm upgrade {where} -f values.yaml"
+    assert "list namespaces in values.yaml, such as `enforce: [" in how_to_act
+
+
+def test_json_keeps_a_last_command_that_a_script_can_fill_in(write):
+    result = write(EKS, REGISTRY, "--output=json")
+
+    assert json.loads(result.stdout)["next"][-1].endswith(" -f values.yaml --set 'enforce={NAMESPACE}'")
 
 
 def test_a_missing_registry_is_said_everywhere_and_a_second_run_adds_it(write):

@@ -95,7 +95,9 @@ def test_the_switch_says_when_the_users_file_decides_the_preset(own):
 def test_the_command_to_act_also_lifts_the_users_mode(own):
     (step,) = next_steps(Fake(**V2, enforce=[], **own).reader())
 
-    assert step.endswith("'enforce={NAMESPACE}'" + " --set policy.eviction.mode=enforce" * bool(own))
+    edit = "`enforce: [NAMESPACE]`" + " and `mode: enforce` under `policy.eviction`" * bool(own)
+    assert step.startswith(f"To let it act, write {edit} into values.yaml, and run: helm upgrade ")
+    assert step.endswith(" --reuse-values -f values.yaml")
 
 
 @pytest.mark.parametrize(("domain", "idle"), [("cluster.local", True), ("clusterset.local", False)])
@@ -177,7 +179,10 @@ def test_it_is_the_first_line_and_its_command_reaches_the_same_cluster(command, 
 @pytest.mark.parametrize("command", ["status", "doctor"])
 @pytest.mark.parametrize(
     ("names", "said"),
-    [([], "--reuse-values --set 'enforce={NAMESPACE}'"), (["default", "shpo"], "in default, shpo; all else in scope")],
+    [
+        ([], "write `enforce: [NAMESPACE]` into values.yaml"),
+        (["default", "shpo"], "in default, shpo; all else in scope"),
+    ],
 )
 def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
     fake = Fake("overlays/webhook", **STEERED, enforce=names)
