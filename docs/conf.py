@@ -1,7 +1,6 @@
 """Builds the manual's site with Sphinx (`make site`), from the same Markdown that is read in the repository."""
 
 import re
-import shutil
 import tomllib
 from pathlib import Path
 
@@ -14,37 +13,56 @@ _PAGE_LINK = re.compile(r"\[([^\]]+)\]\(([^)#]+)\.md\)")
 project = "Bayplan"
 release = tomllib.loads((_ROOT / "pyproject.toml").read_text())["project"]["version"]
 
-extensions = ["myst_parser"]
-root_doc = "README"
+extensions = ["myst_parser", "sphinx_copybutton"]
+root_doc = "docs/README"
 include_patterns = ["*.md", "docs/**"]
 exclude_patterns = [folder.name for folder in _ROOT.iterdir() if folder.is_dir() and folder.name != "docs"]
 myst_heading_anchors = 4
 highlight_language = "none"
 smartquotes = False  # they would turn the dashes of a flag into one
 
+# In a block with prompts, the button copies the commands without the prompts and the output.
+copybutton_prompt_text = "$ "
+copybutton_line_continuation_character = "\\"
+copybutton_here_doc_delimiter = "EOF"
+copybutton_copy_empty_lines = False
+
 html_theme = "furo"
 html_title = f"{project} {release}"
-html_static_path = ["site.css"]
+html_logo = "logo.svg"
+html_favicon = "logo.svg"
+html_static_path = ["site"]
 html_css_files = ["site.css"]
-html_copy_source = html_show_copyright = html_use_index = False
+html_js_files = [("tables.js", {"defer": "defer"})]
+html_copy_source = False
+html_show_copyright = False
+html_use_index = False
 
 
-def _add_navigation(_app: Sphinx, _name: str, source: list[str]) -> None:
-    """Put the pages that are linked between a page's `contents` comments below it in the sidebar.
+def _add_navigation(_app: Sphinx, name: str, source: list[str]) -> None:
+    """Build the sidebar from the landing page: each heading between its `contents` comments is a group of pages.
 
     Sphinx's own directive for this would show as a block of code in the repository.
     """
-    links = _PAGE_LINK.findall("".join(_CONTENTS.findall(source[0])))
-    if entries := "".join(f"{title} <{page}>\n" for title, page in links):
-        source[0] += f"\n```{{toctree}}\n:hidden:\n\n{entries}```\n"
+    if name != root_doc:
+        return
+    (contents,) = _CONTENTS.findall(source[0])
+    for group in contents.split("\n## ")[1:]:
+        caption = group.partition("\n")[0]
+        entries = "".join(f"{title} <{page}>\n" for title, page in _PAGE_LINK.findall(group))
+        source[0] += f"\n```{{toctree}}\n:hidden:\n:caption: {caption}\n\n{entries}```\n"
 
 
 def _add_index(app: Sphinx, error: Exception | None) -> None:
-    if error is None:
-        shutil.copy(app.outdir / f"{root_doc}.html", app.outdir / "index.html")
+    """Serve the landing page at the site's root too. Its links are relative to docs/, hence the `base`."""
+    if error is not None:
+        return
+    page = f"{root_doc}.html"
+    html = (app.outdir / page).read_text("utf-8")
+    (app.outdir / "index.html").write_text(html.replace("<head>", f'<head><base href="{page}">', 1), "utf-8")
 
 
 def setup(app: Sphinx) -> None:
-    """Register the two hooks."""
+    """Register the hooks."""
     app.connect("source-read", _add_navigation)
     app.connect("build-finished", _add_index)

@@ -63,15 +63,13 @@ def test_a_table_that_a_blank_line_cuts_is_found(tmp_path: Path) -> None:
     assert headless(page) == ["| c |"]
 
 
-def listed_below(page: Path) -> Iterator[Path]:
-    """Yield the pages of a page's contents, and of theirs, as the site's sidebar has them."""
-    for target in _LINK.findall("".join(_CONTENTS.findall(_CODE.sub("", page.read_text())))):
-        yield (other := (page.parent / target).resolve())
-        yield from listed_below(other)
-
-
 def test_contents_list_every_page_once() -> None:
-    assert sorted([ROOT / "README.md", *listed_below(ROOT / "README.md")]) == PAGES
+    landing = ROOT / "docs/README.md"
+    (contents,) = _CONTENTS.findall(landing.read_text())
+
+    listed = [(landing.parent / target).resolve() for target in _LINK.findall(contents)]
+
+    assert sorted([landing, *listed]) == PAGES
 
 
 def test_readme_has_few_links() -> None:
