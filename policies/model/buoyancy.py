@@ -14,48 +14,47 @@ def _above_threshold(data: dict[str, Any]) -> float:
 
 
 class Buoyancy(Section):
-    """When a node is overloaded, and when it loses pods. The thresholds are headroom: 0.1 means a load of 90%."""
+    """When a node is overloaded, and when pods move off it.
+
+    The thresholds are spare capacity, which is 1 minus the load: `0.1` means a load of 90%, and `0` a load of 100%.
+    """
 
     filter_below: Number = Field(
-        default=0.1,
+        default=0.1,  # the paper's value
         le=1,
-        description="A node with less headroom is overloaded: it takes no new pods (within `maxRefusedNodes`) and no "
-        "moved ones. Default 0.1, the paper's value: 10% of its busiest resource is left.",
+        description="A node with less spare capacity is overloaded. Bayplan moves no pod to it, and the extender "
+        "keeps new pods off it. Its own pods stay.",
     )
     deschedule_below: Number = Field(
-        default=0.0,
+        default=0.0,  # only when demand exceeds capacity
         le=1,
-        description="Pods may be moved off an overloaded node once its headroom is below this value. "
-        "Must not exceed `filterBelow`. Default 0, so that this happens only when "
-        "demand exceeds capacity.",
+        description="Bayplan moves pods off a node with less spare capacity than this. At most `filterBelow`.",
     )
     deschedule_after: Seconds = Field(
-        default=180.0,
-        description="How long a node's headroom in one resource must stay below `descheduleBelow` before a pod moves. "
-        "Default 3m, so that short peaks are ignored.",
+        default=180.0,  # short peaks are ignored
+        description="How long a node must stay below `descheduleBelow` before a pod moves.",
     )
     clear_above: Number = Field(
-        default_factory=_above_threshold,
+        default_factory=_above_threshold,  # a margin against flapping
         le=1,
-        description="The headroom above which a node counts as relieved; at least `descheduleBelow`. Default "
-        "descheduleBelow + 0.05, to avoid flapping.",
+        description="The node has recovered once it has more spare capacity than this. If you raise "
+        "`descheduleBelow`, raise this too.",
         json_schema_extra={"x-default": "descheduleBelow + 0.05"},
     )
     include_slack: Literal["off", "score", "filter"] = Field(
-        default="score",
-        description="Whether a node's pods' slack (their margin to an objective) counts beside its headroom: never, "
-        "in ranking nodes, or also in refusing them. The result is the node's buoyancy. Default `score`, so that a "
-        "bad release cannot make a node refuse pods.",
+        default="score",  # a bad release must not get a node filtered out
+        description="What happens to a node whose pods miss their `slos`: nothing (`off`), the extender ranks it "
+        "lower (`score`), or may also filter it out (`filter`).",
     )
     max_refused_nodes: Share = Field(
         default=0.5,
-        description="The share of a pod's candidate nodes (rounded down) that may be refused for low buoyancy, "
-        "worst first. Only 100% allows refusing them all. Default 50%, so that overload never stops scheduling.",
+        description="The extender filters out at most this share of a pod's possible nodes, the busiest first. With "
+        "`100%`, overload can keep a pod Pending.",
     )
     max_hold: Seconds = Field(
-        default=300.0,
-        description="How long a pod may be refused by all nodes (only with `maxRefusedNodes: 100%`) or have its "
-        "preemption vetoed. Default 5m, kube-scheduler's own retry interval.",
+        default=300.0,  # kube-scheduler's own retry interval
+        description="The longest time for which the extender filters out every node for a pod, or blocks its "
+        "preemption.",
     )
 
     def conflicts(self) -> Iterator[Remark]:

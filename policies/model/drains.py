@@ -7,77 +7,69 @@ from policies.model.scope import Selector
 
 
 class Drains(Section):
-    """The evictions of a drain, such as those of kubectl or an autoscaler, wait for the pod's replacement."""
+    """In a node drain, Bayplan delays each eviction until the new pod is Ready."""
 
     enabled: Flag = Field(
-        default=False,
-        description="Whether a drain's evictions wait for their replacements; where Bayplan observes, "
-        "they are only recorded. It does not depend on `eviction.surge.enabled`. Default: false, since it needs the "
-        "component `drains`.",
+        default=False,  # it needs the component `drains`
+        description="Delays evictions in the namespaces of `enforce`, and only records them elsewhere. It does not "
+        "depend on `eviction.surge.enabled`.",
     )
     enforce: tuple[NamespaceOrAll, ...] | None = Field(
         default=None,
-        description="The namespaces in which drains are held besides those in `enforce`, which must be set. `*` is "
-        "every namespace in scope that is not protected. A protected or excluded one that is named, such as "
-        "`kube-system`, is served for drains alone. Default: none.",
+        description='Further namespaces in which Bayplan helps with drains only. `"*"` means all that are in scope '
+        "and not protected. You may also name a protected one, such as `kube-system`. The top-level `enforce` must be "
+        "set.",
     )
     namespace_selector: Selector = Field(
-        default_factory=Selector,
-        description="The namespaces that are served, by label, among those in `scope` that are not protected. "
-        "Default: all of them.",
+        default_factory=Selector, description="Helps with drains only in namespaces with these labels."
     )
     deadline: Seconds = Field(
-        default=90.0,
+        default=90.0,  # Cluster Autoscaler gives up after two minutes
         gt=0,
         le=3600,
-        description="How long a drain's eviction is held at most, from its first refusal. Default 90s, because "
-        "Cluster Autoscaler gives up after two minutes.",
+        description="The longest delay of an eviction.",
     )
     long_deadline: Seconds = Field(
-        default=300.0,
+        default=300.0,  # enough to add a node and start a pod, and a third of what an upgrade on EKS waits
         gt=0,
         le=3600,
-        description="The deadline for `kubectl drain`, Karpenter and `patientCallers`, except on spot nodes, if it "
-        "is longer than `deadline`. Default 5m: enough to buy a node and start a pod, and a third of what an "
-        "upgrade on EKS waits.",
+        description="The longest delay for `kubectl drain`, Karpenter and `patientCallers`, except on spot nodes.",
     )
     patient_callers: tuple[str, ...] = Field(
         default=("eks:node-manager", "aksService", "*@container-engine-robot.iam.gserviceaccount.com"),
-        description="The user names of other drainers that wait for `longDeadline`; `*` matches any text. Default: "
-        "the node upgrades of EKS, AKS and GKE.",
+        description="The user names of other tools that can wait for `longDeadline`; `*` matches any text. The listed "
+        "ones upgrade the nodes of EKS, AKS and GKE.",
     )
     held_callers: tuple[str, ...] = Field(
-        default=(),
-        description="The user names whose evictions are also held on nodes that are neither cordoned nor marked for "
-        "removal; `*` matches any text. Default: none, since such callers often take the next pod instead of retrying.",
+        default=(),  # such callers often take the next pod instead of retrying
+        description="User names whose evictions are delayed even if the node is neither cordoned nor marked for "
+        "removal.",
     )
     exempt_callers: tuple[str, ...] = Field(
         default=(),
-        description="The user names whose evictions are never held, whatever the other lists say; `*` matches any "
-        "text. Default: none, since VPA, the descheduler of kubernetes-sigs and Ansible are recognised anyway.",
+        description="User names whose evictions are never delayed. Bayplan recognises VPA, "
+        "kubernetes-sigs/descheduler and Ansible by itself.",
     )
     full_capacity: Flag = Field(
-        default=False,
-        description="Whether a pod is held even if another replica keeps serving and its PDB lets it go. Default: "
-        "false, since there is no gap to prevent.",
+        default=False,  # there is no downtime to prevent
+        description="Delays an eviction even if another replica keeps serving and the PodDisruptionBudget allows it.",
     )
     wait_for_nodes: Flag | None = Field(
         default=None,
-        description="Whether a hold goes on while the replacement fits on no node, so that an autoscaler can add one. "
-        "Default: only on a cloud's nodes, beside Cluster Autoscaler or Karpenter, and while a node is joining.",
+        description="Keeps delaying while the new pod fits on no node, so that an autoscaler can add one. If it is "
+        "not set, Bayplan waits on cloud nodes, with Cluster Autoscaler or Karpenter, and while a node joins.",
     )
     max_surges: int = Field(
-        default=250,
+        default=250,  # the pods of a very large node
         ge=1,
         strict=True,
-        description="How many pods surge for drains at once. Further ones wait for their turn, until their deadline. "
-        "Default 250, the pods of a very large node.",
+        description="How many new pods Bayplan starts for drains at once. Further evictions wait for their turn, "
+        "until their deadline.",
     )
     quiet: Flag = Field(
         default=False,
-        description="Whether `kubectl drain` is told to retry silently, so that it prints a line a minute for a held "
-        "pod, not one every 5 s. Default: false, since it then fails with a `--request-timeout` under a minute, and "
-        "may overrun its `--timeout` by as much.",
+        description="Makes `kubectl drain` print a line a minute for a delayed pod, instead of one every 5 s. kubectl "
+        "then fails with a `--request-timeout` under a minute, and may overrun its `--timeout` by a minute.",
     )
 
     @property

@@ -29,26 +29,20 @@ from policies.values.workload_kinds import ROLLOUT, WorkloadKind
 
 
 class Limit(Section):
-    """At most `max` evictions per `window` for each workload, namespace or node, or for the cluster.
-
-    A `max` of 0 blocks all evictions.
-    """
+    """A rate limit allows `max` evictions in any `window`. All rate limits of a list apply at once."""
 
     scope: Literal["workload", "namespace", "node", "cluster"] = Field(
-        description="Whether evictions are counted per workload, namespace, node or cluster.",
-        examples=["cluster"],
+        description="What the evictions are counted for.", examples=["cluster"]
     )
     max: Count = Field(
-        description="Evictions allowed in the window, including those with an unknown outcome.", examples=[10]
+        description="The evictions allowed, including those with an unknown outcome. `0` blocks all.", examples=[10]
     )
-    window: Seconds = Field(
-        gt=0, description="The rolling window, measured by the API server's clock.", examples=["10m"]
-    )
+    # It is measured by the API server's clock.
+    window: Seconds = Field(gt=0, description="The length of the rolling window.", examples=["10m"])
     or_share: Share | None = Field(
         default=None,
         exclude_if=lambda share: share is None,
-        description="Raises `max` to this share, rounded down, of the workload's replicas or of the pods in the "
-        "namespace, node or cluster. Default none.",
+        description="Raises `max` to this share of the pods in the `scope`, rounded down.",
     )
 
     def for_size(self, pods: int) -> "Limit":
@@ -86,18 +80,11 @@ class CoolDown(Section):
     """The time that must pass before a workload is evicted from the same node again."""
 
     initial: Seconds = Field(
-        default=600.0,
-        description="The first cool-down; 0s disables it. Default 10m, long enough to see whether a move helped.",
+        default=600.0,  # long enough to see whether a move helped
+        description="How long Bayplan waits before it moves a pod of the same workload off the same node again.",
     )
-    factor: Number = Field(
-        default=2.0,
-        ge=1,
-        description="The multiplier after each move that did not help; 1 keeps it constant. Default 2.",
-    )
-    max: Seconds = Field(
-        default=86400.0,
-        description="The longest cool-down; it also caps the `moved-in-vain` rail. At least `initial`. Default 1d.",
-    )
+    factor: Number = Field(default=2.0, ge=1, description="Multiplies that wait after each move that did not help.")
+    max: Seconds = Field(default=86400.0, description="The longest wait. It also ends the block `moved-in-vain`.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject a `max` shorter than `initial`."""
@@ -128,32 +115,28 @@ def tightened(limits: Sequence[Limit]) -> list[Limit]:
 
 
 class EmptyDirs(Section):
-    """The emptyDir volumes whose content may be discarded. A volume needs to match only one of these settings."""
+    """An emptyDir keeps its pod in place, unless these settings or `likeRollingUpdate` allow it to be lost."""
 
     all: Flag = Field(
-        default=False,
-        description="Every emptyDir volume, like `kubectl drain --delete-emptydir-data`. Default false: some hold the "
-        "only copy of hours of work.",
+        default=False,  # some hold the only copy of hours of work
+        description="Every emptyDir may be lost, as with `kubectl drain --delete-emptydir-data`.",
     )
     memory: Flag = Field(
-        default=False,
-        description="Volumes with `medium: Memory`, which sidecars use for sockets and certificates. Default false: "
-        "they may hold a slow-to-fill cache.",
+        default=False,  # they may hold a cache that is slow to fill
+        description="Those with `medium: Memory` may be lost.",
     )
     injected: Flag = Field(
-        default=False,
-        description="Volumes that the pod's template lacks, because admission added them for a mesh or an agent. "
-        "Default false: an agent may buffer logs or uploads there.",
+        default=False,  # an agent may buffer logs or uploads there
+        description="Those that a webhook added, as for a service mesh, may be lost.",
     )
     max_size_limit: SizeOrOff = Field(
-        default="off",
-        description="Volumes with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
-        "too.",
+        default="off",  # small data may matter too
+        description="Those with a `sizeLimit` up to this, such as `500Mi`, may be lost.",
     )
     matching: tuple[MountMatch, ...] = Field(
         default=(),
-        description="An emptyDir volume may be discarded if its mounts, in every container and init container, all "
-        "match an entry. Default none; the preset `recommended` has a list.",
+        description="An emptyDir may be lost if each of its mounts matches an entry, also in init containers. An "
+        "empty field of an entry matches anything.",
     )
 
     def cover(self, volume: NodeVolume, *, owner_kind: str = "") -> bool:
@@ -183,16 +166,16 @@ class MoveCost(Section):
         ge=1,
         le=100,
         strict=True,
-        description="The cost of moving a StatefulSet's pod, which must terminate before its replacement starts. "
-        "Default 1, like any pod.",
+        description="The cost of moving a StatefulSet's pod, where an ordinary pod costs 1. Bayplan prefers the "
+        "cheapest move that helps. Plans count the cost against `plan.price`.",
     )
     claims: int = Field(
         default=1,
         ge=1,
         le=100,
         strict=True,
-        description="The cost of moving a pod whose PersistentVolumeClaim or disk must be reattached. Default 1, like "
-        "any pod.",
+        description="The cost of moving a pod whose volume must be attached again. If both costs apply, the higher "
+        "one counts.",
     )
 
 
@@ -201,11 +184,12 @@ class DeschedulerAnnotations(Section):
 
     evict_lifts_rails: Flag = Field(
         default=False,
-        description='Whether `evict: "true"` lifts `local-storage`, `claims` and `ready-floor`. Default false.',
+        description="Lets the annotation `descheduler.alpha.kubernetes.io/evict` override the safety checks "
+        "`local-storage`, `claims` and `ready-floor`.",
     )
     no_eviction_policy: Literal["Mandatory", "Preferred"] = Field(
         default="Mandatory",
-        description="Whether `prefer-no-eviction` is a veto, or only adds 1 to `moveCost`. Default `Mandatory`.",
+        description="Whether that project's annotation `prefer-no-eviction` blocks a move, or only adds 1 to its cost.",
     )
 
     def release(self, annotations: Mapping[str, str]) -> bool:
@@ -217,20 +201,18 @@ class Surging(Section):
     """Settings for surges, which evict a Deployment's pod only after its replacement is Ready."""
 
     enabled: Flag = Field(
-        default=False,
-        description="Whether a move starts the replacement first (a surge) wherever possible, even for single "
-        "replicas. Needs permission to patch pods. Default: false, since a program may assume that it runs alone.",
+        default=False,  # a program may assume that it runs alone
+        description="Starts the new pod before the old one is evicted, wherever possible. Single replicas then move "
+        "without downtime, but two copies run for a while.",
     )
     without_probe: Flag = Field(
         default=False,
-        description="Whether pods without a readiness probe or gate surge too. Default: false, since such a pod is "
-        "Ready before it serves.",
+        description="Does so for any pod without a readiness probe too, although such a pod is Ready before it serves.",
     )
     argo_rollouts: Flag = Field(
-        default=False,
-        description="Whether Argo Rollouts with a plain canary strategy surge too. Needs `surge.fence=extended` in "
-        "the chart, or the component `surge-extended`. Default: false, since their single replicas would begin to "
-        "move.",
+        default=False,  # their single replicas would begin to move
+        description="Does so for Argo Rollouts with a plain canary strategy too. Needs the chart's `surge.fence` to "
+        "be `extended`.",
     )
 
     def covers(self, kind: WorkloadKind) -> bool:
@@ -261,57 +243,53 @@ class ScalableOwner(Section):
 
 
 class Eviction(Section):
-    """What the descheduler may evict, and how often."""
+    """Which pods Bayplan may evict, and how often."""
 
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
-        description="Whether the selected pods are evicted, or only checked and recorded. Default `observe`, so "
-        "that you can review decisions first.",
+        description="Leave this alone, and use the list `enforce`: Bayplan then acts in those namespaces. If you "
+        "write `observe` here yourself, it overrides the list.",
     )
     paused: Flag = Field(
         default=False,
-        description="Refuses every eviction, for use in incidents; evaluation, reporting and scheduling continue. "
-        "Default false.",
+        description="Blocks all of Bayplan's evictions, for example in an incident. Scheduling and reports go on.",
     )
     limits: tuple[Limit, ...] = Field(
-        default=DEFAULT_LIMITS,
-        description="Evictions allowed per rolling window; all limits apply at once. A plain list replaces the whole "
-        "default. Default limits are low, as a move takes minutes to show its effect. A stricter one also binds "
-        "`evenOut`, and plans under `victimsPerWorkload: rolling-update`.",
+        default=DEFAULT_LIMITS,  # low, because a move takes minutes to show its effect
+        description="How many pods Bayplan may evict in a given time. Plans and the rule `evenOut` have their own "
+        "rate limits. If you make one here stricter than the built-in default, it also binds `evenOut` and plans for "
+        "Pending pods.",
     )
     victims_per_node: int = Field(
-        default=1,
+        default=1,  # the next pod is chosen on fresh samples
         ge=1,
         strict=True,
-        description="How many pods may be evicted from a node in one cycle. Default 1, so that the next pod is chosen "
-        "on fresh samples.",
+        description="How many pods may leave one node in one cycle.",
     )
     min_ready_replicas: Count = Field(
-        default=2,
-        description="How many Ready replicas an eviction must leave; 0 allows evicting single replicas. Default 2: "
-        "one may fail while another moves.",
+        default=2,  # one may fail while another moves
+        description="How many Ready replicas must remain after an eviction. This does not stop a move that starts the "
+        "new pod first. `0` allows downtime for single replicas.",
     )
     min_pod_age: Seconds = Field(
-        default=300.0,
-        description="How long a pod must be Ready before it is evicted, and how long a node must be Ready to be a "
-        "destination. Default 5m: early samples are not representative.",
+        default=300.0,  # early samples are not representative
+        description="How long a pod must be Ready before it may move. A node must be Ready as long before it receives "
+        "one.",
     )
     misplaced_for: Seconds | None = Field(
-        default=None,
-        description="How long a pod must be misplaced, by a hard or a soft constraint, before it moves. Default: 3m, "
-        "which outlasts the restart of a node's agent, or `minPodAge` if that is less.",
+        default=None,  # three minutes outlast the restart of a node's agent
+        description="How long a pod must break a taint, affinity or spread before it moves. If it is not set, 3 "
+        "minutes, or `minPodAge` if that is shorter.",
     )
     ready_for: Seconds = Field(
-        default=30.0,
-        description="How long a replacement must be Ready before its workload loses another pod. Default 30s, which "
-        "catches most start-up crashes.",
+        default=30.0,  # catches most crashes at start-up
+        description="How long the new pod must be Ready before its workload loses another pod.",
     )
     consecutive: int = Field(
-        default=3,
+        default=3,  # one outlier evicts nothing
         ge=1,
         strict=True,
-        description="How many evaluations in a row, `signals.step` apart, must breach an SLO before a pod is evicted. "
-        "Default 3, so that one outlier evicts nothing.",
+        description="How many cycles in a row a pod must miss an objective before it moves.",
     )
     cool_down: CoolDown = Field(
         default_factory=CoolDown,
@@ -319,127 +297,110 @@ class Eviction(Section):
     )
     rest_after: Count = Field(
         default=0,
-        description="How many of a rule's moves in a row may fail to help before the rule stops for 30 minutes. "
-        "Default 0: never.",
+        description="After this many moves in a row that did not help, a rule backs off for 30 minutes. `0` means "
+        "never.",
     )
     only_if_node_below: ThresholdOrOff = Field(
-        default=0.3,
-        description="An SLO breach counts only on nodes with less headroom than this; elsewhere a move would not "
-        "help. With `off`, it counts on all nodes, as in the paper. Default 0.3, about where queueing begins.",
+        default=0.3,  # about where queueing begins
+        description="A missed objective counts only on a node with less spare capacity than this: `0.3` means a load "
+        "above 70%. With `off`, it counts on every node.",
     )
     max_breached_share: Share = Field(
         default=0.5,
-        description="If more than this share of a workload's measured replicas (three or more) breach an SLO at once, "
-        "placement is not the cause and none is evicted. 100% disables the check. Default 50%.",
+        description="If a larger share of a workload's replicas misses an objective, placement is not the cause, and "
+        "the rule `soft-slo` moves none. This applies from three measured replicas on.",
     )
     fall_back: Literal["next", "none"] = Field(
-        default="next",
-        description="What to try if the heaviest pod is protected or has no destination: the next pod, or nothing, as "
-        "in the paper. Default `next`, so that one protected pod cannot keep a node overloaded.",
+        default="next",  # one protected pod must not keep a node overloaded
+        description="What Bayplan tries if the heaviest pod of a node cannot move: the next pod, or none.",
     )
     destination: Literal["required", "off"] = Field(
         default="required",
-        description="Whether an eviction requires a node that can take the replacement. `off` is the paper's rule. "
-        "Default `required`; otherwise the pod may stay Pending or come back.",
+        description="Evicts a pod only if another node can take it. With `off`, the new pod may stay Pending or come "
+        "back.",
     )
     net_gain: Literal["required", "off"] = Field(
         default="required",
-        description="Whether a move must leave both nodes less loaded than the busier one was. With `off`, as in the "
-        "preset `paper`, a move may just shift the overload to another node. Default `required`.",
+        description="Moves a pod only if both nodes end up less loaded than the busier one was. With `off`, a move "
+        "may only shift the overload.",
     )
     min_relief: Share = Field(
-        default=0.5,
-        description="The share of a node's excess load (above 100%, or a lower limit) that a move must remove. "
-        "Other pods that can be evicted within an hour count towards it. A pod using a quarter of its node always "
-        "qualifies. Needs `netGain: required`; 0% disables it. Default 50%, so that a small pod is not evicted in "
-        "place of a protected large one.",
+        default=0.5,  # a small pod is not evicted in place of a protected large one
+        description="A move must remove this share of the node's excess load, together with the pods that can follow "
+        "within an hour. A pod that uses a quarter of its node always qualifies. Needs `netGain`.",
     )
     placeholder_room: Flag | None = Field(
-        default=None,
-        description="Whether room taken by placeholders (idle, unprotected pods of negative priority) counts as free "
-        "for evictions, plans and `plan.keepRoom`. Default: only for `plan.keepRoom`, where it saves moves; a move "
-        "into such room would preempt a second pod.",
+        default=None,  # a move into such capacity preempts a second pod
+        description="Counts the requests of overprovisioning pods (idle, unprotected, of negative priority) as free "
+        "capacity. If it is not set, only `plan.keepRoom` does so.",
     )
     max_unusable_nodes: Share = Field(
-        default=0.35,
-        description="Evictions stop while more than this share of nodes is cordoned, not Ready or being removed. 100% "
-        "disables the check. Default 35%: one node in three is an ordinary drain.",
+        default=0.35,  # one node in three is an ordinary drain
+        description="Evictions stop while a larger share of the nodes is cordoned, not Ready or being removed.",
     )
     max_failed_workloads: Count = Field(
-        default=1,
-        description="If replacements fail to start in more workloads than this, evictions stop until new pods start "
-        "again: in their namespace, or in all if they span several. Default 1: two failures suggest a shared cause.",
+        default=1,  # two failures suggest a shared cause
+        description="If new pods fail to start in more workloads than this, evictions stop until pods start again. "
+        "They stop in that namespace, or everywhere if several are affected.",
     )
     evict_pods_with_claims: Flag = Field(
-        default=True,
-        description="Whether pods with PersistentVolumeClaims may be evicted; pods with node-bound volumes never "
-        "are. Default true, as destinations are checked for zones and attach limits.",
+        default=True,  # destinations are checked for zones and attach limits
+        description="Lets pods with a PersistentVolumeClaim (PVC) move. A pod whose volume is bound to its node never "
+        "moves.",
     )
     protected_storage_classes: tuple[str, ...] = Field(
-        default=(), description="Pods with claims of these classes are not evicted. Default none."
+        default=(), description="Pods with a PVC of these StorageClasses never move."
     )
     evict_pods_with_host_paths: Flag = Field(
-        default=False, description="Whether pods may leave their hostPath volumes behind. Default false."
+        default=False, description="Lets pods move and leave their hostPath volumes behind."
     )
     discard_empty_dirs: EmptyDirs = Field(
-        default_factory=EmptyDirs,
-        description="The emptyDir volumes that may be discarded; any other protects its pod from evictions and "
-        "plans. Default none.",
+        default_factory=EmptyDirs, description="The emptyDir volumes that may be lost."
     )
     like_rolling_update: Flag = Field(
         default=False,
-        description="Whether a Deployment's pod without a sign of state may lose its emptyDirs, and surge without a "
-        "readiness probe, as in its own rolling update. Default false; true in `recommended-v2`.",
+        description="Treats a Deployment's pod as its own rolling update does: it may lose its emptyDirs, and needs "
+        "no readiness probe. Pods that show a sign of state are excepted.",
     )
-    move_cost: MoveCost = Field(
-        default=MoveCost(),
-        description="If several pods could each relieve a node, the cheapest to move is evicted. Plans minimise the "
-        "total cost, which also counts against `plan.price`. Default: all pods cost the same.",
-    )
+    move_cost: MoveCost = Field(default=MoveCost(), description="Which pods Bayplan prefers to move.")
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
         default="always",
-        description="Whether StatefulSets' pods may always be moved for load, an SLO or consolidation, or only if "
-        'annotated `bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and '
-        "volumes.",
+        description="With `opt-in`, a StatefulSet moves for load, latency or consolidation only if you annotate it "
+        'with `bayplan.dev/move-for-load: "true"`.',
     )
     descheduler_annotations: DeschedulerAnnotations = Field(
         default=DeschedulerAnnotations(),
-        description="How the annotations of kubernetes-sigs/descheduler are read; `bayplan policy import` sets this. "
-        "Default: they can only protect a pod.",
+        description="How Bayplan reads the annotations of kubernetes-sigs/descheduler. `bayplan policy import` sets "
+        "this.",
     )
-    surge: Surging = Field(
-        default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."
-    )
+    surge: Surging = Field(default=Surging(), description="Whether the new pod starts before the old one is evicted.")
     scalable_owners: tuple[ScalableOwner, ...] = Field(
-        default=(),
-        description="Further owner kinds whose pods may be evicted, also by plans. The descheduler needs `get` on "
-        "`<resource>/scale`. Default none: such a pod may be a database's primary.",
+        default=(),  # such a pod may be a database's primary
+        description="Custom resources whose pods may move. They must be namespaced, own their pods directly, and have "
+        "a `scale` subresource that Bayplan may read.",
     )
     protected_namespaces: tuple[Namespace, ...] = Field(
-        default=("kube-system", "bayplan-system", "monitoring"),
-        description="Pods in these namespaces are never evicted, regardless of `scope`. Default: what Bayplan itself "
-        "depends on.",
+        default=("kube-system", "bayplan-system", "monitoring"),  # what Bayplan itself depends on
+        description="Bayplan never evicts pods in these namespaces, whatever `scope` says.",
     )
+    # A running descheduler stops at its next cycle or after 30 s, whichever is later.
     retry_for: Seconds = Field(
         default=30.0,
-        description="How long to retry an eviction that a PodDisruptionBudget or busy API server refused, with "
-        "back-off and fresh checks; other victims proceed meanwhile. A continuously running descheduler stops "
-        "retrying at its next cycle or after 30 s, whichever is later. Default 30s; an infrequent CronJob may want "
-        "minutes.",
+        description="How long Bayplan retries an eviction that a PodDisruptionBudget or a busy API server blocks. "
+        "Longer values matter only for a CronJob.",
     )
     landing_timeout: Seconds = Field(
-        default=600.0,
+        default=600.0,  # image pulls and volumes take minutes
         gt=0,
-        description="How long to wait for a Ready replacement before the outcome is TimedOut. Default 10m: image "
-        "pulls and volumes take minutes. A pod that starts slowly gets more (docs/surge.md).",
+        description="How long Bayplan waits for the new pod to be Ready before the move counts as `TimedOut`. A pod "
+        "that is known to start slowly gets longer.",
     )
     max_records: int = Field(
-        default=5000,
+        default=5000,  # about 10 MB in etcd, or three days at the default limits
         ge=1,
         strict=True,
-        description="Evictions stop once this many EvictionRecords exist; none is deleted while a limit or "
-        "cool-down needs it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in "
-        "etcd, or three days at the default limits.",
+        description="Evictions stop when this many EvictionRecords exist. Bayplan deletes no record that a rate limit "
+        "or cool-down still needs.",
     )
 
     @property
@@ -477,42 +438,37 @@ class Eviction(Section):
 
 
 class Steering(Section):
-    """Settings that guide the replacement of an evicted pod to a better node."""
+    """How Bayplan sends the new pod to the node that it chose."""
 
     by: Literal["extender", "webhook"] = Field(
         default="extender",
-        description="What steers replacements. `webhook` needs no change to any scheduler, and serves the namespaces "
-        "in `enforce`, or without that list the labelled ones; it leaves other new pods alone, and reserves no room "
-        "for plans. Default `extender`.",
+        description="Which component does it. The chart sets this from your layout. The webhook leaves other new pods "
+        "alone, and reserves no capacity for plans.",
     )
     gates: Flag = Field(
-        default=False,
-        description="Whether the webhook delays a surge's replacement by a scheduling gate until it has nominated the "
-        "checked node, which kube-scheduler may overlook above 100 nodes. Default false: a gated pod waits for "
-        "Bayplan, and this needs the component `steering-gates`.",
+        default=False,  # a gated pod waits for Bayplan
+        description="Lets the webhook delay the new pod by a scheduling gate until its node is nominated. This helps "
+        "above 100 nodes. Set it with the chart's own `steering.gates`.",
     )
     avoid_source: Seconds = Field(
-        default=600.0,
-        description="How long the extender keeps a workload's pods off the node they were evicted from, if another "
-        "is available; 0s disables it. Default 10m: long enough for the replacement to be bound, while the node is "
-        "probably still loaded.",
+        default=600.0,  # the replacement is bound by then, while the node is probably still loaded
+        description="How long the extender keeps a workload off the node that it was evicted from, if another node is "
+        "available.",
     )
     reserve_destination: Flag = Field(
         default=False,
-        description="Whether the extender sends a replacement to the node that was checked for it, and keeps other "
-        "pods off that node meanwhile. No pod waits for room there. Default false: kube-scheduler chooses.",
+        description="Sends the new pod to the chosen node; the extender also keeps other pods off that node "
+        "meanwhile. If false, kube-scheduler chooses.",
     )
+    # In the layout `base`, the chart then sets `percentageOfNodesToScore: 1`, unless consolidation is enforced.
     sample_nodes: Flag = Field(
         default=False,
-        description="Whether kube-scheduler may offer the extender only a sample of the nodes: 100, or its default "
-        "share. A replacement or a planned pod whose node is not among them is nominated to it, which takes about a "
-        "second. In the layout `base`, the chart then sets `percentageOfNodesToScore: 1`, unless consolidation is "
-        "enforced. The cluster's own scheduler needs the chart's value `extender.nominate`. Default false.",
+        description="Lets kube-scheduler offer the extender only a sample of the nodes. Bayplan nominates the chosen "
+        "node if the sample lacks it. Your cluster's own scheduler needs the chart's `extender.nominate` for that.",
     )
     require_extender: Flag = Field(
-        default=True,
-        description="Whether evictions for load require a running extender replica that serves the pod's scheduler. "
-        "Plans always require a running replica. Default true: kube-scheduler alone ignores load.",
+        default=True,  # kube-scheduler alone ignores load. Plans always need a running replica.
+        description="Moves a pod for load only while an extender serves its scheduler.",
     )
 
     def conflicts(self) -> Iterator[Remark]:

@@ -33,14 +33,16 @@ RESOURCES: Final[dict[str, dict[str, Any]]] = {
 class Kubelet(Section):
     """How the kubelets are reached, with `source: kubelet`."""
 
-    timeout: Seconds = Field(default=5.0, gt=0, description="How long a poll waits for the kubelets. Default 5s.")
+    timeout: Seconds = Field(
+        default=5.0, gt=0, description="How long Bayplan waits for the kubelets, with `source: kubelet`."
+    )
     ca_file: FilePath | None = Field(
-        default=None, description="A PEM file with the CA of their serving certificates. Default: the cluster's."
+        default=None, description="A PEM file with the CA of the kubelets' certificates, instead of the cluster's CA."
     )
     insecure_skip_verify: Flag = Field(
         default=False,
-        description="Whether to accept any certificate, such as a self-signed one. Default false: anyone who can "
-        "impersonate a kubelet can falsify its load, and read all nodes' statistics.",
+        description="Accepts self-signed certificates. Anyone who can impersonate a kubelet can then falsify its "
+        "load, and read the statistics of all nodes.",
     )
 
     def warnings(self) -> Iterator[Remark]:

@@ -101,12 +101,14 @@ class Histogram(Section):
         description="The histogram's name, with or without `_bucket`.", examples=["grpc_server_handling_seconds"]
     )
     unit: Literal["s", "ms", "us"] | None = Field(
-        default=None, description="The unit of its buckets. Default: what the name ends in, such as `_seconds`."
+        default=None,
+        description="The unit of the buckets. If it is not set, Bayplan takes it from the end of the name, such as "
+        "`_seconds`.",
     )
     matchers: Matchers | None = Field(
         default=None,
-        description="Label matchers for the requests that count. Probes and streams are left out too, by the labels "
-        "that these do not mention. Default none.",
+        description="Selects the requests that count. Bayplan also leaves out probes and streams, by labels that you "
+        "do not mention here.",
         examples=['grpc_type="unary"'],
     )
 
@@ -128,22 +130,22 @@ class Histogram(Section):
 
 
 class Objectives(Section):
-    """Latency [objectives in one line](objectives.md), for which Bayplan writes the queries."""
+    """Latency objectives (SLOs) in one line, for which Bayplan writes the queries."""
 
     namespaces: tuple[_NamespaceOrAll, ...] = Field(
         default=(),
-        description='The namespaces in which the annotation `bayplan.dev/latency` counts; `"*"` means all in scope. '
-        "Default none, because an objective can move other teams' pods.",
+        description='The namespaces whose teams may set an objective with the annotation `bayplan.dev/latency`. `"*"` '
+        "means all in scope. An objective can move the pods of other teams.",
     )
     latency: dict[_Workload, _Line] = Field(
         default_factory=dict,
-        description='Objectives by workload, such as `shop/web: "p99 <= 250ms"` or `shop/db: sensitive`. They take '
-        "the place of its annotation. Default none.",
+        description="Objectives by workload, which override the annotation. The key is `NAMESPACE/NAME`, and the "
+        "value is like `p99 <= 250ms` or `sensitive`.",
     )
     histograms: dict[Name, Histogram] = Field(
         default_factory=dict,
-        description="Your own histograms, by a name of your choice. They come before those that Bayplan knows. "
-        "Default none.",
+        description="Your own histograms of request durations, with labels for pod and namespace. Bayplan tries them "
+        "before those that it knows.",
     )
 
     @property

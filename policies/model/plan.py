@@ -49,31 +49,26 @@ def _victims(value: object) -> object:
 
 
 class PlanEviction(Section):
-    """Overrides of `eviction` for the moves and evictions of a plan."""
+    """For the moves of a plan, these settings replace those of the same name under `eviction`."""
 
     limits: tuple[Limit, ...] = Field(
-        default=DEFAULT_LIMITS,
-        description="Evictions allowed per rolling window, counting single evictions too. Your list replaces the "
-        "whole default. Default limits are higher than for single evictions, as a plan is checked as a whole.",
+        default=DEFAULT_LIMITS,  # higher than for single evictions, because a plan is checked as a whole
+        description="How many pods plans may evict in a given time. Bayplan's other evictions count too.",
     )
+    # Earlier evictions count too. Above 1, a pending replica does not block its siblings.
     victims_per_workload: Annotated[int | Literal["any", "rolling-update"], BeforeValidator(_victims)] = Field(
         default=1,
-        description="How many pods of one workload may be moving at once, including earlier evictions. With `any`, "
-        "the only bounds are `limits`, `minReadyReplicas` and PodDisruptionBudgets. Above 1, a pending replica does "
-        "not block its siblings. With `rolling-update`, plans for waiting pods follow a Deployment's `maxSurge` and "
-        "`maxUnavailable` and count only against those `eviction.limits` that are stricter than the default; "
-        "other plans move one. "
-        "StatefulSet pods always move one at a time. Default 1.",
+        description="How many pods of one workload may move at once. With `rolling-update`, plans for Pending pods "
+        "follow the Deployment's `maxSurge` and `maxUnavailable`, and other plans move one. StatefulSets always move "
+        "one pod at a time.",
     )
     min_ready_replicas: Count = Field(
-        default=1,
-        description="Ready replicas that a workload must keep; 0 allows moving single replicas. Default 1, as the "
-        "moving replica has a reserved node.",
+        default=1,  # the moving replica has a reserved node
+        description="How many Ready replicas must remain after an eviction.",
     )
     min_pod_age: Seconds = Field(
         default=300.0,
-        description="How long a pod must be Ready before it is moved, and how long a node must be Ready to receive a "
-        "moved pod. Default 5m.",
+        description="How long a pod must be Ready before it may move, and a node before it receives one.",
     )
     cool_down: CoolDown = Field(
         default_factory=CoolDown,
@@ -121,13 +116,13 @@ class PlanEviction(Section):
 class RoomToleration(Section):
     """A toleration, as in a pod's spec."""
 
-    key: str = Field(default="", description="The taint's key. Default empty, which with `Exists` matches every key.")
+    key: str = Field(default="", description="The taint's key. Empty with `Exists` matches every key.")
     operator: Literal["Equal", "Exists"] = Field(
-        default="Equal", description="Whether the taint must have `value`, or may have any. Default `Equal`."
+        default="Equal", description="Whether the taint must have `value`, or may have any."
     )
-    value: LabelValue = Field(default="", description="The taint's value, for `Equal`. Default: empty.")
+    value: LabelValue = Field(default="", description="The taint's value, for `Equal`.")
     effect: Literal["", "NoSchedule", "PreferNoSchedule", "NoExecute"] = Field(
-        default="", description="The taint's effect. Default: empty, which matches every effect."
+        default="", description="The taint's effect. Empty matches every effect."
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -145,20 +140,14 @@ class KeepRoom(Section):
     """A pod size for which the cluster should always have room."""
 
     requests: dict[LabelKey, Quantity] = Field(
-        description="The requests of one pod of this size. Room is kept only for the listed resources, so include "
-        "CPU and memory.",
-        examples=[{"nvidia.com/gpu": 8}],
+        description="The requests of one such pod. Include CPU and memory.", examples=[{"nvidia.com/gpu": 8}]
     )
-    count: Count = Field(
-        default=1, gt=0, le=100, description="How many such pods should fit at once, at most 100. Default: 1."
-    )
-    node_selector: dict[LabelKey, LabelValue] = Field(
-        default={}, description="Room is kept only on nodes with these labels. Default: none."
-    )
+    count: Count = Field(default=1, gt=0, le=100, description="How many such pods should fit at once, up to 100.")
+    node_selector: dict[LabelKey, LabelValue] = Field(default={}, description="Only nodes with these labels count.")
     tolerations: tuple[RoomToleration, ...] = Field(
         default=(),
-        description="The taints that such a pod tolerates. Default: only NoSchedule taints named after a requested "
-        "extended resource, such as `nvidia.com/gpu`, which are always tolerated.",
+        description="The taints that such a pod tolerates. A taint that is named after a requested resource, such as "
+        "`nvidia.com/gpu`, needs no entry.",
     )
 
     @property
@@ -188,79 +177,74 @@ class RoomLimits(Section):
     """Limits on moves made only for `keepRoom`. `maxDisruptions` and `plan.eviction` also apply."""
 
     quiet_for: Seconds = Field(
-        default=300.0,
-        description="How long to wait after a pod was bound to any node that could provide the room; 0s disables the "
-        "wait. Default 5m, which outlasts most rollouts.",
+        default=300.0,  # outlasts most rollouts
+        description="Bayplan moves pods for `keepRoom` only if no pod was scheduled on a suitable node for this long.",
     )
     max_moves: Count = Field(
-        default=4,
-        description="Moves per plan; 0 protects existing room but moves no pods to make more. Default 4: low, as no "
-        "pod is waiting.",
+        default=4,  # low, because no pod is waiting
+        description="The most moves in one plan for `keepRoom`. With `0`, Bayplan only protects capacity that is "
+        "already free.",
     )
-    max_moves_per_day: Count = Field(default=12, description="Moves in any 24 hours. Default 12: three full plans.")
+    max_moves_per_day: Count = Field(
+        default=12,  # three full plans
+        description="The most moves for `keepRoom` in any 24 hours.",
+    )
 
 
 class ConsolidationSettings(Section):
-    """Empties nodes, so that an autoscaler removes them (docs/consolidation.md)."""
+    """Bayplan empties underused nodes, so that Cluster Autoscaler or Karpenter can remove them."""
 
     mode: Literal["off", "observe", "enforce"] = Field(
         default="off",
-        description="Whether nodes that could go are reported, or emptied where Bayplan acts. Default `off`.",
+        description="`observe` reports the nodes that could go. `enforce` empties them, and needs the chart's "
+        "`consolidation.enabled`.",
     )
-    node_selector: Selector = Field(
-        default_factory=Selector, description="The nodes that the autoscaler may remove. Default: all."
-    )
+    node_selector: Selector = Field(default_factory=Selector, description="The nodes that the autoscaler may remove.")
     requested_below: dict[LabelKey, Share] = Field(
         default={},
-        description="A node is emptied only if it has each of these resources, and at most this share of it is "
-        "requested. Default: any.",
+        description="Empties only nodes that have each of these resources, with at most this share requested.",
         examples=[{"cpu": "50%"}],
     )
     margin: Share = Field(
-        default=0.1, description="The share of the remaining nodes' CPU and memory that stays unrequested. Default 10%."
+        default=0.1, description="The share of CPU and memory that stays unrequested on the remaining nodes."
     )
     peak_window: Seconds = Field(
-        default=3600.0, description="A node goes only if the margin would have held throughout this time. Default 1h."
+        default=3600.0, description="A node goes only if the margin would have held for all of this past time."
     )
     prices: dict[LabelValue, Annotated[Number, Field(gt=0)]] = Field(
         default={},
-        description="A node's cost by instance type. Unlisted types count as the cheapest. Default: none, and nodes "
-        "are weighed by their size and accelerators.",
+        description="Node prices by instance type. An unlisted type counts as the cheapest. Without prices, Bayplan "
+        "weighs nodes by size and accelerators.",
     )
-    keep_zones: Flag = Field(
-        default=True,
-        description="Whether each workload must stay spread over as many zones as it is now. Default true.",
-    )
+    keep_zones: Flag = Field(default=True, description="Keeps each workload in as many zones as it has now.")
     last_pods: Literal["pin", "leave"] = Field(
         default="pin",
-        description="What becomes of pods that are critical, protected, out of scope or slow to end. With `pin` their "
-        "node stays; with `leave` the autoscaler drains them, if that causes no gap. Default `pin`.",
+        description="For pods that are critical, protected, out of scope or slow to end: `pin` keeps their node. "
+        "`leave` lets the autoscaler drain them, if that causes no downtime.",
     )
     max_daemon_share: Share | None = Field(
         default=None,
-        description="A node stays if its DaemonSet and static pods request more than this share, since Cluster "
-        "Autoscaler would not remove it. Default: 50% if that runs in the cluster, else no limit.",
+        description="A node stays if its DaemonSet and static pods request more than this share. If it is not set, "
+        "50% with Cluster Autoscaler, which would not remove such a node.",
     )
     pack: Flag = Field(
         default=False,
-        description="Whether, while enforcing, the extender prefers the fullest node that has room for a new pod at "
-        "its expected peak. Default false.",
+        description="Bin packing: while consolidation is enforced, the extender prefers the fullest node that can "
+        "take a new pod at its expected peak.",
     )
+    # After these, it waits only for nodes that could take the pods concerned.
     quiet_for: Seconds = Field(
         default=600.0,
-        description="How long to wait before closing a node after another was opened again. The wait also follows an "
-        "added node, and a pod that was unschedulable, drained or stuck on an overloaded node, but then only for "
-        "nodes that could take the pods concerned. Default 10m.",
+        description="How long Bayplan waits to empty a node after it gave up on another. It also waits after a node "
+        "was added, or a pod was unschedulable, drained or stuck on an overloaded node.",
     )
-    max_nodes: Count = Field(
-        default=2, gt=0, description="How many nodes may be closed (tainted, to be emptied) at once. Default 2."
-    )
+    max_nodes: Count = Field(default=2, gt=0, description="How many nodes may be tainted for removal at once.")
     limits: tuple[Limit, ...] = Field(
-        default=_DEFAULT_LIMITS,
-        description="Replaces `plan.eviction.limits` for these moves. Default: enough for a node of 60 pods.",
+        default=_DEFAULT_LIMITS,  # enough for a node of 60 pods
+        description="The rate limits for these moves, instead of `plan.eviction.limits`.",
     )
     remove_within: Seconds = Field(
-        default=1800.0, gt=0, description="How long a node may stay closed before it is opened again. Default 30m."
+        default=1800.0, gt=0, description="Bayplan removes its taint if the node still exists after this long."
     )
 
     @property
@@ -284,177 +268,149 @@ class ConsolidationSettings(Section):
 
 
 class Plan(Section):
-    """Cross-node placement plans. The extender reserves their room against the pods that it sees."""
+    """A plan is several moves that are chosen together, usually to make room for a Pending pod."""
 
     trigger: Literal["off", "periodic", "stable-queue", "scheduling-failure"] = Field(
         default="off",
-        description="When a plan is computed: never, every `interval`, once the pending pods are unchanged for "
-        "`stableFor`, or when a pod is unschedulable. Default `off`; try `bayplan plan solve` first.",
+        description="When Bayplan computes a plan: never, every `interval`, when the Pending pods have not changed "
+        "for `stableFor`, or as soon as a pod is unschedulable.",
     )
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
-        description="Whether plans are only shown and recorded, or carried out where Bayplan acts. "
-        "Swaps obey `eviction.mode` alone, and consolidation has its own `mode`. Default `observe`, so that "
-        "you can review plans while enforcing single evictions.",
+        description="With `observe`, plans are only shown, even in the namespaces of `enforce`. This does not affect "
+        "swaps or consolidation.",
     )
     relief: Flag = Field(
         default=False,
-        description="Whether a plan relieves an overloaded node when no single eviction has a destination. Needs no "
-        "`trigger`. Default false.",
+        description="Computes a plan for an overloaded node if no single pod has a node to go to. Needs no `trigger`.",
     )
     violations: Flag = Field(
-        default=False,
-        description="Whether a plan makes room for a pod that breaks a hard constraint and has no destination. Needs "
-        "no `trigger`. Default false.",
+        default=False, description="Computes a plan for a misplaced pod that has no node to go to. Needs no `trigger`."
     )
     blocking: Flag = Field(
         default=False,
-        description="Whether pods in scope wait, up to `blockFor`, while a plan is computed. Default false: an "
-        "outdated plan is repaired instead.",
+        description="Makes new pods wait while a plan is computed. If false, an outdated plan is computed again.",
     )
     repairs: Count = Field(
-        default=2,
+        default=2,  # each time extends the reservations by about 1.5 s
         le=10,
-        description="How many times (at most 10) a plan is solved again if validation finds changed pods or nodes; "
-        "0 discards an outdated plan, as in the paper. Default 2, since each repair extends the reservations by "
-        "about 1.5 s.",
+        description="How often an outdated plan is computed again, at most 10.",
     )
     block_for: Seconds = Field(
-        default=BLOCKS_FOR,
+        default=BLOCKS_FOR,  # about a pod's start-up time; the paper blocks for `timeLimit` plus 1s
         gt=0.75,
-        description="The longest that pods wait under `blocking`. The solver stops 0.75 s before then, or at "
-        "`timeLimit`. Set it to `timeLimit` plus 1s to block for the whole solve, as in the paper. Default 2s, "
-        "about a pod's start-up time.",
+        description="The longest wait under `blocking`. The solver stops 0.75 s earlier.",
     )
     interval: Seconds = Field(
-        default=8.0,
+        default=8.0,  # as in the paper
         gt=0,
-        description="The time between plans for the `periodic` trigger. It also applies to `scheduling-failure` "
-        "while the same pods keep failing or other pods free up room. A cluster state that was already solved is "
-        "skipped. Default 8s, as in the paper.",
+        description="The time between plans with `periodic`, and between retries with `scheduling-failure`.",
     )
     stable_for: Seconds = Field(
-        default=8.0,
+        default=8.0,  # as in the paper
         gt=0,
-        description="How long the pending pods must stay unchanged for `stable-queue`; a change cancels a running "
-        "solve. Default 8s, as in the paper.",
+        description="How long the Pending pods must stay the same with `stable-queue`.",
     )
     time_limit: Seconds = Field(
-        default=10.0,
+        default=10.0,  # enough to solve most small clusters optimally, and large ones well
         gt=0,
-        description="How long one solve may take. Default 10s, enough to solve most small clusters optimally and "
-        "large ones well.",
+        description="How long the solver may work on one plan.",
     )
     solver: Literal["bayplan", "released", "repaired", "command"] = Field(
         default="bayplan",
-        description="The solver to use: Bayplan's own, the paper's Algorithm 8 in its original or corrected form "
-        "(for comparison), or `command`. Every answer is checked independently. Default `bayplan`.",
+        description="`released` and `repaired` are the paper's algorithm, for comparisons. `command` runs your own "
+        "solver. Bayplan checks every answer.",
     )
     command: tuple[str, ...] = Field(
         default=(),
-        description="An external solver and its arguments (docs/reference/solver.md). It reads a JSON problem from "
-        "stdin and writes answers to stdout. If it runs late, it is stopped and its last complete answer counts. "
-        "Default none.",
+        description="Your own solver and its arguments. It reads a problem as JSON from standard input, and writes "
+        "answers to standard output.",
         examples=[["/usr/local/bin/my-solver", "--fast"]],
     )
     order: Literal["placement-first", "frozen"] = Field(
         default="placement-first",
-        description="`placement-first` places as many pods as possible. `frozen` solves one priority at a time "
-        "and never moves a pod to make room for one of lower priority. Default `placement-first`.",
+        description="`placement-first` schedules as many pods as possible. `frozen` never moves a pod for one of "
+        "lower priority.",
     )
     evict_for_count: Flag = Field(
-        default=False,
-        description="Whether a pod may be displaced to fit a larger number of pods of equal or lower priority. "
-        "Default false: as in Kubernetes, only a higher-priority pod can displace it.",
+        default=False,  # as in Kubernetes, only a higher priority displaces a pod
+        description="Lets a plan displace a pod so that several pods of equal or lower priority fit.",
     )
     for_negative_priority: Flag = Field(
-        default=False,
-        description="Whether plans move pods to fit a pending pod of negative priority. Default false: such pods are "
-        "meant to wait, often for an autoscaler.",
+        default=False,  # such pods are meant to wait, often for an autoscaler
+        description="Makes room for Pending pods of negative priority too.",
     )
     also_for: tuple[Literal["other-schedulers", "daemon-sets", "resizes", "devices"], ...] = Field(
         default=(),
-        description="Whom plans make room for, besides pending pods that the extender places: pods of "
-        "kube-scheduler that no extender sees (`other-schedulers`), a DaemonSet's pods (`daemon-sets`), pods whose "
-        "resize the kubelet has deferred (`resizes`), and pods that claim whole devices (`devices`). Default none.",
+        description="Makes room for these too: pods that no extender sees, DaemonSet pods, deferred in-place resizes, "
+        "and pods that claim whole DRA devices.",
     )
     price: CountOrAny = Field(
         default=8,
-        description="The most disruptions that placing one more pod may cost. Cheaper pods come first; costlier "
-        "ones stay pending. With `any`, only `maxDisruptions` applies. Default 8, which in full 32-node clusters "
-        "placed 62 of 64 pods with 10% fewer disruptions.",
+        description="The most moves that a plan may make to schedule one more pod, weighted by `eviction.moveCost`. A "
+        "pod that needs more stays Pending.",
     )
     max_disruptions: Count = Field(
-        default=20,
+        default=20,  # half the default cluster limit
         le=MOST_ENTRIES,
-        description="Moves and evictions per plan, at most 500; 0 allows only placements. Default 20, half the "
-        "default cluster limit.",
+        description="The most moves and evictions in one plan, up to 500.",
     )
     max_grace: Seconds = Field(
-        default=60.0,
-        description="Plans do not move pods with a longer termination grace period, which would delay the whole plan. "
-        "Default 1m, twice Kubernetes' default.",
+        default=60.0,  # twice Kubernetes' default
+        description="Plans move no pod with a longer termination grace period, which would delay the whole plan.",
     )
-    wait_for_slow_pods: Seconds = Field(
-        default=0.0,
-        description="Raises `maxGrace` to this in plans for waiting pods, but not in swaps or other plans. Default 0s.",
-    )
+    wait_for_slow_pods: Seconds = Field(default=0.0, description="Raises `maxGrace` to this in plans for Pending pods.")
     wait_for_jobs: Seconds = Field(
         default=0.0,
-        description="How long a plan may wait for a Job's pod to end and be replaced; for such pods it takes the place "
-        "of `maxGrace`. Only Jobs annotated `bayplan.dev/checkpoints` move. Default 0s: none does.",
+        description="How long a plan may wait for a Job's pod to end and be replaced. Only Jobs with the annotation "
+        "`bayplan.dev/checkpoints` move. With `0s`, none does.",
     )
     wait_for_autoscaler: Seconds = Field(
-        default=0.0,
-        description="How long a pending pod is left to Cluster Autoscaler or Karpenter while that adds a node for it "
-        "(docs/autoscalers.md). Needs the component `plan-autoscalers`. Default 0s: plans do not ask.",
+        default=0.0,  # more needs the component `plan-autoscalers`
+        description="How long Bayplan leaves a Pending pod to Cluster Autoscaler or Karpenter while they add a node "
+        "for it.",
     )
     hold: Literal["reservations", "all"] = Field(
         default="reservations",
-        description="Whether other pods may use unreserved room while a plan runs, or all wait, as in the paper. "
-        "Default `reservations`.",
+        description="While a plan runs, other pods may use unreserved capacity (`reservations`), or must all wait "
+        "(`all`).",
     )
     max_held: Count = Field(
-        default=50,
-        description="How many pods `hold: all` keeps waiting; the rest may use unreserved room. Default 50: each "
-        "costs a filter call whenever any pod is bound.",
+        default=50,  # each costs a filter call whenever any pod is bound
+        description="How many pods wait at most with `all`.",
     )
     before_preemption: Seconds = Field(
         default=0.0,
-        description="How long to delay a pod's preemption to give a plan time to place it. There is no delay for "
-        "system-critical pods, or while planning is impossible. If no plan is made, kube-scheduler retries at the "
-        "next cluster event, or after 5.5 minutes. Default 0s.",
+        description="Delays a pod's preemption by this long, so that a plan can make room instead. Without a plan, "
+        "kube-scheduler may take 5.5 minutes to try again. System-critical pods are not delayed.",
     )
     realise_within: Seconds = Field(
-        default=30.0,
+        default=30.0,  # covers the controllers' back-off
         gt=0,
-        description="How long planned pods may take to be bound, after the last victim's grace period, before the "
-        "plan is abandoned. Default 30s, to cover controllers' back-off.",
+        description="Bayplan abandons a plan whose pods are not scheduled this long after the last grace period.",
     )
     nominate: Flag = Field(
-        default=False,
-        description="Whether planned pods get `status.nominatedNodeName`, so that kube-scheduler tries that node "
-        "first. Needs the component `plan-nominate`. Default false: needed only above 100 nodes, if the "
-        "scheduler samples nodes.",
+        default=False,  # it needs the component `plan-nominate`
+        description="Sets `status.nominatedNodeName` on planned pods, so that kube-scheduler tries that node first. "
+        "This helps above 100 nodes.",
     )
     keeper: Flag = Field(
-        default=False,
-        description="Whether an idle pod closes a node to rivals while it is freed for a pod that no extender sees. "
-        "Needs the component `plan-keeper`. Default false: it takes the right to create Jobs, and an older "
-        "kube-scheduler may leave a refused pod waiting for five more minutes.",
+        default=False,  # an older kube-scheduler may leave a rejected pod waiting for five more minutes
+        description="Reserves the node with a pause pod while a plan frees it for a pod that no extender sees. "
+        "Bayplan then needs permission to create Jobs.",
     )
     keep_room: tuple[KeepRoom, ...] = Field(
         default=(),
-        description="Pod sizes to keep room for, most important first (docs/keeping-room.md). In any mode, the "
-        "extender keeps smaller pods off that room if they fit elsewhere. If room is missing, plans free it up "
-        "while the cluster is quiet; this needs no `trigger`. Default none.",
+        description="Pod sizes for which Bayplan keeps capacity free, the most important first. The extender keeps "
+        "smaller pods out of it, even while observing. Plans free it while the cluster is quiet, and need no "
+        "`trigger`.",
     )
-    room: RoomLimits = Field(default_factory=RoomLimits, description="Limits for `keepRoom`.")
+    room: RoomLimits = Field(default_factory=RoomLimits, description="Limits on the moves for `keepRoom`.")
     consolidation: ConsolidationSettings = Field(
         default=ConsolidationSettings.model_construct(), description="Empties nodes for an autoscaler to remove."
     )
     eviction: PlanEviction = Field(
-        default_factory=PlanEviction, description="Safeguards for a plan's moves and evictions."
+        default_factory=PlanEviction, description="Rate limits and safety checks for the moves of a plan."
     )
 
     def conflicts(self) -> Iterator[Remark]:

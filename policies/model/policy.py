@@ -53,45 +53,50 @@ _PLANS_WITH_OWN_LIMITS: Final = {CONSOLIDATION: "plan.consolidation"}
 
 
 class Policy(Section):
-    """The top level of a policy."""
+    """All settings of Bayplan."""
 
     api_version: Literal["bayplan.dev/v1alpha1"] = Field(
-        description="The version of this format.", examples=["bayplan.dev/v1alpha1"]
+        description="The version of this format. You need it only without `preset`.", examples=["bayplan.dev/v1alpha1"]
     )
-    kind: Literal["Policy"] = Field(description="The kind of document.", examples=["Policy"])
+    kind: Literal["Policy"] = Field(
+        description="The kind of document. You need it only without `preset`.", examples=["Policy"]
+    )
     enforce: tuple[NamespaceOrAll, ...] | None = Field(
         default=None,
-        description="The namespaces in which Bayplan places and moves pods; all others in scope are observed. `[]` is "
-        'nowhere, and `["*"]` every namespace in scope that is not protected. It needs no label and no mode, but an '
-        "`observe` that you write in `eviction.mode` or `plan.mode` still wins. Default: not set, so that those modes "
-        "and the label `bayplan.dev/enroll` decide.",
+        description="The namespaces in which Bayplan places and moves pods. It only observes the others. `[]` is a "
+        'dry run, and `["*"]` means all that are in scope and not protected. If it is not set, `eviction.mode`, '
+        "`plan.mode` and the label `bayplan.dev/enroll` decide.",
     )
     adapt_to_single_runs: bool = Field(
         default=False,
-        description="Whether `--once` and the CronJob [leave out](descheduler.md#single-runs) what needs a living "
-        "process. Default `false`: a run that lacks the history of its load warns, and exits with 7.",
+        description="Lets a CronJob run (`--once`) skip the features that need a running process. If false, a run "
+        "that lacks the history of load exits with 7.",
     )
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
     scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
     signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")
     slos: tuple[Slo, ...] = Field(
         default=(),
-        description="Objectives, such as a latency, that make a pod move if it keeps missing them on a busy node. "
-        "Default none; moves for load need no objective.",
+        description="Objectives that you measure with your own PromQL query. A pod moves if it keeps missing one on a "
+        "busy node.",
     )
     objectives: Objectives = Field(default_factory=Objectives, description="Latency objectives in one line each.")
-    buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
+    buoyancy: Buoyancy = Field(
+        default_factory=Buoyancy, description="When a node is overloaded, and when pods move off it."
+    )
     rules: Rules = Field(
         default_factory=dict,
-        description="The [rules](rules.md) that propose moves, by name; `soft-slo` and `buoyancy` run "
-        "unless disabled here. Default: only those two.",
+        description="The reasons for which Bayplan moves pods, by name. `soft-slo` and `buoyancy` run unless you "
+        "switch them off.",
     )
-    eviction: Eviction = Field(default_factory=Eviction, description="Safeguards for every eviction.")
-    steering: Steering = Field(
-        default_factory=Steering, description="Keeps replacement pods off the node they were evicted from."
+    eviction: Eviction = Field(
+        default_factory=Eviction, description="Rate limits and safety checks for every eviction."
     )
+    steering: Steering = Field(default_factory=Steering, description="How the new pod is sent to the chosen node.")
     plan: Plan = Field(default_factory=Plan, description="Plans that move several pods together.")
-    drains: Drains = Field(default_factory=Drains, description="Starts replacements first for everybody's evictions.")
+    drains: Drains = Field(
+        default_factory=Drains, description="Delays the evictions of a node drain until the new pods are Ready."
+    )
 
     def lists(self, namespace: str) -> bool:
         """Return whether `enforce` takes in a namespace, whatever the modes say. False without that list."""

@@ -13,10 +13,10 @@ from typing import Final
 from policies.model.fields import seconds
 
 PLACEHOLDERS: Final[Mapping[str, str]] = {
-    "selector": "the matchers of `signals.prometheus.selector`; put it in each metric's braces: "
-    '`up{job="node",$selector}`. If empty, it is removed with its comma.',
-    "rateWindow": "the range of a rate: `rate(up{$selector}[$rateWindow])`. It is the resource's `rateWindow`; by "
-    "default, enough whole minutes for four samples of the query's metrics.",
+    "selector": "the value of `signals.prometheus.selector`. Put it in the braces of each metric, as in "
+    '`up{job="node",$selector}`. If it is empty, Bayplan removes it with its comma.',
+    "rateWindow": "the range of a rate, as in `rate(up{$selector}[$rateWindow])`. It is the resource's `rateWindow`, "
+    "which Bayplan raises to cover four samples if your scrapes are slow.",
 }
 _PLACEHOLDER_TOKENS: Final = re.compile(
     r"""

@@ -1,22 +1,58 @@
-"""Generate the policy's JSON schema and its Markdown reference page from the models."""
+"""The policy's JSON schema, and the tables of its settings and rules in Markdown.
+
+The tables give the value that a new user has, which is that of the preset `recommended-v2`.
+"""
 
 import json
-import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping
 from functools import reduce
-from operator import getitem
 from typing import Any, Final
+
+import yaml
 
 from policies.model.fields import duration_text
 from policies.model.loading import load_preset, policy_to_dict
 from policies.model.merging import PRESET
 from policies.model.policy import Policy
 from policies.model.presets import preset_names
-from policies.model.queries import PLACEHOLDERS
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
-from policies.values.formatting import format_alternatives, format_share
+from policies.model.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
+from policies.values.markdown import page, table
+
+_SHOWN_PRESET: Final = "recommended-v2"
+# What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
+COMMON_FIELDS: Final = (
+    "enforce",
+    "scope.namespaces.exclude",
+    "scope.schedulerNames",
+    "signals.source",
+    "signals.prometheus.url",
+    "rules",
+    "objectives.latency",
+    "buoyancy.filterBelow",
+    "buoyancy.descheduleBelow",
+    "buoyancy.descheduleAfter",
+    "eviction.limits",
+    "eviction.protectedNamespaces",
+    "eviction.minReadyReplicas",
+    "eviction.surge.enabled",
+    "eviction.likeRollingUpdate",
+    "eviction.discardEmptyDirs.matching",
+    "drains.enabled",
+    "drains.enforce",
+    "plan.trigger",
+    "plan.consolidation.mode",
+)
+# The sections that have a table of their own within that of their parent, and the headings of these tables.
+_SUBSECTIONS: Final = {
+    "signals.prometheus": "Prometheus URL and authentication",
+    f"signals.resources.{NAME}": "Queries for CPU, memory and other resources",
+    "eviction.discardEmptyDirs": "emptyDir volumes",
+    "plan.consolidation": "Consolidation",
+    "plan.eviction": "Rate limits and safety checks of plans",
+}
+_HEADINGS: Final = ("setting", "value", "meaning")
 
 
 def json_schema() -> dict[str, Any]:
@@ -28,7 +64,7 @@ def json_schema() -> dict[str, Any]:
     schema["properties"][PRESET] = {
         "enum": list(preset_names()),
         "type": "string",
-        "description": "The preset that this policy changes. Default none.",
+        "description": "The built-in policy that yours is based on.",
     }
     return {"$schema": "https://json-schema.org/draft/2020-12/schema", "title": "Bayplan policy"} | schema
 
@@ -56,247 +92,152 @@ def default_text(value: object) -> str:
     return value if isinstance(value, str) else json.dumps(value)
 
 
-_HEAD: Final = """\
-# Policy reference
-
-<!-- Generated from policies/model by `python -m bayplan.reference`; change the descriptions there, not here. -->
-
-The policy holds all settings of both services. Name a preset, and write only what differs:
-
-```yaml
-preset: recommended-v2
-enforce: [shop]
-signals:
-  prometheus: {{url: http://prometheus.observability:9090}}
-  resources: {{io: off}}
-```
-
-## The fields that people set
-
-Most policies need only a few of these. Each links to its section, which has the details.
-*Headroom* is the free share of a node's busiest resource: 0.1 means a load of 90%.
-
-{common}
-
-## Changing a preset
-
-Your mappings are merged into the preset's, and so are further documents of `kind: PolicyPatch`, which is how the chart
-passes its values. If you change `signals.source`, the preset's resources and objectives are replaced.
-
-| to switch off | write |
-|---|---|
-| a rule | `rules: {{tooManyRestarts: off}}`, short for `{{enabled: false}}` |
-| a resource, or one of its queries | `signals: {{resources: {{io: off, cpu: {{pressure: off}}}}}}` |
-| an entry of `objectives.latency`, `objectives.histograms` or `prices` | `NAME: off` |
-| Prometheus' `selector` or credentials, a `caFile`, a histogram's `matchers` | `off` |
-| a list | `slos: []` |
-
-`null` drops any entry, or restores the default given below, which need not be the preset's value. Keep it out of Helm's
-values: Helm 4.2, and with it Argo CD 3.5, loses it on the way to a subchart, so what it dropped is on again.
-
-A list replaces the preset's, or the default. To keep that and add to it, write `exclude: {{add: [payments]}}`.
-`policy check` warns of a list that drops a preset's scratch space, excluded or protected namespaces, or limits;
-`{{replace: [...]}}` silences the warning. `add` cannot change a limit that the list has: write the whole list.
-
-An upgrade does not let a preset, or a saved copy of one, evict a pod that it protected. The changelog names the
-exceptions under "Upgrading": they are corrections, such as reading `safe-to-evict: "true"` as a permission.
-
-`bayplan policy check FILE` validates a policy and shows the differences; `--effective` prints the whole result.
-`bayplan policy preset` lists the presets or prints one, and `bayplan policy schema` prints the JSON schema.
-
-## Syntax
-
-* **duration**: a number with `ms`, `s`, `m`, `h` or `d`, or several (`1h30m`), up to `36500d`. Only 0 needs no unit.
-* **share**: `80%`, or a number from 0.0 to 1.0.
-* **query**: PromQL, with these placeholders:
-{placeholders}
-* Unknown and duplicate keys, aliases and tags are rejected. The syntax is YAML 1.2: `off` is a string, `80e9` a number.
-* Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`.
-  All evictions stop until it is mended; the extender keeps the old policy.
-"""
-# What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
-COMMON_FIELDS: Final = (
-    "enforce",
-    "scope.namespaces.exclude",
-    "scope.schedulerNames",
-    "signals.source",
-    "signals.prometheus.url",
-    "rules",
-    "objectives.latency",
-    "buoyancy.filterBelow",
-    "buoyancy.descheduleBelow",
-    "buoyancy.descheduleAfter",
-    "eviction.limits",
-    "eviction.protectedNamespaces",
-    "eviction.minReadyReplicas",
-    "eviction.surge.enabled",
-    "eviction.likeRollingUpdate",
-    "eviction.discardEmptyDirs.matching",
-    "drains.enabled",
-    "drains.enforce",
-    "plan.trigger",
-    "plan.consolidation.mode",
-)
-_ANY_RULE: Final = {"$ref": "#/$defs/RuleSettings"}
-_RULES_HEAD: Final = """\
-# Rules
-
-<!-- Generated from policies/model/rules by `python -m bayplan.reference`; change the descriptions there, not here. -->
-
-A rule proposes pods to move, restart or remove, and the [rails](rails.md) decide. List it in the policy to enable it:
-
-```yaml
-rules:
-  nodeTaints: {}
-  restarts-in-dev:  # a name of your own needs a type
-    type: tooManyRestarts
-    threshold: 20
-    scope: {namespaces: {include: [dev]}}
-    limits: [{scope: workload, max: 1, orShare: 25%, window: 1h}]
-    windows: [{days: [Sat, Sun], start: "22:00", end: "06:00", timeZone: Europe/Berlin}]
-```
-
-[Some settings](policy.md#rulesname) are common to all rules. Unless noted, a rule serves every scheduler's pods,
-without the extender or Prometheus, as in the preset `standalone`.
-"""
-_WORDS: Final = {"string": "text", "integer": "whole number", "number": "number", "boolean": "boolean"}
-
-
 def render() -> str:
-    """Render the policy reference page as Markdown."""
+    """Return a heading and a table for each section of the policy but `rules`."""
     schema = json_schema()
-    parts = list(_parts("", schema, schema["$defs"]))
-    placeholders = "\n".join(f"  * `${name}`: {text}" for name, text in PLACEHOLDERS.items())
-    head = _HEAD.format(placeholders=placeholders, common="\n".join(_common_fields(parts)))
-    return "\n".join([head, *(line for part in parts for line in _prose(part, parts))])
+    definitions = schema["$defs"]
+    fields = {key: field for key, field in schema["properties"].items() if key not in {"rules", PRESET}}
+    built_in = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
+    values = Values(chosen=_preset_values(), built_in=policy_to_dict(built_in))
+    settings = list(list_settings("", {"properties": fields}, values, definitions))
+    sections = {key: name for key, field in fields.items() if (name := nested_section(field)[1])}
+
+    blocks = ["## Top-level settings", *_table(setting for setting in settings if _top(setting) not in sections)]
+    for key, name in sections.items():
+        blocks += [f"## {key}", definitions[name]["description"]]
+        blocks += _section_tables([setting for setting in settings if _top(setting) == key], schema)
+    limit = definitions["Limit"]
+    blocks += ["## Rate limits", limit["description"], *_table(list_settings("limits[]", limit, Values(), definitions))]
+    return page(blocks)
 
 
-def render_rules() -> str:
-    """Render the page of rules: each type with the settings that only it has."""
+def render_rules(examples: Mapping[str, str] | None = None) -> str:
+    """Return the settings that all rules share, and a heading for each rule, with its example from `examples`."""
     definitions = json_schema()["$defs"]
-    common = definitions[RuleSettings.__name__]["properties"]
-    lines = [_RULES_HEAD]
-    for name, settings in RULE_TYPES.items():
-        schema = definitions[settings.__name__]
-        own = {key: field for key, field in schema["properties"].items() if key not in common}
-        needs = " Needs signals, and the extender or the webhook." if settings.needs_steering else ""
-        first, space, rest = schema["description"].partition("\n\n")
-        schema = schema | {"properties": own, "description": f"{first}{needs}{space}{rest}"}
-        parts = list(_parts(name, schema, definitions))
-        lines += (line for part in parts for line in _prose(part, parts))
-    return "\n".join(lines).replace("\n\n\n", "\n\n").rstrip() + "\n"
+    listed = _preset_values()["rules"]
+    common = definitions[RuleSettings.__name__]
+    defaults = _dump(RuleSettings())
+    settings = list_settings(f"rules.{NAME}", common, Values(chosen=defaults, built_in=defaults), definitions)
+    blocks = ["### Settings of every rule", *_table(settings)]
+
+    running = [*listed, *(name for name, rule in RULE_TYPES.items() if rule.built_in)]
+    for name in dict.fromkeys([*running, *RULE_TYPES]):
+        rule = RULE_TYPES[name]
+        section = definitions[rule.__name__]
+        shared = {key for key, field in section["properties"].items() if field == common["properties"].get(key)}
+        own = {key: field for key, field in section["properties"].items() if key not in {*shared, "type"}}
+        built_in = _dump(rule.model_construct())
+        values = Values(chosen=listed.get(name, built_in), built_in=built_in)
+        state = f"**{'On' if name in running else 'Off'} in `{_SHOWN_PRESET}`.**"
+        needs = " It needs metrics, and the extender or the webhook." if rule.needs_steering else ""
+        blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}{needs}"]
+        blocks.append((examples or {}).get(name, ""))
+        blocks += _table(list_settings(f"rules.{name}", section | {"properties": own}, values, definitions))
+    return page(blocks)
 
 
-@dataclass(frozen=True, slots=True)
-class _Part:
-    """A section of the schema with its YAML path."""
-
-    path: str
-    schema: dict[str, Any]
-
-    @property
-    def fields(self) -> dict[str, dict[str, Any]]:
-        fields: dict[str, dict[str, Any]] = self.schema["properties"]
-        return fields
-
-    def place(self, key: str) -> str:
-        return f"{self.path}.{key}" if self.path else key
+def _preset_values() -> dict[str, Any]:
+    return policy_to_dict(load_preset(_SHOWN_PRESET).policy)
 
 
-def _parts(path: str, schema: dict[str, Any], definitions: dict[str, Any]) -> Iterator[_Part]:
-    part = _Part(path, schema)
-    yield part
-    for key, field in part.fields.items():
-        for suffix, name in _inner(field):
-            yield from _parts(part.place(key) + suffix, definitions[name], definitions)
+def _dump(rule: RuleSettings) -> dict[str, Any]:
+    return rule.model_dump(mode="json", by_alias=True, exclude_none=True)
 
 
-def _common_fields(parts: list[_Part]) -> Iterator[str]:
-    """Yield the table of `COMMON_FIELDS`, each with the first sentence of its description."""
-    recommended = policy_to_dict(load_preset("recommended-v2").policy)
-    sections = {part.path: part for part in parts}
-    yield "| field | meaning | in `recommended-v2` |\n|---|---|---|"
-    for path in COMMON_FIELDS:
-        section, _, key = path.rpartition(".")
-        meaning = sections[section].fields[key]["description"].partition(". ")[0]
-        anchor = section.replace(".", "").lower() or "the-document"
-        *above, key = path.split(".")
-        value = reduce(getitem, above, recommended).get(key)
-        yield f"| [`{path}`](#{anchor}) | {meaning}. | {'not set' if value is None else _brief(value)} |"
+def _top(setting: Setting) -> str:
+    return setting.path.partition(".")[0].removesuffix("[]")
 
 
-def _brief(value: object) -> str:
-    """Return a value as it fits a table's cell: a mapping by its names, limits in words, other sections counted."""
-    match value:
-        case dict():
-            return ", ".join(f"`{name}`" for name in value) or "none"
-        case [{"window": _}, *_]:
-            return ", ".join(_limit_text(limit) for limit in value if isinstance(limit, dict))
-        case [dict(), *_]:
-            return f"{len(value)} entries"
-    return f"`{default_text(value)}`"
+def _section_tables(settings: list[Setting], schema: Schema) -> Iterator[str]:
+    """Yield the table of a top-level section, and then those of its subsections."""
+    by_subsection: dict[str, list[Setting]] = {"": []}
+    for setting in settings:
+        subsection = next((path for path in _SUBSECTIONS if setting.path.startswith(f"{path}.")), "")
+        by_subsection.setdefault(subsection, []).append(setting)
+    for path, members in by_subsection.items():
+        if path:
+            yield f"### {_SUBSECTIONS[path]}"
+            yield _section_at(path, schema)["description"]
+        yield from _table(members)
 
 
-def _limit_text(limit: Mapping[str, Any]) -> str:
-    share = f" or {format_share(limit['orShare'])}" if "orShare" in limit else ""
-    return f"{limit['max']}{share} per {limit['scope']} in {limit['window']}"
+def _section_at(path: str, schema: Schema) -> Schema:
+    section = schema
+    for key in path.removesuffix(f".{NAME}").split("."):
+        section = schema["$defs"][nested_section(section["properties"][key])[1]]
+    return section
 
 
-def _inner(field: dict[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield (path suffix, section name) for each section nested in a field. The suffix is `[]` for a list."""
-    if "$ref" in field:
-        yield "", field["$ref"].rpartition("/")[2]
-    members = field.get("anyOf", [])
-    # Each type of rule has its own section in rules.md.
-    for member in [_ANY_RULE] if _ANY_RULE in members else members:
-        yield from _inner(member)
-    for key, suffix in (("items", "[]"), ("additionalProperties", ".<name>")):
-        if isinstance(field.get(key), dict):
-            yield from ((suffix + more, name) for more, name in _inner(field[key]))
+def _table(settings: Iterable[Setting]) -> Iterator[str]:
+    """Yield a table, and then the values that are too long for its cells."""
+    rows = []
+    long_values = []
+    for setting in settings:
+        name = f"`{setting.path}` ({type_text(setting.schema)})"
+        rows.append((name, _value_cell(setting), setting.schema["description"]))
+        if _is_long(setting.value):
+            long_values += _long_value(setting)
+    if rows:
+        yield table(_HEADINGS, rows)
+    yield from long_values
 
 
-def _kind(field: dict[str, Any]) -> str:
-    if "format" in field:
-        return str(field["format"])
-    if "enum" in field or "const" in field:
-        return format_alternatives(
-            [f"`{value}`" if value != "" else "empty" for value in field.get("enum", [field.get("const")])]
-        )
-    if "anyOf" in field:
-        return " or ".join(dict.fromkeys(_kind(member) for member in field["anyOf"] if member.get("type") != "null"))
-    if field.get("type") == "array":
-        return f"list of {_kind(field['items'])}".replace("of section", "of sections")
-    if field.get("type") == "object":
-        return f"mapping of names to {_kind(field['additionalProperties'])}".replace("to section", "to sections")
-    return _WORDS.get(str(field.get("type")), "section")
+def _is_long(value: object) -> bool:
+    return isinstance(value, list) and any(isinstance(entry, dict) for entry in value)
 
 
-def _default(part: _Part, key: str) -> str:
-    """Return the "required" or "default" note for a field, or an empty string if no note is needed."""
-    field = part.fields[key]
-    if key in part.schema.get("required", ()):
-        return ", required" if part.path else ", required without `preset`"
-    value = field.get("default")
-    if value in (None, "", [], {}) or _kind(field) == "section":
-        return ""
-    text = default_text(value)
-    stated = re.search(rf"Default:? `?{re.escape(text)}`?(?![\w%]|\.\d)", field["description"])
-    return "" if stated else f", default `{text}`"
+def _value_cell(setting: Setting) -> str:
+    if setting.required:
+        return "required"
+    if setting.by_name:
+        return _values_by_name(setting)
+    if _is_long(setting.value):
+        return "see below"
+    value = _value_text(setting.value, setting.schema)
+    default = _value_text(setting.default, setting.schema)
+    return value if value == default else f"{value} (built-in: {default})"
 
 
-def _prose(part: _Part, parts: list[_Part]) -> Iterator[str]:
-    """Yield a section's entry. A section that occurs at several paths is described once, at the first."""
-    first, *others = (other for other in parts if other.schema is part.schema)
-    if first is not part:
-        return
-    # The places of a repeated parent are listed there, and imply those of its sections.
-    schemas = {other.path: other.schema for other in parts}
-    parent, _, key = part.path.rpartition(".")
-    implied = {f"{path}.{key}" for path, schema in schemas.items() if schema is schemas.get(parent)}
-    others = [other for other in others if other.path not in implied]
-    title = f"`{part.path}`" if part.path else "The document"
-    also = f" Also used at {', '.join(f'`{other.path}`' for other in others)}." if others else ""
-    yield f"## {title}\n\n{part.schema['description']}{also}\n"
-    for key, field in part.fields.items():
-        yield f"* **`{key}`** ({_kind(field)}{_default(part, key)}). {field['description']}"
-    yield ""
+def _values_by_name(setting: Setting) -> str:
+    """Return the value of each named entry that differs from the default, and then the default."""
+    default = _value_text(setting.default, setting.schema)
+    names_by_value: dict[str, list[str]] = {}
+    for name, value in setting.by_name.items():
+        names_by_value.setdefault(_value_text(value, setting.schema), []).append(name)
+    differing = [f"{value} for {', '.join(names)}" for value, names in names_by_value.items() if value != default]
+    return "; ".join([*differing, f"else {default}"]) if differing else default
+
+
+def _value_text(value: object, field: Schema) -> str:
+    kind = type_text(field)
+    if value is None or value == "":
+        return "not set"
+    if kind == "query":
+        return "set"
+    if isinstance(value, dict) and kind == "map" and value:
+        return ", ".join(f"`{name}`" for name in value)
+    return f"`{default_text(_as_written(value, is_share=kind.endswith('share')))}`"
+
+
+def _as_written(value: object, *, is_share: bool = False) -> object:
+    """Return a value as a user writes it: shares in percent, text quoted if need be, and no empty fields."""
+    if isinstance(value, float) and is_share:
+        return f"{value:.0%}"
+    if isinstance(value, str) and value.startswith("*"):
+        return f'"{value}"'
+    if isinstance(value, list):
+        return [_as_written(entry) for entry in value]
+    if isinstance(value, dict):
+        filled = {key: entry for key, entry in value.items() if entry not in ([], {})}
+        return {key: _as_written(entry, is_share=is_share or key == "orShare") for key, entry in filled.items()}
+    return value
+
+
+def _long_value(setting: Setting) -> Iterator[str]:
+    """Yield a list of sections as YAML for values.yaml, and its built-in default if that differs."""
+    keys = ["policy", *setting.path.split(".")]
+    nested = reduce(lambda inner, key: {key: inner}, reversed(keys), _as_written(setting.value))
+    yield f"The value of `{setting.path}`:"
+    yield f"```yaml\n{yaml.safe_dump(nested, default_flow_style=None, sort_keys=False, width=100)}```"
+    if setting.default != setting.value:
+        yield f"Its built-in default is `{default_text(_as_written(setting.default))}`."

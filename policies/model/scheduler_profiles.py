@@ -23,17 +23,13 @@ class DefaultConstraint(Section):
         description="Only DoNotSchedule rules out nodes.", examples=["DoNotSchedule"]
     )
     min_domains: Annotated[int, Strict()] = Field(
-        default=1,
-        ge=1,
-        description="If there are fewer domains than this, the global minimum is 0. Default 1.",
+        default=1, ge=1, description="If there are fewer domains than this, the global minimum is 0."
     )
     node_affinity_policy: Literal["Honor", "Ignore"] = Field(
-        default="Honor",
-        description="Whether only nodes that meet the pod's node affinity count. Default `Honor`.",
+        default="Honor", description="Whether only nodes that meet the pod's node affinity count."
     )
     node_taints_policy: Literal["Honor", "Ignore"] = Field(
-        default="Ignore",
-        description="Whether only nodes whose taints the pod tolerates count. Default `Ignore`.",
+        default="Ignore", description="Whether only nodes whose taints the pod tolerates count."
     )
 
     def compiled(self, selector: LabelSelector) -> SpreadConstraint:
@@ -55,7 +51,7 @@ class NodeRequirement(Section):
     operator: Literal["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"] = Field(
         description="How the label or field is compared, as in a node affinity.", examples=["Exists"]
     )
-    values: tuple[str, ...] = Field(default=(), description="The values to compare with. Default none.")
+    values: tuple[str, ...] = Field(default=(), description="The values to compare with.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject values that do not suit the operator."""
@@ -81,10 +77,8 @@ class NodeRequirement(Section):
 class NodeTerm(Section):
     """A term of a node affinity; all its requirements must hold."""
 
-    match_expressions: tuple[NodeRequirement, ...] = Field(
-        default=(), description="Requirements on labels. Default: none."
-    )
-    match_fields: tuple[NodeRequirement, ...] = Field(default=(), description="Requirements on fields. Default: none.")
+    match_expressions: tuple[NodeRequirement, ...] = Field(default=(), description="Requirements on labels.")
+    match_fields: tuple[NodeRequirement, ...] = Field(default=(), description="Requirements on fields.")
 
     def compiled(self) -> NodeSelectorTerm:
         """Convert this section to the form in which it is matched against nodes."""
@@ -96,7 +90,7 @@ class RequiredNodes(Section):
     """A required node affinity."""
 
     node_selector_terms: tuple[NodeTerm, ...] = Field(
-        default=(), description="A node must meet one of these. Default: none, which allows every node."
+        default=(), description="A node must meet one of these. Empty allows every node."
     )
 
 
@@ -113,12 +107,11 @@ class SchedulerProfile(Section):
 
     scheduler_name: SchedulerName = Field(description="The profile's name.", examples=["default-scheduler"])
     default_constraints: tuple[DefaultConstraint, ...] = Field(
-        default=(),
-        description="Spread constraints for pods without their own, across the pods of one controller. Default none: "
-        "kube-scheduler's built-in ones exclude no node.",
+        default=(),  # kube-scheduler's built-in ones exclude no node
+        description="The `defaultConstraints` of PodTopologySpread, which apply to pods without their own.",
     )
     added_affinity: AddedAffinity = Field(
-        default_factory=AddedAffinity, description="A node affinity added to each pod's own."
+        default_factory=AddedAffinity, description="The required part of NodeAffinity's `addedAffinity`."
     )
 
     @property

@@ -26,13 +26,12 @@ class Namespaces(Section):
     """The namespaces to include in the scope or exclude from it."""
 
     include: tuple[Namespace, ...] = Field(
-        default=(),
-        description="The namespaces in scope; an empty list means all that are not excluded. Default empty.",
+        default=(), description="Only these namespaces are in scope. Empty means all."
     )
     exclude: tuple[Namespace, ...] = Field(
+        # Bayplan depends on these, and must always be able to recover.
         default=("kube-system", "bayplan-system", "monitoring"),
-        description="These namespaces are never in scope. Default: what Bayplan itself depends on, so that it can "
-        "always recover.",
+        description="These namespaces are never in scope.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -59,8 +58,7 @@ class SelectorRequirement(Section):
         examples=["Exists"],
     )
     values: tuple[LabelValue, ...] = Field(
-        default=(),
-        description="At least one value for In and NotIn, otherwise none. Default none.",
+        default=(), description="At least one value for In and NotIn, otherwise none."
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -76,12 +74,10 @@ class Selector(Section):
     """A Kubernetes label selector; an empty one matches everything."""
 
     match_labels: dict[LabelKey, LabelValue] = Field(
-        default_factory=dict,
-        description="Labels that must have exactly these values. Default none.",
+        default_factory=dict, description="Labels that must have exactly these values."
     )
     match_expressions: tuple[SelectorRequirement, ...] = Field(
-        default=(),
-        description="Further requirements, all of which must hold. Default none.",
+        default=(), description="Further requirements, all of which must hold."
     )
 
     def warnings(self) -> Iterator[Remark]:
@@ -113,24 +109,24 @@ def _contradict(requirements: Iterable[Requirement]) -> bool:
 
 
 class Scheduler(Section):
-    """kube-scheduler settings that affect where a pod fits but are not visible through the API."""
+    """Settings of kube-scheduler that decide where a pod fits.
+
+    Bayplan cannot read them from the API, so repeat them here.
+    """
 
     ignored_resources: tuple[ExtendedResource, ...] = Field(
-        default=(),
-        description="Extended resources that kube-scheduler does not check: `managedResources` with "
-        "`ignoredByScheduler`, and NodeResourcesFit's `ignoredResources`. Destinations and plans ignore them too, "
-        "unless a node advertises them or DRA serves them. Default none, because the extender that manages them may "
-        "refuse a node that Bayplan chose.",
+        default=(),  # the extender that manages them may filter out a node that Bayplan chose
+        description="Extended resources that kube-scheduler does not check (`ignoredByScheduler`, or "
+        "`ignoredResources` of NodeResourcesFit). Bayplan then ignores them too, unless a node advertises them or DRA "
+        "serves them.",
     )
     ignored_resource_groups: tuple[ResourceGroup, ...] = Field(
-        default=(),
-        description="Domains whose extended resources kube-scheduler does not check, as in NodeResourcesFit's "
-        "`ignoredResourceGroups`. Default none.",
+        default=(), description="The same for whole domains, as in `ignoredResourceGroups` of NodeResourcesFit."
     )
     profiles: tuple[SchedulerProfile, ...] = Field(
         default=(),
-        description="The hard rules in the `pluginConfig` of kube-scheduler's profiles, which destinations and plans "
-        "follow. Default none.",
+        description="The hard rules that your scheduler profiles add to every pod. `bayplan doctor` prints them for "
+        "your cluster.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -148,31 +144,25 @@ class Scheduler(Section):
 
 
 class Scope(Section):
-    """A pod is in scope if its namespace, labels and scheduler name all match."""
+    """Which pods Bayplan looks at. A pod is in scope if its namespace, its labels and its scheduler all match."""
 
     namespaces: Namespaces = Field(default_factory=Namespaces, description="Which namespaces are in scope.")
-    pod_selector: Selector = Field(
-        default_factory=Selector,
-        description="Which pods are in scope, by label. Default: all.",
-    )
+    pod_selector: Selector = Field(default_factory=Selector, description="Only pods with these labels are in scope.")
     scheduler_names: tuple[SchedulerName, ...] = Field(
         default=("bayplan-scheduler",),
-        description="The values of `spec.schedulerName` that are in scope; list `default-scheduler` if Bayplan "
-        "extends it. Observe mode also evaluates other schedulers' pods, marked `only if placed by`. Default: the "
-        "scheduler in the base manifests.",
+        description="The values of `spec.schedulerName` that are in scope. The chart sets this to suit your layout. "
+        "While Bayplan observes, it also reports on other schedulers' pods.",
         min_length=1,
     )
     enrolment: bool = Field(
-        default=False,
-        description="Whether new pods of ReplicaSets and StatefulSets get `bayplan-scheduler` in the namespaces of "
-        "`enforce`, or without that list in the labelled ones, which brings their running pods into scope. Default: "
-        "false, because it needs the component `enrolment`. Ignored with `steering.by: webhook`.",
+        default=False,  # it needs the component `enrolment`
+        description="Assigns new pods of ReplicaSets and StatefulSets in the namespaces of `enforce` to the second "
+        "scheduler. Only the layout `base` uses this.",
     )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),
-        description="Nodes that match any of these label selectors are ignored: no pod is moved from or to them, "
-        "and they are not scored or counted in percentages. Fargate, virtual-kubelet and Windows nodes are also "
-        "excluded while they have no metrics for a resource, but see `signals.countUnmeasurableNodes`. Default none.",
+        description="Bayplan ignores nodes that match any of these selectors, such as a node pool. It moves no pod "
+        "from or to them, and does not score or count them.",
         examples=[[{"matchLabels": {"pool": "appliances"}}]],
     )
 

@@ -30,14 +30,10 @@ class MountMatch(Section):
     """Matches the mounts of emptyDir volumes that meet all the conditions given."""
 
     paths: tuple[Annotated[str, AfterValidator(_path_pattern)], ...] = Field(
-        default=(),
-        description="Mount paths, where `*` stands for one segment. `/tmp` does not match `/tmp/kafka-logs`. Default: "
-        "any.",
+        default=(), description="Mount paths. `*` stands for one segment, and `/tmp` does not match `/tmp/kafka-logs`."
     )
-    names: tuple[Name, ...] = Field(default=(), description="Volume names. Default: any.")
-    owner_kinds: tuple[KindName, ...] = Field(
-        default=(), description="Kinds of the pod's workload, such as `Deployment`. Default: any."
-    )
+    names: tuple[Name, ...] = Field(default=(), description="Volume names.")
+    owner_kinds: tuple[KindName, ...] = Field(default=(), description="Kinds of workload, such as `Deployment`.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject an entry without a condition, which would match every volume."""

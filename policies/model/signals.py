@@ -37,61 +37,49 @@ QUERY_FIELDS: Final = ("node", "available", "cache", "pressure", "pod", "workloa
 class BasicAuth(Section):
     """HTTP basic authentication."""
 
-    username: str = Field(description="The user name.", examples=["bayplan"], min_length=1)
+    username: str = Field(
+        description="The user name, if you use basic authentication.", examples=["bayplan"], min_length=1
+    )
+    # Policies are logged, so they never contain secrets.
     password_file: FilePath = Field(
-        description="A file containing only the password, reloaded on change. Policies are logged, so they never "
-        "contain secrets.",
+        description="With it, a file that holds only the password. Bayplan reloads the file when it changes.",
         examples=["/etc/bayplan/password"],
     )
 
 
 class Prometheus(Section):
-    """The address and credentials of the Prometheus HTTP API."""
+    """How Bayplan reaches Prometheus, or a compatible server such as Thanos, Mimir or VictoriaMetrics."""
 
-    url: Url = Field(
-        default="http://prometheus:9090",
-        description="The http or https URL of Prometheus; `host:port` means http. Default: the Service `prometheus` "
-        "in Bayplan's namespace.",
-    )
+    url: Url = Field(default="http://prometheus:9090", description="The http or https URL. `host:port` means http.")
     selector: Matchers | None = Field(
         default=None,
-        description="Label matchers for this cluster's series, if Prometheus (or Thanos, Mimir) holds several "
-        "clusters. They replace `$selector` in queries; without them, same-named pods and nodes of other clusters "
-        "count too. Default none.",
+        description="Selects this cluster's series if the server holds several clusters, such as "
+        '`cluster="prod-eu"`. Without it, pods and nodes of the same name in other clusters count too.',
         examples=['cluster="prod-eu"'],
     )
     timeout: Seconds = Field(
-        default=5.0,
+        default=5.0,  # a query ends before the next poll
         gt=0,
-        description="The total time for one query, including connecting and retries. Default 5s, so that it ends "
-        "before the next poll.",
+        description="The time for one query, with connecting and retries.",
     )
     bearer_token_file: FilePath | None = Field(
-        default=None,
-        description="A file with a bearer token, reloaded on change. Default none.",
+        default=None, description="A file with a bearer token. Bayplan reloads it when it changes."
     )
     ca_file: FilePath | None = Field(
-        default=None,
-        description="A PEM file with the only CA certificates to trust. Default: those of the system or container "
-        "image.",
+        default=None, description="A PEM file with the CA certificates to trust, instead of the system's."
     )
     insecure_skip_verify: Flag = Field(
         default=False,
-        description="Whether to accept any certificate. Default false: anyone who can impersonate Prometheus can "
-        "cause evictions.",
+        description="Accepts any certificate. Anyone who can impersonate Prometheus can then cause evictions.",
     )
-    basic_auth: BasicAuth | None = Field(
-        default=None,
-        description="User name and password. Default none.",
-    )
+    basic_auth: BasicAuth | None = Field(default=None, description="HTTP basic authentication.")
     cloud_auth: Literal["aws", "google", "azure"] | None = Field(
         default=None,
-        description="The cloud whose managed Prometheus this is. Queries then carry the pod's workload identity, or "
-        "your own login. Default none.",
+        description="Signs queries to this cloud's managed Prometheus with the pod's workload identity, or with your "
+        "own login.",
     )
     headers: dict[HeaderName, HeaderValue] = Field(
-        default_factory=dict,
-        description="Headers sent with every query, such as X-Scope-OrgID. Not for secrets. Default none.",
+        default_factory=dict, description="Headers for every query, such as `X-Scope-OrgID`. Do not put secrets here."
     )
 
     @property
@@ -136,93 +124,72 @@ class Prometheus(Section):
 
 
 class ResourceSignal(Section):
-    """How one resource is measured. Every query is PromQL.
+    """How one resource is measured. You rarely need to change this, except for other exporters.
 
-    A raw value becomes a resource score by `R = max(0, (raw - zero) / (full - zero))`: 0 idle, 1 saturated.
+    Bayplan turns a raw value into a load by `max(0, (raw - zero) / (full - zero))`: 0 is idle, and 1 is saturated.
     """
 
     node: Query | None = Field(
         default=None,
-        description="The node's raw value, one series per node (for CPU, the share in use). Required with Prometheus. "
-        "Default none: metrics-server needs no queries and reports usage as a share of allocatable.",
+        description="The raw value, one series for each node. Required with Prometheus.",
         examples=['1 - avg by (node, instance) (rate(node_cpu_seconds_total{mode="idle"}[$rateWindow]))'],
     )
     node_per: Literal["allocatable"] | None = Field(
-        default=None,
-        description="`allocatable` divides the result of `node` by the node's allocatable amount. Default none.",
+        default=None, description="Divides `node` by the node's allocatable amount."
     )
     available: Query | None = Field(
         default=None,
-        description="With `nodePer: allocatable`, what the whole machine has left. The raw value is then at least "
-        "`1 - available / allocatable`. Default none.",
+        description="With `nodePer`, what the whole machine has left. The raw value is then at least `1 - available / "
+        "allocatable`.",
     )
     cache: Query | None = Field(
         default=None,
-        description="For memory with `nodePer: allocatable`, the bytes of page cache in the pods' working set. The "
-        "rule `memory` moves no pod off a node that is full only of this cache. Default none.",
+        description="With `nodePer`, the bytes of page cache in the pods' working set. The rule `memory` leaves a "
+        "node alone that is full only of cache.",
     )
     pressure: Query | None = Field(
-        default=None,
-        description="The node's pressure (PSI `some`, 0 to 1), added to its score once that reaches `gate`. Meant for "
-        "CPU; memory and IO pressure are scores by themselves. Default none.",
+        default=None, description="The node's CPU pressure (PSI `some`, 0 to 1), which Bayplan adds to the load."
     )
     gate: Number = Field(
-        default=0.7,
+        default=0.7,  # on emptier nodes, pressure comes from the pods' own limits
         ge=0,
-        description="The score at which `pressure` starts to count. Default 0.7: on emptier nodes, pressure comes "
-        "from the pods' own limits.",
+        description="The load from which `pressure` is added.",
     )
     pod: Query | None = Field(
-        default=None,
-        description="Each pod's usage, one series per pod; it ranks the pods of an overloaded node. Default none: "
-        "no pod is evicted for this resource.",
+        default=None, description="The usage, one series for each pod. Without it, no pod moves for this resource."
     )
     pod_per: Literal["allocatable", "one"] = Field(
         default="one",
-        description="How a pod's value becomes its score. `allocatable` divides cores or bytes by the node's "
-        "allocatable CPU, memory or storage; `one` only applies `zero` and `full`. Default `one`.",
+        description="`allocatable` divides `pod` by the node's allocatable amount. `one` takes it as it is.",
     )
     workload: Query | None = Field(
         default=None,
-        description="Usage by namespace and workload, in the unit of requests. Its ratio to requests estimates the "
-        "load of pods not yet sampled. Additive resources only. Default none: pods are assumed to use what they "
-        "request.",
+        description="The usage by namespace and workload, in the unit of requests. It predicts the load of new pods "
+        "of an `additive` resource. Without it, Bayplan uses their requests.",
     )
     history: Query | None = Field(
         default=None,
-        description="Like `workload`, but the mean per replica. It is sampled over the last day to predict usage. "
-        "Default none: the present usage is expected to last.",
+        description="Like `workload`, but the mean of the replicas. Bayplan reads its last day to predict peaks.",
     )
     age: Query | None = Field(
         default=None,
-        description="Seconds since the newest raw sample of `node` and `pressure`, one series per node. Default none: "
-        "the values can score nodes, but never refuse one or evict a pod.",
+        description="Seconds since the newest sample of `node` and `pressure`. Without it, the resource only ranks "
+        "nodes.",
     )
     pod_age: Query | None = Field(
         default=None,
-        description="Seconds since the newest raw sample of `pod`, one series per pod. Default none: no pod is "
-        "evicted for this resource.",
+        description="Seconds since the newest sample of `pod`. Without it, no pod moves for this resource.",
     )
-    zero: Number = Field(
-        default=0.0,
-        description="The raw value without any contention. Default 0.",
-    )
-    full: Number = Field(
-        default=1.0,
-        description="The raw value at saturation; for a bandwidth, its measured peak. Default 1, which suits shares "
-        "and PSI.",
-    )
+    zero: Number = Field(default=0.0, description="The raw value of an idle node.")
+    full: Number = Field(default=1.0, description="The raw value of a saturated node.")
     rate_window: Seconds = Field(
-        default=DEFAULT_RATE_WINDOW,
-        description="The range of the rates in `node`, and the value of `$rateWindow`; pods bound more recently are "
-        "only partly measured. Use 0s for gauges. Default 1m (four samples at 15 s); `$rateWindow` extends it for "
-        "slower scrapes.",
+        default=DEFAULT_RATE_WINDOW,  # four samples at 15 s; pods bound more recently are only partly measured
+        description="The range of the rates in the queries, `$rateWindow`. Use `0s` for gauges.",
     )
     additive: Flag = Field(
-        default=False,
-        description="Whether pods' values add up to the node's, as with cores or bandwidth. Only then can the load "
-        "of a moved or new pod be predicted. Default false: pressures and ratios do not add up, and a wrong `true` "
-        "overestimates room.",
+        default=False,  # pressures and ratios do not add up, and a wrong `true` overestimates free capacity
+        description="Says that the pods' values add up to the node's, as cores do. Only then can Bayplan predict the "
+        "load after a move.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -259,90 +226,74 @@ def _field_default(name: str) -> object:
 
 
 class Signals(Section):
-    """Where metrics come from, how often they are read, and the resources that are measured."""
+    """Where Bayplan reads its metrics, and how often."""
 
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
-        description="Where load is read: `prometheus` and `kubelet` give usage and pressure, `metrics-server` only "
-        "usage. `none` measures nothing and ignores `resources`. Latencies always come from Prometheus. "
-        "Default `prometheus`.",
+        description="Where load comes from. Prometheus and the kubelets give usage and pressure; metrics-server gives "
+        "only usage. Latencies always come from Prometheus.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")
     step: Seconds = Field(
-        default=15.0,
+        default=15.0,  # about the kubelet's collection interval
         gt=0,
-        description="The time between evaluations and extender polls; averages and waits are measured in these steps. "
-        "Scrapes may be less frequent. Default 15s, about the kubelet's collection interval.",
+        description="How often Bayplan reads metrics and looks for pods to move. Your scrape interval may be longer.",
     )
+    # Above 0, plans for pending pods are prepared on demand, and nodes take their turns at swaps in a shuffled order.
     calm_step: Seconds = Field(
         default=0.0,
         le=120,
-        description="How often Prometheus is asked about nodes that are far from every threshold, the use of workloads "
-        "and objectives that are met; at most 2m. Rising pressure and memory are still noticed within a `step`. "
-        "Any value above 0s also switches on three other things. "
-        "Plans for pending pods are prepared on demand and retried ever more rarely. "
-        "A node whose pods are refused again and again is left out of most cycles. "
-        "Nodes take their turns at swaps in a shuffled order. "
-        "Default 0s: everything is asked at every step.",
+        description="How often Bayplan queries nodes that are far from every threshold, workload usage, and "
+        "objectives that are met; at most `2m`. It still notices rising pressure or memory within one `step`. Above "
+        "`0s`, it also retries blocked moves and plans less and less often.",
         examples=["1m"],
     )
     stale_after: Seconds = Field(
-        default=60.0,
+        default=60.0,  # three missed scrapes. It grows with `$rateWindow`, and with metrics-server to at least 90s.
         gt=0,
-        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. A "
-        "move that was decided longer ago is confirmed from its two nodes. Must be at least `step`. Default 1m, which "
-        "tolerates three missed scrapes. With slower scrapes the default grows with `$rateWindow`, and with "
-        "metrics-server to at least 90s, unless `pinned` lists it.",
+        description="Bayplan neither evicts a pod nor filters out a node because of a sample that is older than this. "
+        "At least `step`.",
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),
-        description="Settings that are not adapted to the source's scrape interval. Unless listed here, a "
-        "setting at its default value grows with `$rateWindow`, even if set explicitly. Other values never change. "
-        "Default none.",
+        description="Bayplan raises these three settings when scrapes are slow, as long as they have their built-in "
+        "value. List one here to prevent that.",
     )
     min_coverage: Share = Field(
-        default=0.8,
-        description="The share of nodes in scope that need fresh signals before any pod is evicted for load. Default "
-        "80%.",
+        default=0.8, description="Bayplan moves no pod for load unless this share of the nodes has fresh metrics."
     )
     estimate_pressure: Flag = Field(
         default=False,
-        description="Whether a node whose kubelet reports no pressure is judged by its use, with `source: kubelet`. "
-        "Default false: such a node counts as unmeasured. The chart sets it before Kubernetes 1.34, and in the layout "
-        "`webhook`.",
+        description="With `source: kubelet`, judges a node that reports no pressure (PSI) by its usage. If false, "
+        "that node counts as unmeasured.",
     )
     count_unmeasurable_nodes: Flag = Field(
         default=True,
-        description="Whether Fargate, virtual-kubelet and Windows nodes without series count against `minCoverage`. "
-        "They are neither source nor destination of a move. Default true: many of them stop evictions for load.",
+        description="Counts Fargate, virtual-kubelet and Windows nodes without metrics against `minCoverage`. Bayplan "
+        "moves no pod from or to them in either case.",
     )
     node_label: tuple[SeriesLabel, ...] = Field(
         default=("node", "instance", "kubernetes_node"),
         min_length=1,
-        description="Labels that may identify a series' node, tried in order; the value is a node name or address, "
-        "with or without a port. Default: the kubelet's and node_exporter's.",
+        description="The labels that may name the node of a series, tried in order. The value is a name or an "
+        "address, with or without a port.",
     )
     pod_label: tuple[SeriesLabel, ...] = Field(
-        default=("pod",),
-        min_length=1,
-        description="Labels that may identify a series' pod, tried in order. Default: the kubelet's label.",
+        default=("pod",), min_length=1, description="The labels that may name the pod of a series."
     )
     namespace_label: tuple[SeriesLabel, ...] = Field(
-        default=("namespace",),
-        min_length=1,
-        description="Labels that may identify a series' namespace, tried in order. Default: the kubelet's.",
+        default=("namespace",), min_length=1, description="The labels that may name the namespace of a series."
     )
     workload_label: tuple[SeriesLabel, ...] = Field(
-        default=("workload", "deployment", "statefulset"),
+        default=("workload", "deployment", "statefulset"),  # the presets' label, then those of kube-state-metrics
         min_length=1,
-        description="Labels that may identify a series' workload, tried in order. Default: the label that the presets "
-        "use, then those of kube-state-metrics.",
+        description="The labels that may name the workload of a series.",
     )
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
-        description="The resources to measure. You choose the names; cpu, memory and ephemeral-storage mean the "
-        "Kubernetes resources. Default none: name a `preset` that suits your exporters.",
+        description="The resources to measure. `cpu`, `memory` and `ephemeral-storage` mean the Kubernetes resources; "
+        "you choose any other name.",
     )
 
     @field_validator("resources")

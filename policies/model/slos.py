@@ -22,63 +22,49 @@ def _above_threshold(data: dict[str, Any]) -> float:
 
 
 class Slo(Section):
-    """A service level objective. Set exactly one of `atMost` and `atLeast`."""
+    """An objective (SLO) that you measure with your own query. Set either `atMost` or `atLeast`."""
 
-    name: Name = Field(
-        description="A unique name, shown in logs, metrics, records and events.",
-        examples=["frontend-p99"],
-    )
+    name: Name = Field(description="A unique name for logs, metrics and Events.", examples=["frontend-p99"])
     selector: Selector = Field(
-        description="The pods that the objective applies to; empty means all.",
+        description="The pods that have this objective. `{}` means all.",
         examples=[{"matchLabels": {"app": "frontend"}}],
     )
-    namespaces: tuple[Namespace, ...] = Field(
-        default=(),
-        description="The namespaces that the objective applies to. Default: all in scope.",
-    )
+    namespaces: tuple[Namespace, ...] = Field(default=(), description="Their namespaces. Empty means all in scope.")
     indicator: Query = Field(
-        description="The query that measures the objective, with one series per pod or workload (see `per`). Without "
-        "traffic it should return nothing or NaN, never 0.",
+        description="The measurement, one series for each pod or workload. Without traffic, it should return nothing "
+        "or NaN, never 0.",
         examples=[
             "histogram_quantile(0.99, sum by (namespace, pod, le) (rate(http_request_seconds_bucket[$rateWindow])))"
         ],
     )
     age: Query | None = Field(
         default=None,
-        description="Seconds since the newest raw sample, with the same labels as `indicator`. Default none: no pod "
-        "is evicted for this objective.",
+        description="Seconds since the newest sample, with the labels of `indicator`. Without it, no pod moves for "
+        "this objective.",
     )
     per: Literal["pod", "workload"] = Field(
         default="pod",
-        description="Whether a series measures one pod or a whole workload. For a workload, the candidate is the "
-        "replica on the node with the least headroom. Default `pod`.",
+        description="What one series measures. For a workload, Bayplan moves the replica on the busiest node.",
     )
     at_most: Objective | None = Field(
         default=None,
-        description="The highest acceptable value, for indicators such as latency. Give a number in the indicator's "
-        "unit, or a duration if that unit is seconds. Default none.",
+        description="The highest acceptable value, as for a latency: a number, or a duration if the unit is seconds.",
         examples=["250ms"],
     )
-    at_least: Objective | None = Field(
-        default=None,
-        description="The lowest acceptable value, for indicators such as throughput or availability. Default none.",
-    )
+    at_least: Objective | None = Field(default=None, description="The lowest acceptable value, as for throughput.")
     window: Seconds = Field(
-        default=60.0,
-        description="The period over which slack is averaged; one step or less disables averaging. Default 1m, "
-        "which halves evictions compared with 0s at nearly the same SLO compliance.",
+        default=60.0,  # as in the paper
+        description="The time over which Bayplan averages the margin to the objective.",
     )
     evict_below: Number = Field(
         default=0.0,
         le=1,
-        description="The average slack, as a fraction of the objective, below which a pod is a candidate; -0.1 "
-        "tolerates a 10% breach. Default 0.",
+        description="A pod may move when its average margin is below this. `-0.1` tolerates a miss by 10%.",
     )
     clear_above: Number = Field(
         default_factory=_above_threshold,
         le=1,
-        description="The average slack above which a breach ends; at least `evictBelow`. Default evictBelow + 0.05, "
-        "to avoid flapping.",
+        description="The average margin above which the objective counts as met again.",
         json_schema_extra={"x-default": "evictBelow + 0.05"},
     )
 

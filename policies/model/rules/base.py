@@ -29,35 +29,37 @@ Priority = Annotated[int | str, BeforeValidator(_priority)]
 class RuleNamespaces(Section):
     """Namespaces, by name."""
 
-    include: tuple[Namespace, ...] = Field(default=(), description="Only these. Default: all.")
-    exclude: tuple[Namespace, ...] = Field(default=(), description="Not these. Default none.")
+    include: tuple[Namespace, ...] = Field(default=(), description="Only pods in these namespaces. Empty means all.")
+    exclude: tuple[Namespace, ...] = Field(default=(), description="No pods in these namespaces.")
 
 
 class OwnerKinds(Section):
     """Kinds of a pod's controller or workload, such as `ReplicaSet` or `Deployment`."""
 
-    include: tuple[KindName, ...] = Field(default=(), description="Only these. Default: all.")
-    exclude: tuple[KindName, ...] = Field(default=(), description="Not these. Default none.")
+    include: tuple[KindName, ...] = Field(
+        default=(), description="Only pods with such an owner, such as `Deployment`. Empty means all."
+    )
+    exclude: tuple[KindName, ...] = Field(default=(), description="No pods with such an owner.")
 
 
 class RuleScope(Section):
     """Narrows the policy's `scope` for one rule. A pod must match every field."""
 
-    namespaces: RuleNamespaces = Field(default_factory=RuleNamespaces, description="Its namespace.")
-    namespace_selector: Selector = Field(default_factory=Selector, description="Its namespace's labels.")
-    pod_selector: Selector = Field(default_factory=Selector, description="Its labels.")
-    node_selector: Selector = Field(default_factory=Selector, description="Its node's labels.")
-    owner_kinds: OwnerKinds = Field(default_factory=OwnerKinds, description="Its owners.")
+    namespaces: RuleNamespaces = Field(default_factory=RuleNamespaces, description="Only pods in these namespaces.")
+    namespace_selector: Selector = Field(
+        default_factory=Selector, description="Only pods in namespaces with these labels."
+    )
+    pod_selector: Selector = Field(default_factory=Selector, description="Only pods with these labels.")
+    node_selector: Selector = Field(default_factory=Selector, description="Only pods on nodes with these labels.")
+    owner_kinds: OwnerKinds = Field(default_factory=OwnerKinds, description="Only pods with these kinds of owner.")
     priority_below: Priority | None = Field(
         default=None,
-        description="Only pods of a priority below this number or PriorityClass. If no pod has that class, the rule "
-        "matches nothing. Default: all.",
+        description="Only pods whose priority is below this number or PriorityClass. If no pod has that class, the "
+        "rule matches nothing.",
     )
-    min_replicas: Count = Field(
-        default=0, description="Only workloads with at least this many pods, Ready or not. Default 0."
-    )
-    min_pod_age: Seconds = Field(default=0.0, description="Only pods that started at least this long ago. Default 0s.")
-    only_with_pdb: Flag = Field(default=False, description="Only pods with a PodDisruptionBudget. Default false.")
+    min_replicas: Count = Field(default=0, description="Only workloads with at least this many pods, Ready or not.")
+    min_pod_age: Seconds = Field(default=0.0, description="Only pods that started at least this long ago.")
+    only_with_pdb: Flag = Field(default=False, description="Only pods that have a PodDisruptionBudget.")
 
 
 class RuleSettings(Section):
@@ -77,17 +79,19 @@ class RuleSettings(Section):
     has_own_limits: ClassVar[bool] = False
     urgency: ClassVar[Urgency] = Urgency.REPAIR
 
-    type: str = Field(default="", description="Which rule it is. Default: the rule's name.")
-    enabled: Flag = Field(default=True, description="Whether the rule runs. Default true.")
-    scope: RuleScope = Field(default_factory=RuleScope, description="Which pods it may evict.")
+    type: str = Field(default="", description="Which rule this is. You need it only if NAME is your own.")
+    enabled: Flag = Field(default=True, description="Whether the rule runs, once it is listed.")
+    scope: RuleScope = Field(default_factory=RuleScope, description="Which pods the rule may evict.")
     limits: tuple[Limit, ...] = Field(
-        default=(), description="Limits on this rule's evictions, besides `eviction.limits`. Default none."
+        default=(), description="Rate limits for this rule, in addition to `eviction.limits`."
     )
-    windows: tuple[TimeWindow, ...] = Field(default=(), description="When it may evict. Default: always.")
+    windows: tuple[TimeWindow, ...] = Field(
+        default=(), description="Maintenance windows: the rule evicts only at these times. Empty means always."
+    )
     without_destination: Flag = Field(
         default=False,
-        description="Evict a pod that fits no other node, so that an autoscaler adds one. Default false: the "
-        "replacement may stay Pending.",
+        description="Evicts a pod even if it fits on no other node, so that an autoscaler adds one. The new pod may "
+        "stay Pending.",
     )
 
     @classmethod

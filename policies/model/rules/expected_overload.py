@@ -12,9 +12,10 @@ DEFAULT_PRICE: Final = 0.02
 
 
 class ExpectedOverloadRule(RuleSettings):
-    """Makes the move off an overloaded node that lowers [expected overload](../design/overload.md) most.
+    """Moves a pod off an overloaded node.
 
-    It takes the place of `buoyancy` for additive resources.
+    It picks the pod and the new node that lower the risk of overload most, judged by the pods' usage over the last day.
+    For CPU and memory, it takes over from the rule `buoyancy`.
     """
 
     needs_steering: ClassVar[bool] = True
@@ -22,12 +23,6 @@ class ExpectedOverloadRule(RuleSettings):
 
     type: Literal["expectedOverload"] = "expectedOverload"
     price: Number = Field(
-        default=DEFAULT_PRICE,
-        gt=0,
-        description="The least fall in expected overload that is worth a move. Raise it for fewer moves. "
-        f"Default {DEFAULT_PRICE}.",
+        default=DEFAULT_PRICE, gt=0, description="The least gain that is worth a move. Raise it for fewer moves."
     )
-    swaps: Flag = Field(
-        default=True,
-        description="Whether two pods [trade places](../design/plans.md#9-swaps) if no single move pays. Default true.",
-    )
+    swaps: Flag = Field(default=True, description="Lets two pods trade places if no single move helps.")

@@ -10,7 +10,7 @@ SOFT_SLO: Final = "soft-slo"
 
 
 class SoftSloRule(RuleSettings):
-    """Moves a pod that keeps breaching one of the `slos` on a node with little headroom."""
+    """Moves a pod that keeps missing one of the `slos` on a busy node."""
 
     needs_steering: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.LOAD

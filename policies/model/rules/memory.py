@@ -10,12 +10,12 @@ from policies.values.evictions import Urgency
 
 
 class MemoryRule(RuleSettings):
-    """Moves a pod off a node that is about to [run out of memory](../design/memory.md), unless a leak is the cause."""
+    """Moves a pod off a node that is about to run out of memory, unless a leak is the cause."""
 
     needs_steering: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.MEMORY
 
     type: Literal["memory"] = "memory"
     after: Seconds = Field(
-        default=45.0, le=600, description="How long the node must be over its limit, or rising fast. Default 45s."
+        default=45.0, le=600, description="How long the node's memory must be over the threshold, or rising fast."
     )

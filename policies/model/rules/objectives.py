@@ -11,10 +11,10 @@ from policies.values.evictions import Urgency
 
 
 class ObjectivesRule(RuleSettings):
-    """Cures a lasting miss of an objective by moving the pod or a neighbour, whichever gains most.
+    """Moves a pod that keeps missing its latency objective, or a noisy neighbour.
 
-    It goes by [the CPU use that each service tolerates](../design/objectives.md), and so does the extender while this
-    rule is on. It takes the place of `soft-slo`, except on nodes that are short of another resource, such as IO.
+    Bayplan learns how much CPU usage of a node each service tolerates. While this rule is on, the extender uses that
+    too. The rule takes over from `soft-slo`, except on nodes that are short of another resource, such as IO.
     """
 
     needs_steering: ClassVar[bool] = True
@@ -22,7 +22,5 @@ class ObjectivesRule(RuleSettings):
 
     type: Literal["objectives"] = "objectives"
     price: Number = Field(
-        default=DEFAULT_PRICE,
-        gt=0,
-        description=f"The least gain that is worth a move. Raise it for fewer moves. Default {DEFAULT_PRICE}.",
+        default=DEFAULT_PRICE, gt=0, description="The least gain that is worth a move. Raise it for fewer moves."
     )

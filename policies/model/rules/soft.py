@@ -17,10 +17,7 @@ _STANDARD: Final = (CPU, MEMORY, PODS, "ephemeral-storage")
 
 
 class LowNodeUtilizationRule(RuleSettings):
-    """Moves the fewest pods from nodes above a target to underused nodes, by requests.
-
-    This rule and the next six make [optional moves](../design/optional-moves.md).
-    """
+    """Moves pods from full nodes to underused nodes, judged by requests."""
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
@@ -29,19 +26,17 @@ class LowNodeUtilizationRule(RuleSettings):
     thresholds: dict[LabelKey, Share] = Field(
         default=dict.fromkeys((CPU, MEMORY, PODS), 0.2),
         min_length=1,
-        description="A node at or below all of these is underused. Default 20%.",
+        description="A node is underused if its requests are at or below all of these.",
     )
     target_thresholds: dict[LabelKey, Share] = Field(
         default=dict.fromkeys((CPU, MEMORY, PODS), 0.5),
         min_length=1,
-        description="Pods leave a node above any of these. No move exceeds them. Default 50%.",
+        description="Pods leave a node that is above any of these. No move takes a node above them.",
     )
     use_deviation_thresholds: Flag = Field(
-        default=False, description="Whether both thresholds are distances from the cluster's average. Default false."
+        default=False, description="Reads both thresholds as distances from the cluster's average."
     )
-    number_of_nodes: Count = Field(
-        default=0, description="The rule acts only if more nodes than this are underused. Default 0."
-    )
+    number_of_nodes: Count = Field(default=0, description="The rule acts only if more nodes than this are underused.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject unknown resources, and thresholds that do not match their targets."""
@@ -68,8 +63,8 @@ class PreferNoScheduleRule(RuleSettings):
     must_last: ClassVar[bool] = True
 
     type: Literal["preferNoSchedule"] = "preferNoSchedule"
-    included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these. Default: all.")
-    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="Not these. Default none.")
+    included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these taints count. Empty means all.")
+    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="These taints do not count.")
 
 
 class PreferredNodeAffinityRule(RuleSettings):
@@ -103,7 +98,7 @@ class SoftTopologySpreadRule(RuleSettings):
 
 
 class DuplicatesRule(RuleSettings):
-    """Moves a pod off a node that has more than an even share of its controller's pods."""
+    """Moves a pod off a node that has more than an even share of the replicas."""
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
@@ -113,10 +108,10 @@ class DuplicatesRule(RuleSettings):
 
 
 class EvenOutRule(RuleSettings):
-    """[Evens out a Deployment](../misplaced-pods.md#after-a-node-returns) that is piled up beside a much emptier node.
+    """Spreads a Deployment whose pods are piled up on a few nodes or in one zone.
 
-    It also spreads one that runs [on one node or in one zone](../misplaced-pods.md#on-one-node-or-in-one-zone). It
-    moves several pods at once, and only by surges.
+    That often happens after a node was drained or down. The rule moves several pods at once, and always starts the new
+    pods first.
     """
 
     needs_destination: ClassVar[bool] = True
@@ -128,6 +123,6 @@ class EvenOutRule(RuleSettings):
     type: Literal["evenOut"] = "evenOut"
     limits: tuple[Limit, ...] = Field(
         default=(Limit(scope="cluster", max=50, window=600.0),),
-        description="Limits on this rule's moves, in place of those `eviction.limits` that are no stricter than "
-        "their default. Default: 50 in the cluster in 10m.",
+        description="The rate limits for this rule. Of `eviction.limits`, only those that you have made stricter "
+        "apply too.",
     )

@@ -39,49 +39,53 @@ State = Literal[
 
 
 class TooManyRestarts(RuleSettings):
-    """Restarts a pod whose containers have restarted too often, the worst first."""
+    """Replaces a pod whose containers have restarted too often.
+
+    `bayplan assess` calls a pod stuck after 5 restarts. This rule waits for `threshold`, and 100 restarts take about
+    eight hours.
+    """
 
     type: Literal["tooManyRestarts"] = "tooManyRestarts"
     threshold: Annotated[int, Strict()] = Field(
         default=100,
         ge=1,
-        description="How many restarts are too many, summed over the pod's containers and its whole life. Default 100.",
+        description="How many restarts are too many, summed over the pod's containers and its whole life.",
     )
     states: tuple[Literal["Running", "CrashLoopBackOff"], ...] = Field(
-        default=(), description="Only pods in one of these states. Default: any."
+        default=(), description="Only pods in one of these states. Empty means any."
     )
-    include_init_containers: Flag = Field(
-        default=False, description="Whether init containers count too. Default false."
-    )
+    include_init_containers: Flag = Field(default=False, description="Counts init containers and sidecars too.")
 
 
 class FailedPods(RuleSettings):
-    """Removes Failed pods, with their logs. A Job's pods stay unless `scope.ownerKinds.include` names `Job`."""
+    """Deletes Failed pods, with their logs.
+
+    A Job's pods stay, unless the rule's `scope.ownerKinds.include` names `Job`.
+    """
 
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["failedPods"] = "failedPods"
-    older_than: Seconds = Field(default=3600.0, description="The pod's minimum age. Default 1h.")
+    older_than: Seconds = Field(default=3600.0, description="Only pods that are at least this old.")
     reasons: tuple[str, ...] = Field(
-        default=(), description="Reasons of the pod or a container, such as `Evicted`. Default: any."
+        default=(),
+        description="Only if the pod or a container has one of these reasons, such as `Evicted`. Empty means any.",
     )
     exit_codes: tuple[ExitCode, ...] = Field(
-        default=(), description="A container must have ended with one of these. Default: any."
+        default=(), description="Only if a container ended with one of these codes. Empty means any."
     )
-    include_init_containers: Flag = Field(
-        default=False, description="Whether init containers count too. Default false."
-    )
+    include_init_containers: Flag = Field(default=False, description="Looks at init containers too.")
 
 
 class PodConditionMatch(Section):
     """Matches a condition of a pod. For a Ready pod, Bayplan keeps only the condition `Ready`."""
 
-    type: str = Field(default="", description="Default: any.")
+    type: str = Field(default="", description="The condition's type. Empty means any.")
     status: Annotated[Literal["", "True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
-        default="", description="Default: any."
+        default="", description="Its status. Empty means any."
     )
-    reason: str = Field(default="", description="Default: any.")
-    lasting: Seconds = Field(default=0.0, description="How long it must have been unchanged. Default 0s.")
+    reason: str = Field(default="", description="Its reason. Empty means any.")
+    lasting: Seconds = Field(default=0.0, description="How long it must have been unchanged.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject an entry that matches every condition."""
@@ -90,26 +94,28 @@ class PodConditionMatch(Section):
 
 
 class PodLifetime(RuleSettings):
-    """Restarts a pod that matches every filter given, the oldest first. A pod that has ended is removed."""
+    """Replaces pods by age or state, the oldest first.
+
+    A pod must match every filter that you set. A pod that has ended is deleted.
+    """
 
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["podLifetime"] = "podLifetime"
-    older_than: Seconds | None = Field(default=None, description="The pod's minimum age. Default: any.")
+    older_than: Seconds | None = Field(default=None, description="Only pods that are at least this old.")
     states: tuple[State, ...] = Field(
-        default=(), description="The pod or a container must be in one of these. Default: any."
+        default=(), description="Only if the pod or a container is in one of these states."
     )
     conditions: tuple[PodConditionMatch, ...] = Field(
-        default=(), description="The pod must have one of these conditions. Default: any."
+        default=(),
+        description="Only pods with one of these conditions. Of a Ready pod, Bayplan sees only the condition `Ready`.",
     )
     exit_codes: tuple[ExitCode, ...] = Field(
-        default=(), description="A container must have ended with one of these. Default: any."
+        default=(), description="Only if a container ended with one of these codes."
     )
-    include_init_containers: Flag = Field(
-        default=False, description="Whether init containers count too. Default false."
-    )
+    include_init_containers: Flag = Field(default=False, description="Looks at init containers too.")
     include_ephemeral_containers: Flag = Field(
-        default=False, description="Whether their states count too. Default false."
+        default=False, description="Looks at the states of ephemeral containers too."
     )
 
     def conflicts(self) -> Iterator[Remark]:

@@ -23,19 +23,19 @@ TaintName = Annotated[str, AfterValidator(_taint)]
 
 
 class NodeTaintsRule(RuleSettings):
-    """Moves a pod that does not tolerate a NoSchedule taint of its node.
+    """Moves a pod that does not tolerate a `NoSchedule` taint of its node.
 
-    Cordons and the taints of autoscalers, drains and Fargate never count. Temporary taints (`node.kubernetes.io/*`,
-    `*/agent-not-ready`) count only if included.
+    Cordons, and the taints of autoscalers, drains and Fargate, never count. Temporary taints (`node.kubernetes.io/*`,
+    `*/agent-not-ready`) count only if you include them.
     """
 
     must_last: ClassVar[bool] = True
 
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
-        default=(), description="Only these, as `key` or `key=value`. Default: all."
+        default=(), description="Only these taints count, each as `key` or `key=value`. Empty means all."
     )
-    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="Not these. Default none.")
+    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="These taints do not count.")
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about included taints that never count."""
@@ -57,11 +57,11 @@ class NodeAffinityRule(RuleSettings):
 class NamedCondition(Section):
     """A node condition, such as Node Problem Detector sets."""
 
-    type: LabelKey = Field(description="Its type.", examples=["KernelDeadlock"])
+    type: LabelKey = Field(description="The condition's type.", examples=["KernelDeadlock"])
     status: Annotated[Literal["True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
-        default="True", description="Default `True`."
+        default="True", description="Its status."
     )
-    lasts: Seconds = Field(default=300.0, alias="for", description="How long it must last. Default 5m.")
+    lasts: Seconds = Field(default=300.0, alias="for", description="How long it must have lasted.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject Ready, since no pod is evicted from a node that is not Ready."""
@@ -70,19 +70,20 @@ class NamedCondition(Section):
 
 
 class NodeConditionsRule(RuleSettings):
-    """Moves the pods off a node with a named condition.
+    """Moves the pods off a node with a condition, such as one from Node Problem Detector.
 
-    kube-scheduler ignores conditions, so this usually needs `steering.reserveDestination`, by extender or webhook.
+    kube-scheduler ignores conditions, so the new pod could come back. The rule therefore usually needs the extender or
+    the webhook.
     """
 
     type: Literal["nodeConditions"] = "nodeConditions"
     conditions: tuple[NamedCondition, ...] = Field(
-        min_length=1, description="Any one of these counts.", examples=[[{"type": "KernelDeadlock"}]]
+        min_length=1, description="Any one of these conditions counts.", examples=[[{"type": "KernelDeadlock"}]]
     )
 
 
 class PodAntiAffinityRule(RuleSettings):
-    """Moves a pod out of a topology domain that required anti-affinity forbids: its own, or a neighbour's."""
+    """Moves a pod that breaks a required pod anti-affinity, its own or a neighbour's."""
 
     must_last: ClassVar[bool] = True
 
@@ -90,7 +91,10 @@ class PodAntiAffinityRule(RuleSettings):
 
 
 class PodAffinityRule(RuleSettings):
-    """Moves a pod to the pods that its required affinity names, unless they are pending or rolling out."""
+    """Moves a pod to the pods that its required pod affinity names.
+
+    It waits while those pods are Pending or rolling out.
+    """
 
     must_last: ClassVar[bool] = True
 
@@ -98,7 +102,7 @@ class PodAffinityRule(RuleSettings):
 
 
 class TopologySpreadRule(RuleSettings):
-    """Moves the fewest pods that restore all their `DoNotSchedule` spread constraints."""
+    """Moves the fewest pods that restore their `DoNotSchedule` topology spread constraints."""
 
     must_last: ClassVar[bool] = True
 

@@ -38,11 +38,13 @@ TimeOfDay = Annotated[str, BeforeValidator(_time_of_day)]
 class TimeWindow(Section):
     """A weekly time window. It runs into the next day unless `end` is after `start`."""
 
-    days: tuple[Day, ...] = Field(default=(), description="The days on which it starts. Default: all.")
-    start: TimeOfDay = Field(default="00:00", description="The time of day at which it opens. Default 00:00.")
-    end: TimeOfDay = Field(default="00:00", description="The time of day at which it closes. Default 00:00.")
+    days: tuple[Day, ...] = Field(default=(), description="The days on which the window opens. Empty means all.")
+    start: TimeOfDay = Field(default="00:00", description="When the window opens.")
+    end: TimeOfDay = Field(
+        default="00:00", description="When it closes: on the next day, unless `end` is after `start`."
+    )
     time_zone: Annotated[str, AfterValidator(_zone_name)] = Field(
-        default="UTC", description="An IANA name, such as `Europe/Berlin`. Default UTC."
+        default="UTC", description="An IANA name, such as `Europe/Berlin`."
     )
 
     def opens_in(self, now: float) -> float:

@@ -1,4 +1,4 @@
-"""The reference page and the schema: complete, and of one mind with the models."""
+"""The descriptions and the schema are complete, and agree with the models."""
 
 from collections.abc import Iterator
 
@@ -8,7 +8,7 @@ import yaml
 from policies.model.fields import Section
 from policies.model.loading import field_at, fields_by_yaml_key, section_at
 from policies.model.policy import Policy
-from policies.model.reference import default_text, json_schema, render, render_rules
+from policies.model.reference import default_text, json_schema
 
 
 def sections(kind: type[Section]) -> Iterator[type[Section]]:
@@ -23,37 +23,11 @@ ALL = [kind for kind in sections(Section) if kind is not Section and kind.__modu
 
 
 @pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
-def test_every_field_says_what_it_means_and_why_its_default(kind: type[Section]) -> None:
+def test_every_field_says_what_it_means_and_leaves_its_value_to_the_table(kind: type[Section]) -> None:
     for key, field in fields_by_yaml_key(kind).items():
         text = field.description or ""
-        plain = not field.is_required() and section_at_annotation(field.annotation) is None
         assert text.endswith("."), f"{kind.__name__}.{key} lacks a description"
-        assert not plain or "Default" in text, f"{kind.__name__}.{key} does not say why its default"
-
-
-def section_at_annotation(annotation: object) -> type[Section] | None:
-    """Return the section that an annotation is, None for any other kind."""
-    return annotation if isinstance(annotation, type) and issubclass(annotation, Section) else None
-
-
-@pytest.fixture(scope="module")
-def page():
-    return render() + render_rules()
-
-
-@pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
-def test_every_setting_stands_on_the_page(kind: type[Section], page: str) -> None:
-    assert all(f"* **`{key}`** (" in page for key in fields_by_yaml_key(kind))
-
-
-def test_the_page_begins_with_twenty_fields_and_their_values_in_the_recommended_preset(page: str) -> None:
-    rows = [line.strip("| ").split(" | ") for line in page.split("\n## ")[1].splitlines() if line.startswith("| [")]
-    values = {link: value for link, _, value in rows}
-
-    assert len(values) == 20
-    assert values["[`eviction.surge.enabled`](#evictionsurge)"] == "`true`"  # false without a preset
-    assert values["[`buoyancy.descheduleAfter`](#buoyancy)"] == "`3m`"
-    assert values["[`eviction.limits`](#eviction)"].endswith("1 per node in 3m, 10 or 1% per cluster in 10m")
+        assert "Default" not in text, f"{kind.__name__}.{key} names a default, which a preset may change"
 
 
 def test_schema_knows_every_key_and_refuses_others() -> None:

@@ -1,0 +1,39 @@
+"""Renders docs/reference/policy.md: the introductions in this folder, and the tables of `policies.model.reference`."""
+
+import textwrap
+from pathlib import Path
+from string import Template
+from typing import Final
+
+import yaml
+
+from manual.heading import heading
+from policies.model import reference
+from policies.model.queries import PLACEHOLDERS
+from policies.values.markdown import page
+
+_FOLDER: Final = Path(__file__).parent
+
+
+def render() -> str:
+    """Return the page."""
+    introduction = Template(_read("introduction.md")).substitute(
+        common=", ".join(f"[`{path}`](#{_anchor(path)})" for path in reference.COMMON_FIELDS),
+        placeholders="\n".join(f"* `${name}` is {meaning}" for name, meaning in PLACEHOLDERS.items()),
+    )
+    title = heading("Policy and rules", "policies/model and tools/manual/policy")
+    return page([title, introduction, reference.render(), _read("rules.md"), reference.render_rules(_rule_examples())])
+
+
+def _read(name: str) -> str:
+    return (_FOLDER / name).read_text(encoding="utf-8")
+
+
+def _anchor(path: str) -> str:
+    return "top-level-settings" if path == "enforce" else path.partition(".")[0]
+
+
+def _rule_examples() -> dict[str, str]:
+    """Return each rule's example as a block of values.yaml."""
+    examples: dict[str, str] = yaml.safe_load(_read("rule_examples.yaml"))
+    return {name: f"```yaml\npolicy:\n  rules:\n{textwrap.indent(text, '    ')}```" for name, text in examples.items()}
