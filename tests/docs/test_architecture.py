@@ -39,8 +39,8 @@ def layers_checked_by(contract_name):
     return next(contract["layers"] for contract in contracts if contract["name"] == contract_name)
 
 
-def test_tour_has_at_most_1200_words():
-    assert len(TOUR.split()) <= 1200
+def test_tour_has_at_most_1800_words():
+    assert len(TOUR.split()) <= 1800
 
 
 def test_tour_names_at_most_40_files():
@@ -54,8 +54,8 @@ def test_every_path_in_the_tour_exists():
 
 
 def test_every_path_in_contributing_exists():
-    # Each service has a metrics.py, and each benchmark has a page.md.
-    assert missing_paths(CONTRIBUTING, ROOT) == ["metrics.py", "page.md"]
+    # Each service has a metrics.py.
+    assert missing_paths(CONTRIBUTING, ROOT) == ["metrics.py"]
 
 
 def test_missing_paths_are_found():

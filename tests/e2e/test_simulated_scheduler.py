@@ -1,4 +1,4 @@
-"""The simulated kube-scheduler decides as the real one: a part of what `docs/design/simulator.md` shows."""
+"""The simulated kube-scheduler decides as the real one: a part of `tools/bench/simulated/results.md`."""
 
 import pytest
 

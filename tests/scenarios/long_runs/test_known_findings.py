@@ -2,7 +2,6 @@
 
 from collections import Counter
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -10,6 +9,7 @@ from controlplane.findings import Finding
 from controlplane.soak.headroom import UseSample, overloading
 from evaluation.crashes import __main__ as crashes
 from evaluation.crashes.runs import CrashRun
+from evaluation.known import causes
 from evaluation.known.causes import CAUSES, KnownFinding, triage
 from evaluation.known.evidence import Evidence
 from evaluation.soak import __main__ as soak
@@ -92,10 +92,8 @@ def test_finding_without_facts_is_never_known():
 
 
 def test_every_cause_has_a_case_and_is_documented():
-    manual = (Path(__file__).parents[3] / "docs/testing.md").read_text()
-
     assert set(CASES.values()) == CAUSES.keys()
-    assert [name for name in CAUSES if f"| `{name}` |" not in manual] == []
+    assert [name for name in CAUSES if f"* `{name}`: " not in causes.__doc__] == []
 
 
 KNOWN = (KnownFinding("undo-race", "b was deleted"),)

@@ -1,4 +1,4 @@
 """Compares the simulated kube-scheduler with the real one on short traces, and measures the simulator's speed.
 
-The results go to `docs/design/simulator.md`.
+The results go to `results.md` in this folder.
 """

@@ -1,4 +1,4 @@
-"""Measure the simulator's speed, compare it with a real control plane, and write `docs/design/simulator.md`."""
+"""Measure the simulator's speed, compare it with a real control plane, and write `results.md` beside this file."""
 
 import argparse
 import csv
@@ -17,7 +17,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 
 _TEMPLATE: Final = Path(__file__).with_name("page.md")
 _DETAILS: Final = Path(__file__).with_name("comparison.csv")
-_PAGE: Final = Path(__file__).parents[3] / "docs" / "design" / "simulator.md"
+_PAGE: Final = Path(__file__).with_name("results.md")
 
 _SPEEDS: Final = "<!-- speeds -->"  # delimits the speed table
 

@@ -1,6 +1,22 @@
-"""The list of known causes. Each is recognised by the events that led to a finding; docs/testing.md describes them.
+"""The list of known causes. Each is recognised by the events that led to a finding.
 
-When a fault is mended, remove its row, so that it fails the runs if it returns.
+* `undo-race`: a pod's readiness changes between an undo's prediction and the ReplicaSet's choice, so the wrong pod is
+  deleted. Crash seeds 42 and 1537 show it.
+* `orphan-under-budget`: a Deployment is scaled to zero, and a detached pod's ReplicaSet is deleted before the undo, as
+  with `revisionHistoryLimit: 0`. A PDB blocks the pod's eviction, and Bayplan may not delete pods. The pod runs and
+  blocks a drain until somebody deletes it, as its Event or record asks.
+* `missed-target`: a plan's replacement misses its target, and lands on a node that a predecessor left within the hour.
+* `back-for-memory`: a node runs out of memory, and as a last resort its pod goes to a node that a predecessor left
+  within the hour. Soak seed 18 of the preset `recommended` shows it.
+* `extender-down`: the extender dies between an eviction and the binding of the replacement. kube-scheduler then places
+  the pod alone, and may choose a node without headroom. Soak seed 11 of `recommended` shows it.
+
+One more cause is not recognised, and fails the runs as `NEW`. In a swap between two full nodes, the evicted pod's
+replacement waits for the other pod's surge, for up to `buoyancy.maxHold`. It does so even if a node without headroom
+has room for it.
+
+When a fault is fixed, remove it here, so that it fails the runs if it returns. Also remove it from the known faults in
+docs/is-it-for-you.md.
 """
 
 from collections.abc import Callable, Iterable, Mapping
