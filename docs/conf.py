@@ -1,6 +1,7 @@
 """Builds the manual's site with Sphinx (`make site`), from the same Markdown that is read in the repository."""
 
 import re
+import sys
 import tomllib
 from pathlib import Path
 
@@ -13,7 +14,8 @@ _PAGE_LINK = re.compile(r"\[([^\]]+)\]\(([^)#]+)\.md\)")
 project = "Bayplan"
 release = tomllib.loads((_ROOT / "pyproject.toml").read_text())["project"]["version"]
 
-extensions = ["myst_parser", "sphinx_copybutton"]
+sys.path.append(str(_ROOT / "docs/site"))
+extensions = ["myst_parser", "sphinx_copybutton", "search_sections"]
 root_doc = "docs/README"
 include_patterns = ["*.md", "docs/**"]
 exclude_patterns = [folder.name for folder in _ROOT.iterdir() if folder.is_dir() and folder.name != "docs"]
@@ -31,7 +33,8 @@ html_theme = "furo"
 html_title = f"{project} {release}"
 html_logo = "logo.svg"
 html_favicon = "logo.svg"
-html_static_path = ["site"]
+templates_path = ["site/templates"]
+html_static_path = ["site/static"]
 html_css_files = ["site.css"]
 html_js_files = [("tables.js", {"defer": "defer"})]
 html_copy_source = False
