@@ -22,8 +22,8 @@ def words_of(line):
 
 
 def readme_sample():
-    text = (Path(__file__).parents[2] / "README.md").read_text().split("`make demo` runs")[1].partition("![")[0]
-    return [words_of(line) for line in text.splitlines() if line.startswith("    ")]
+    (sample,) = re.findall(r"(?s)```text\n(.*?)```", (Path(__file__).parents[2] / "README.md").read_text())
+    return [words_of(line) for line in sample.splitlines()]
 
 
 @pytest.mark.timeout(600)

@@ -82,7 +82,9 @@ def test_older_overlay_has_the_preset_recommended() -> None:
 
 
 def test_guide_has_the_readmes_three_commands() -> None:
-    assert [guide.commands(step)[0] for step in ("3.", "4.", "8.")] == guide.quick_start()
+    assert [guide.commands(step)[0] for step in ("3.", "4.", "7.")] == guide.quick_start()
+    assert guide.readme_yaml("enforce: ") in guide.section("7.")
+    assert guide.commands("Change a setting") == guide.quick_start()[2:]
 
 
 def test_manual_has_one_install_command() -> None:

@@ -1,5 +1,6 @@
 """README.md has the repository's real versions, commands and settings, and the figures of the pages that it links."""
 
+import json
 import re
 from pathlib import Path
 
@@ -52,7 +53,7 @@ def test_go_is_the_one_that_is_needed() -> None:
 
 
 def test_two_commands_set_up_the_quickest_first() -> None:
-    commands = re.findall(r"^    (make [\w-]+)", section("Try it"), flags=re.MULTILINE)
+    commands = re.findall(r"^\$ (make [\w-]+)", section("Try it"), flags=re.MULTILINE)
 
     assert commands == ["make demo", "make test"]
 
@@ -61,25 +62,21 @@ def test_every_make_target_that_a_page_names_exists() -> None:
     targets = set(re.findall(r"^([a-z0-9-]+):", (ROOT / "Makefile").read_text(), flags=re.MULTILINE))
     pages = [README, *(page.read_text() for page in ROOT.glob("docs/**/*.md"))]
 
-    named = {name for page in pages for name in re.findall(r"(?:`|^ {4})make ([a-z0-9-]+)", page, flags=re.MULTILINE)}
+    named = {name for page in pages for name in re.findall(r"(?:`|^\$ )make ([a-z0-9-]+)", page, flags=re.MULTILINE)}
 
     assert {"demo-cluster", "test", "e2e"} <= named <= targets
 
 
-def test_commands_and_kinds_exist():
-    plurals = {name for file in DEPLOY.rglob("*.yaml") for name in re.findall(r"plural: (\w+)", file.read_text())}
-
-    assert {"placementplans"} < set(re.findall(r"bayplan-system get (\w+)", README)) <= plurals
-    assert {"assess"} < set(re.findall(r"(?m)(?:`|^ {4})bayplan ([\w-]+)", README)) <= set(COMMANDS)
+def test_commands_exist():
+    assert {"assess"} < set(re.findall(r"(?m)(?:`|^\$ )bayplan ([\w-]+)", README)) <= set(COMMANDS)
 
 
-def test_third_command_adds_only_the_list():
-    assess, install, enforce = quick_start()
+def test_upgrade_takes_the_same_values_as_the_installation_and_nothing_else():
+    assess, install, upgrade = quick_start()
 
     assert assess.startswith("bayplan assess --write-values values.yaml ")
-    assert (
-        enforce == install.replace("install", "upgrade").replace(" --create-namespace", "") + " --set 'enforce={shop}'"
-    )
+    assert upgrade == install.replace("install", "upgrade").replace(" --create-namespace", "")
+    assert yaml.safe_load(readme_yaml("enforce: ")) == {"enforce": ["shop"]}
 
 
 def test_schedulers_lines_are_those_that_are_shipped_and_that_assess_prints():
@@ -91,64 +88,75 @@ def test_schedulers_lines_are_those_that_are_shipped_and_that_assess_prints():
     assert shown == {key: shipped[key] for key in shown}
 
 
-def test_policy_has_five_lines_and_each_changes_the_preset():
-    preset, *others = lines = readme_yaml("preset: ").splitlines()
+def test_each_line_of_the_policy_changes_the_preset():
+    _, *lines = map(str.strip, readme_yaml("policy:").splitlines())
+    preset = "preset: recommended-v2"
 
-    hashes = {load(f"{preset}\n{line}", file="policy.yaml").hash for line in ("", *others)}
+    hashes = {load(f"{preset}\n{line}", file="policy.yaml").hash for line in ("", *lines)}
 
-    assert (preset, len(lines), len(hashes)) == ("preset: recommended-v2", 5, 5)
-    assert not load("\n".join(lines), file="policy.yaml").warnings
-
-
-def column(text, heading, row=None):
-    """Return the cells below a heading in a text's first table; with `row`, only of the rows that have that cell."""
-    lines = re.search(r"(?m)(^\|.*\n)+", text)[0].splitlines()
-    head, _, *rows = ([cell.strip(" *") for cell in line.split("|")] for line in lines)
-    return [cells[head.index(heading)] for cells in rows if row is None or row in cells]
+    assert (len(lines), len(hashes)) == (4, 5)
+    assert not load("\n".join([preset, *lines]), file="policy.yaml").warnings
 
 
-def percent_less(text, heading, before, after):
-    pairs = zip(column(text, heading, before), column(text, heading, after), strict=True)
-    return sorted(round(100 * (1 - float(new) / float(old))) for old, new in pairs)
+def linked_section(page, anchor):
+    """Return the text under the heading that a link leads to."""
+    heading = anchor.replace("-", " ")
+    _, text = re.split(rf"(?im)^#+ {heading}$", (ROOT / page).read_text())
+    return text.partition("\n#")[0]
 
 
-def seated(text):
-    return [sum(int(cell.split(" of ")[side]) for cell in column(text, "seated")) for side in (0, 1)]
+def figures(text):
+    return re.findall(r"\d+(?:[.,]\d+)*", text)
+
+
+def generated(name):
+    """Return a function that reads the figures which `make evaluate` writes between two comments."""
+    return lambda text: figures(re.search(rf"<!-- {name} -->(.*?)<!-- /{name} -->", text)[1])
 
 
 def downtime(text):
-    cells = (column(text, heading, "gap of those that can surge")[0] for heading in ("with Bayplan", "alone"))
-    held, alone = (int(cell.removesuffix(" s").replace(",", "")) for cell in cells)
-    return [held, round(alone / 60)]
-
-
-def saved_nodes(text):
-    least, *_, most = percent_less(text, "node-hours", "autoscaler alone", "`recommended-v2`")
-    return [least, most]
+    """Return the seconds with Bayplan, and the minutes without."""
+    row = re.search(r"(?m)^\| downtime, workloads that can run two copies (.*)", text)[1]
+    alone, with_bayplan = figures(row.replace(",", ""))
+    return [with_bayplan, str(round(int(alone) / 60))]
 
 
 # By link text: the headline's figures, from the linked section.
 HEADLINES = {
-    "Objectives": lambda text: percent_less(text, "missed time, %", "stock", "Bayplan with objectives"),
-    "Plans": seated,
-    "Overload": lambda text: percent_less(text, "overloaded time, %", "stock", "Bayplan without objectives"),
+    "Latency": generated("less-missed"),
+    "Overload": generated("less-overload"),
+    "Pending pods": generated("scheduled"),
     "Drains": downtime,
-    "Fewer nodes": saved_nodes,
+    "Fewer nodes": generated("nodes-saved"),
 }
 
 
 @pytest.mark.parametrize("name", HEADLINES)
 def test_headline_has_the_figures_of_its_page(name):
     page, anchor, told = re.search(rf"\* \[{name}\]\((.+?)#(.+?)\)(.*)", README).groups()
+    without_settings = re.sub("`.*?`", "", told)
 
-    _, text = re.split(rf"(?im)^#+ {anchor.replace('-', ' ')}$", (ROOT / page).read_text())
-
-    assert re.findall(r"\d+(?:[.,]\d+)*", told) == [*map(str, HEADLINES[name](text))]
+    assert figures(without_settings) == HEADLINES[name](linked_section(page, anchor))
 
 
 def test_every_headline_is_checked():
     assert re.findall(r"(?m)^\* \[?([\w ]*)", section("What it gains")) == list(HEADLINES)
 
 
+@pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
+def test_outages_in_random_drains_are_those_that_were_measured(page):
+    (told,) = re.findall(r"\d+ of \d+ outages", (ROOT / page).read_text())
+
+    assert told in linked_section("docs/measurements/results.md", "random-drains")
+
+
+@pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
+def test_cost_of_the_extender_is_that_of_the_file_that_assess_prints(page):
+    results = json.loads((ROOT / "docs/benchmarks.json").read_text())["bind"]["results"]
+    cpu, rate = (float(result["ratio"]) for result in results if "own scheduler with Bayplan" in result["what"])
+
+    assert f"{cpu:.1f} times the CPU time, and binds pods at {rate:.0%} of the rate" in (ROOT / page).read_text()
+
+
 def test_readme_is_short():
-    assert len(README.split()) <= 1400
+    assert len(README.split()) <= 1100

@@ -15,10 +15,14 @@ pytestmark = pytest.mark.parametrize(
 
 
 def test_policy_is_installed_beside_the_values(values):
-    policy = take_policy(render(**VALUES, **values, policyText=readme_yaml("preset: "))).policy
+    shown = yaml.safe_load(readme_yaml("policy:"))
+
+    policy = take_policy(render(**VALUES, **values, **shown)).policy
 
     assert (policy.acts_in("shop"), policy.holds_drains_in("shop"), policy.acts_in("blog")) == (True, True, False)
     assert {"payments", "kube-system"} <= {*policy.eviction.protected_namespaces}
+    assert policy.buoyancy.deschedule_after == 600
+    assert not policy.rules["tooManyRestarts"].enabled
 
 
 def test_cron_job_replaces_the_deployment_and_holds_no_drains(values):

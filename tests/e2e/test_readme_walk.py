@@ -1,4 +1,4 @@
-"""A reader with only the README goes from nothing to all that it promises, within the times that it gives.
+"""A reader installs Bayplan as the README says, and gets all that it promises within the manual's times.
 
 The cluster has every trouble from the start, each in a pool of its own. Once Bayplan is installed, nothing is
 back-dated, restarted or labelled. Prometheus has one sample a minute, as with its community chart.
@@ -43,11 +43,16 @@ POOLS = {
     ),
 }
 OVERLOADED, SLOW, UNLISTED, WITH_CHECKOUT, WITH_DNS = (f"node-{number}" for number in (1, 4, 8, 10, 11))
-ASSESS, INSTALL, ENFORCE = guide.quick_start()
+ASSESS, INSTALL, UPGRADE = guide.quick_start()
 STATUS, DOCTOR = "bayplan status", "bayplan doctor"
-TO_OBSERVE, TO_ACT, TO_CURE = 180, 120, 300  # the README's minutes
+# The README leaves these to the pages of the tasks.
+SET_OBJECTIVE = f"kubectl -n {SHOP} annotate deployment {SERVICE} 'bayplan.dev/latency=p99 <= 250ms'"
+DRAIN = "kubectl drain NODE --ignore-daemonsets --delete-emptydir-data"
+PLANS = f"kubectl -n {NAMESPACE} get placementplans"
+HOLDS = f"kubectl -n {NAMESPACE} get evictionholds"
+TO_OBSERVE, TO_ACT = 180, 120  # the README's minutes
+TO_CURE = 300
 SCRAPE_INTERVAL = 60
-# The README links to these longer times for scrapes once a minute.
 TO_RELIEVE = manual.stated_seconds(manual.prometheus_row(SCRAPE_INTERVAL), manual.OVERLOAD)
 TO_PROTECT = manual.stated_seconds(manual.prometheus_row(SCRAPE_INTERVAL), manual.OBJECTIVE)
 _CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
@@ -119,12 +124,12 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     with subtests.test("doctor is clean while it observes"):
         reader.check_doctor()
 
-    with subtests.test("the third command lets it act"):
-        assert f"Bayplan acts in {SHOP}," in reader.installation.upgrade(ENFORCE)
+    with subtests.test("the list enforce lets it act"):
+        assert f"Bayplan acts in {SHOP}," in reader.change_values(guide.readme_yaml("enforce: "))
         reader.look(STATUS, "State: acting", within=TO_ACT)
-    reader.run(in_readme("annotate"))
+    reader.run(SET_OBJECTIVE)
     with subtests.test("a Pending pod gets a node"):
-        reader.look(in_readme("placementplans"), "Completed .* every wanted pod is bound")
+        reader.look(PLANS, "Completed .* every wanted pod is bound")
         assert reader.cluster.nodes_of(SHOP, "trainer") in (["node-6"], ["node-7"])
     with subtests.test("an overloaded node is relieved"):
         only_unlisted_is_overloaded = rf"Overloaded nodes: 1 of .*\n +{UNLISTED} "
@@ -150,12 +155,6 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     assert [line for line in reader.installation.warnings() if "state: paused" not in line] == []
 
 
-def in_readme(words):
-    """Return the README's one command that has these words."""
-    (found,) = {one for one in guide.readme_commands() if words in one}
-    return found
-
-
 class Reader:
     """Somebody who types what the README and `assess` say. `pods` watches all pods."""
 
@@ -167,7 +166,7 @@ class Reader:
         """Run the first two commands, and give kube-scheduler the lines that `assess` prints, if any."""
         screen = self.run(ASSESS).replace(f"{guide.ROOT}/", "")  # it names the chart that came with the command
         assert INSTALL in screen
-        assert ENFORCE.replace(SHOP, "NAMESPACE") in screen
+        assert UPGRADE in screen
         assert yaml.safe_load(self.run("cat values.yaml"))["layout"] == layout
 
         assert "Bayplan only observes" in self.run(INSTALL)
@@ -178,7 +177,12 @@ class Reader:
             assert configuration == yaml.safe_load(guide.readme_yaml("KubeSchedulerConfiguration"))
             self.cluster.start_scheduler(configuration)
             (self.installation.checkout.folder / "scheduler.yaml").write_text(textwrap.dedent(lines[0]))
-            self._doctor = in_readme("--scheduler-config")
+            self._doctor = guide.readme_command("--scheduler-config")
+
+    def change_values(self, text):
+        """Add YAML to values.yaml and upgrade; return what Helm printed."""
+        self.installation.checkout.edit_values(text)
+        return self.installation.upgrade(UPGRADE)
 
     def look(self, command, *patterns, within=TO_CURE):
         """Repeat a command until it succeeds and shows all the patterns."""
@@ -195,13 +199,13 @@ class Reader:
 
     def drain(self, node, held):
         """Drain a node, see that a pod was held, and open the node again."""
-        assert "a replacement starts first" in self.run(in_readme("kubectl drain").replace("NODE", node))
-        self.look(in_readme("evictionholds"), rf"{held}\S+ +{node} +Done +0 ", within=60)
+        assert "a replacement starts first" in self.run(DRAIN.replace("NODE", node))
+        self.look(HOLDS, rf"{held}\S+ +{node} +Done +0 ", within=60)
         self.run(f"kubectl uncordon {node}")
 
     def drain_add_on(self):
         """Name kube-system for drains alone, and drain the node with both replicas of CoreDNS."""
-        self.run(f"{ENFORCE} --set 'drains.enforce={{{SYSTEM}}}'")
+        self.change_values(f"drains: {{enforce: [{SYSTEM}]}}")
         self.installation.wait_for_policy()
         self.drain(WITH_DNS, f"{SYSTEM} +coredns")
 
@@ -215,15 +219,16 @@ class Reader:
     def explain(self, namespace, app):
         """Return what the README's command says about an app's only pod."""
         (pod,) = self.cluster.pods(namespace, app)
-        return self.run(in_readme("explain pod").replace("NAMESPACE/NAME", f"{namespace}/{pod['metadata']['name']}"))
+        name = f"{namespace}/{pod['metadata']['name']}"
+        return self.run(guide.readme_command("explain pod").replace("NAMESPACE/NAME", name))
 
     def look_closer(self):
-        """Run the README's last commands."""
+        """Explain a move, read the report, and pause."""
         assert "Why it is here" in self.explain(SHOP, "thumbnails")
         gains = ("ended 1 overload", "restored 1 objective", "made room for 1", "prevented 1 outage", "made 3 moves")
-        self.look(in_readme("bayplan report"), *(f"Bayplan {one}" for one in gains))
-        assert "State: paused" in self.run(in_readme("bayplan pause"), STATUS)
-        assert "State: paused" not in self.run(in_readme("bayplan resume"), STATUS)
+        self.look("bayplan report", *(f"Bayplan {one}" for one in gains))
+        assert "State: paused" in self.run(guide.readme_command("bayplan pause"), STATUS)
+        assert "State: paused" not in self.run(guide.readme_command("bayplan resume"), STATUS)
         assert {OVERLOADED, SLOW} <= {one.get("node") for one in self.installation.page()["decisions"]}
 
     def pods_in(self, namespace):

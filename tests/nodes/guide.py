@@ -42,7 +42,8 @@ def section(heading):
     """Return the section whose heading begins like this, such as "5.", or a job's page, with the registry filled in."""
     if heading in JOBS:
         return read(f"docs/{heading}.md").replace("REGISTRY", REGISTRY)
-    manual = "".join(read(f"docs/{page}") for page in PAGES)
+    is_step = heading[0].isdigit()
+    manual = "".join(read(f"docs/{page}") for page in (["install.md"] if is_step else PAGES))
     (found,) = [text for text in manual.split("\n## ") if text.startswith(heading)]
     return found.replace("REGISTRY", REGISTRY)
 
@@ -53,15 +54,16 @@ def commands(heading):
 
 
 def quick_start():
-    """Return the README's three commands: assess, install, enforce."""
-    block = re.search(r"(?m)^ {4}bayplan assess.*\n( {4}.*\n)+", read("README.md"))[0]
-    return _indented(block.replace("REGISTRY", REGISTRY))
+    """Return the README's three commands: assess, install, and the upgrade that applies a change of values.yaml."""
+    return [readme_command(words) for words in ("bayplan assess", "helm install", "helm upgrade")]
 
 
-def readme_commands():
-    """Return the README's commands, from its blocks and its sentences."""
+def readme_command(words):
+    """Return the README's one command that has these words, from a block or from a sentence."""
     text = read("README.md").replace("REGISTRY", REGISTRY)
-    return [*_indented(text), *re.findall(r"`(bayplan [^`]+)`", text)]
+    in_blocks = [sample.command.partition(" # ")[0].strip() for sample in samples_in(text)]
+    (found,) = {line for line in (*in_blocks, *re.findall(r"`(bayplan [^`]+)`", text)) if words in line}
+    return found
 
 
 def readme_yaml(words):
@@ -75,11 +77,6 @@ def add_kubelet_config(plane):
     maps = "/api/v1/namespaces/kube-system/configmaps"
     if not plane.admin.find(f"{maps}/kubelet-config"):
         plane.admin.create(maps, {"metadata": {"name": "kubelet-config"}, "data": {"kubelet": "{}"}})
-
-
-def _indented(text):
-    text = re.sub(r"(?s)```.*?```|\\\n *", "", text)
-    return re.findall(r"(?m)^ {4,}([^ #\n].*?)(?: +# .*)?$", text)
 
 
 def command(heading, words):
@@ -143,6 +140,11 @@ class Checkout:
         file = self.folder / "values.yaml"
         values = merged(yaml.safe_load(file.read_text()), yaml.safe_load(text))
         file.write_text(yaml.safe_dump(values))
+
+    def enforce(self):
+        """Let Bayplan act in the shop as the README says; return what Helm printed."""
+        self.edit_values(readme_yaml("enforce: "))
+        return self.run(readme_command("helm upgrade"))
 
     def set_policy(self, **sections):
         """Set fields of policy.yaml. With `enforce`, the overlay loses the component `observing`."""

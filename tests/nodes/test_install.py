@@ -26,6 +26,9 @@ from tests.nodes.workloads import answers, workload
 
 pytestmark = pytest.mark.timeout(1800)  # the first one may have to build the images
 
+EVENTS = "kubectl get events -A --field-selector reason="
+REPORT = f"kubectl -n {NAMESPACE} get deschedulerreport descheduler"
+
 
 @pytest.fixture(scope="module")
 def cluster(start_shared_cluster):
@@ -161,7 +164,7 @@ def cut_off(site, node):
 
 
 def enforce_until_moved(site, shop):
-    """Step 8."""
+    """Step 7, for a policy without the list `enforce`."""
     before, extenders = len(shop.evicted()), [one["metadata"]["uid"] for one in site.extenders()]
     site.checkout.set_policy(eviction={"mode": "enforce"})
     site.apply()
@@ -171,7 +174,8 @@ def enforce_until_moved(site, shop):
 
     (record,) = wait(moved, "a pod to be moved", timeout=600, seen=lambda: site.custom("deschedulerreports"))
     wait(lambda: shop.events("EvictionMoved"), "its event")
-    records, events = map(site.run, guide.commands("8.")[1:])
+    records = site.run(guide.command("7.", "get evictionrecords"))
+    events = site.run(f"{EVENTS}EvictionMoved")
     assert re.search(r"encoder-.*Moved", records)
     assert "EvictionMoved" in events
     assert shop.evicted()[before:] == [record["spec"]["pod"]["name"]]
@@ -263,13 +267,12 @@ class TestBase(TwoReplicas):
 
         forward = guide.command(guide.OLDER_OVERLAYS, "port-forward")
         with site.checkout.terminal(forward, http_ok("http://127.0.0.1:9090/-/ready")):
-            records, report, events, _, queue = map(
-                site.run, guide.commands("6.") + guide.commands(guide.OLDER_OVERLAYS)
-            )
+            _, queue = map(site.run, guide.commands(guide.OLDER_OVERLAYS))
 
-        assert "encoder-" in records
-        assert "observe" in report
-        assert "encoder-" in events
+        assert "encoder-" in site.run(*guide.commands("6."))
+        assert "encoder-" in site.run(f"kubectl -n {NAMESPACE} get evictionrecords -o wide")
+        assert "observe" in site.run(REPORT)
+        assert "encoder-" in site.run(f"{EVENTS}WouldEvict")
         assert HOST in queue
         assert shop.evicted() == []
 
@@ -278,7 +281,8 @@ class TestBase(TwoReplicas):
         single = f"{shop.namespace}/{shop.pods('single')[0]['metadata']['name']}"
         wait(lambda: "ready-floor" in str(site.custom("deschedulerreports")), "a refusal", timeout=600)
 
-        for line in (guide.command("7.", "explain").replace("NAMESPACE/NAME", single), *guide.commands("7.")):
+        explain = guide.command("6.", "explain").replace("NAMESPACE/NAME", single)
+        for line in (explain, f"{EVENTS}EvictionRefused", f"{REPORT} -o jsonpath='{{.status.lastRun.refusals}}'"):
             # The run after an observed eviction reports only the node's limit.
             wait(lambda line=line: "ready-floor" in site.run(line), f"the rail in `{line}`", timeout=300, interval=5)
 

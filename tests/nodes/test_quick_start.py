@@ -85,8 +85,9 @@ def test_quick_start_relieves_a_hot_node(start_cluster, tmp_path, record_propert
 
     checkout = guide.Checkout(tmp_path, plane)
     guide.add_kubelet_config(plane)
-    checkout.run(*guide.quick_start())
+    checkout.run(*guide.quick_start()[:2])
     assert "kubelets: unverified" in (tmp_path / "values.yaml").read_text()
+    checkout.enforce()
 
     wait(lambda: "not enough history" in str(state()), "the descheduler to say that it is blind", seen=state)
     (move,) = wait(moved, "a pod to be moved", timeout=600, seen=state)

@@ -12,18 +12,18 @@ class Passage(NamedTuple):
 
 
 _ASSESS: Final = Passage(" --write-values values.yaml --registry REGISTRY\n", " --write-values values.yaml\n")
-_PIPX: Final = Passage("    pipx install '.[optimiser]'", "    pipx install 'bayplan[optimiser]'")
+_PIPX: Final = Passage("$ pipx install '.[optimiser]'", "$ pipx install 'bayplan[optimiser]'")
 
 PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
     "README.md": (
         Passage(
-            "administrator rights and Helm. No images are published yet, so work in a checkout, "
-            "and replace `REGISTRY` by a registry of yours, such as `registry.example/team`.",
-            "administrator rights, Helm and the command `bayplan`:",
+            "administrator permissions and Helm. No images are published yet, so work in a checkout, "
+            "and replace `REGISTRY` by your own, such as `registry.example/team`.",
+            "administrator permissions, Helm and the command `bayplan`:",
         ),
         Passage(
             f"{_PIPX.unpublished}   # the command bayplan\n"
-            "    make push REGISTRY=REGISTRY   # builds and pushes two images, with Podman, Buildah or Docker\n",
+            "$ make push REGISTRY=REGISTRY   # builds and pushes two images\n",
             f"{_PIPX.published}\n",
         ),
         _ASSESS,
@@ -36,7 +36,7 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
             "For your own, work in a checkout. Log in to your registry",
         ),
         Passage(
-            "That address is `REGISTRY` in the other commands.",
+            "That address is `REGISTRY` in step 3.",
             "Then add `--registry HOST/PATH` in step 3.",
         ),
         _PIPX,

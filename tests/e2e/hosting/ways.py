@@ -155,7 +155,7 @@ class QuickStart(Webhook):
         pass
 
     def enforce(self):
-        self.checkout.run(guide.quick_start()[2])
+        self.checkout.enforce()
 
 
 class QuickStartWithExtender(Way):
