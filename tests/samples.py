@@ -1,4 +1,4 @@
-"""Reads the `console` blocks of a page, and compares their samples with what a command printed.
+"""Reads a page's commands and its edits of values.yaml, and compares its samples with what a command printed.
 
 A sample is the whole output, except where it says `...`. Generated names, hashes, ages and the widths of columns
 may differ. A command without a sample may print anything.
@@ -13,9 +13,11 @@ _VARYING = {
     "-POD": rf"-{_GENERATED}{{6,10}}-{_GENERATED}{{5}}\b",
     "PLAN": r"\bplan-\d{8}-\d{6}-\w+",
     "HASH": r"\b[0-9a-f]{12,16}\b",
+    "IP": r"\b10(\.\d+){3}\b",
     "AGE": r"\b(\d+m)?\d+[sm]\b|[\d.]+ (s|min)(?= ago)|((?<=in the past )|(?<=again in ))[\d.]+ (s|min)",
 }
 _CLIENT_LOG = re.compile(r"[IWE]\d{4} [\d:.]+ ")  # Helm sometimes logs that a watch has ended
+_BLOCK = re.compile(r"(?s)```console\n.*?```|```yaml\n# values\.yaml(?P<remark>[^\n]*)\n(?P<values>.*?)```")
 
 
 class Sample(NamedTuple):
@@ -28,6 +30,30 @@ class Sample(NamedTuple):
         """Return whether the page shows this output."""
         lines = map(_pattern, _masked(self.shown or ["..."]))
         return bool(re.fullmatch("".join(lines), "".join(f"{line}\n" for line in _masked(printed.splitlines()))))
+
+
+class ValuesEdit(NamedTuple):
+    """A block of YAML whose first line is the comment `# values.yaml`."""
+
+    text: str
+    needs_extender: bool
+
+
+def sections_in(page):
+    """Return the text below each heading of the second and third level, by heading."""
+    parts = re.split(r"(?m)^###? (.*)\n", page)[1:]
+    return dict(zip(parts[::2], parts[1::2], strict=True))
+
+
+def steps_in(text):
+    """Return the commands and the edits of values.yaml of a page or section, in order."""
+    steps = []
+    for block in _BLOCK.finditer(text):
+        if block["values"] is None:
+            steps += samples_in(block[0])
+        else:
+            steps.append(ValuesEdit(block["values"], needs_extender="needs the extender" in block["remark"]))
+    return steps
 
 
 def samples_in(text):

@@ -29,7 +29,8 @@ from tests.e2e.hosting.moves import HOT, MOVES, carry_out_moves, enforced, obser
 from tests.e2e.hosting.usage import uses
 from tests.e2e.hosting.ways import WAYS, QuickStart, QuickStartWithExtender, SecondScheduler, Webhook
 from tests.e2e.versions import PRESSURE
-from tests.nodes.guide import REMOVE, Checkout, command
+from tests.nodes.guide import Checkout
+from tests.upgrade_page import UNINSTALL
 
 # Alone, because kube-scheduler keeps the shipped `httpTimeout`, and `doctor` reports a single late call.
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
@@ -111,7 +112,7 @@ def test_works_as_shipped(way, subtests):
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
     if isinstance(way, QuickStart | QuickStartWithExtender | SecondScheduler):  # it has a loop, whose Lease outlives it
-        way.checkout.run(command(REMOVE, "helm uninstall"))
+        way.checkout.run(UNINSTALL)
         assert "not installed" in installation.run("status").output
 
 

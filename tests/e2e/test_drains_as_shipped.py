@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import re
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -22,11 +21,12 @@ from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import REMOVE, Checkout, command, commands, section
+from tests.nodes.guide import DRAIN, Checkout, section
+from tests.samples import sections_in, steps_in
+from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, command, commands
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-OFF = "Turning drains off"
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
@@ -80,16 +80,18 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         assert "probably at a firewall" in found
 
     with removing_during_hold(installation):
-        installation.checkout.run(command(REMOVE, "helm uninstall"))
+        installation.checkout.run(UNINSTALL)
 
 
 def test_helm_turns_drains_off_during_a_hold(installation):
     installation.checkout.run(f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1")
+    turning_off = steps_in(sections_in(section(DRAIN))["Turn it off"])[0]
+    (installation.checkout.folder / "off.yaml").write_text(turning_off.text)
 
     with removing_during_hold(installation):
-        installation.checkout.run(f"{ENFORCE} {command(OFF, 'enabled=false')}")
+        installation.checkout.run(f"{ENFORCE} -f off.yaml")
 
-    installation.checkout.run(command(REMOVE, "helm uninstall"))
+    installation.checkout.run(UNINSTALL)
 
 
 def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
@@ -102,7 +104,7 @@ def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
         assert {pod["spec"].get("nodeName") for pod in pods} == {None}
     finally:
         kubectl("uncordon", every_node)
-        installation.checkout.run(command(REMOVE, "helm uninstall"))
+        installation.checkout.run(UNINSTALL)
 
 
 def test_kustomize_turns_drains_off_during_a_hold(installation):
@@ -119,13 +121,13 @@ def test_kustomize_turns_drains_off_during_a_hold(installation):
         checkout.run("kubectl apply -k .")
 
     with removing_during_hold(installation):
-        checkout.run(*commands(OFF), command(OFF, "delete -k"))
+        checkout.run(*commands(DRAINS_OFF), command(DRAINS_OFF, "delete -k"))
 
 
 @pytest.mark.long_installation
 def test_removal_without_hooks_as_under_argo_cd_ends_a_hold(installation):
     checkout = installation.checkout
-    steps = re.findall(r"(?m)^    (\w.*)", section(REMOVE).partition("## With Argo CD")[2])
+    steps = commands(WITH_ARGO_CD)
     stand_ins = {steps[0]: "true", "argocd app delete bayplan": "kubectl delete -f app.yaml --ignore-not-found"}
     checkout.attempt(f"kubectl create namespace {NAMESPACE}")
     checkout.run(f"{ENFORCE.replace('upgrade --install', 'template')} --set hooks.cleanUp=false > app.yaml")

@@ -1,4 +1,4 @@
-"""Follows each page of docs/jobs/ after the README's commands, and compares its samples with the real output."""
+"""Follows each page of docs/tasks/ and the page on upgrades, and compares their samples with the real output."""
 
 import re
 from concurrent.futures import ThreadPoolExecutor
@@ -7,7 +7,7 @@ import pytest
 
 from controlplane.waiting import wait_until
 from policies.model.loading import load
-from tests import older_commands
+from tests import older_commands, upgrade_page
 from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.hosting.hurrying import Hurry
 from tests.e2e.hosting.installation import Installation
@@ -15,14 +15,16 @@ from tests.e2e.hosting.troubles import TROUBLES, Workload, bring_about, jobs_clu
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
-from tests.samples import samples_in
+from tests.samples import ValuesEdit, sections_in, steps_in
 
 pytestmark = [pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
 
 READS_ONLY = re.compile(r"bayplan (status|doctor|explain|plan)|kubectl .*\bget ")
-ASSESS, INSTALL, ENFORCE = guide.quick_start()
-OBSERVE = ENFORCE.replace(f"{{{SHOP}}}", "{}")
-AHEAD, WORKS, OFF = "Look ahead", "See it work", "Turn it off"
+WATCHES_A_MOVE = re.compile(r"kubectl -n shop get pods")  # a hurried move could be over between two looks
+ASSESS = guide.quick_start()[0]
+INSTALL = guide.quick_start()[1]
+APPLY = upgrade_page.command(upgrade_page.UPGRADE, "helm upgrade")
+OFF = "Turn it off"
 # Where these workloads run after each job. All others must stay where they were.
 CURES = {
     guide.PROTECT: {"encoder": (4,)},
@@ -75,7 +77,7 @@ def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
 @pytest.mark.long_installation
 def test_jobs_add_up_if_none_is_turned_off(reader):
     for job in (guide.DRAIN, guide.RELIEVE, guide.MAKE_ROOM, guide.MEND, guide.FEWER_NODES):
-        reader.do(job, skip=OFF)
+        reader.do(job, turn_off=False)
     assert reader.cluster.kubelets.running("webhook")
     reader.upgrade()
     reader.remove()
@@ -85,48 +87,65 @@ class Reader:
     """Somebody who types what the pages say."""
 
     def __init__(self, installation, patience=180):
-        self.assess, self._patience, self._installed = ASSESS, patience, False
-        self.cluster, self.checkout = installation.cluster, installation.checkout
-        self._installation, self._hurry = installation, Hurry(installation)
+        self.assess = ASSESS
+        self.cluster = installation.cluster
+        self.checkout = installation.checkout
+        self._installation = installation
+        self._hurry = Hurry(installation)
+        self._patience = patience
+        self._values = self.checkout.folder / "values.yaml"
+        self._kept_values = None  # until the first page has been followed
 
-    def do(self, job, skip=()):
-        """Bring about a job's trouble, and follow its page but for the sections to skip."""
-        if self._installed:
+    def do(self, job, *, turn_off=True):
+        """Bring about a job's trouble, and follow its page."""
+        if self._kept_values is not None:
             self._observe()
         bring_about(self.cluster, job)
-        self.cure(job, skip)
+        self.cure(job, turn_off=turn_off)
 
-    def cure(self, job, skip=()):
-        """Follow a job's page, and check what it leaves behind. The shop is listed only after looking ahead."""
-        if not self._installed:
+    def cure(self, job, *, turn_off=True):
+        """Follow a page's numbered steps, which must cure the trouble, and then try what its other sections offer."""
+        if self._kept_values is None:
             self._apply(self.assess, INSTALL)
-            self._installed = True
-        if f"## {AHEAD}" not in guide.section(job):
-            self._apply(ENFORCE)
-        for heading in self._follow(job, skip):
-            if heading == AHEAD:
-                self._apply(ENFORCE)
-            elif heading == WORKS:
-                self._check_cured(job)
-            elif heading == OFF:
+        sections = sections_in(guide.section(job))
+        steps = [heading for heading in sections if heading[0].isdigit()]
+        for heading in steps:
+            self._follow(sections.pop(heading))
+        self._check_cured(job)
+        self._kept_values = self._values.read_text()
+        for heading, section in sections.items():
+            if heading != OFF:
+                self._follow(section)
+            elif turn_off:
+                self._follow(section)
                 self._check_off(job)
 
     def upgrade(self):
         """Upgrade to another tag and roll back. The policy must stay as it is."""
-        policy, tags = self._policy(), self._tags()
-        for heading in self._follow(guide.UPGRADE):
+        policy = self._policy()
+        old_tags = self._tags()
+        tags_after = {
+            upgrade_page.PREPARE: old_tags,
+            upgrade_page.UPGRADE: {"NEW_TAG"},
+            upgrade_page.VERIFY: {"NEW_TAG"},
+            upgrade_page.ROLL_BACK: old_tags,
+        }
+        for heading, tags in tags_after.items():
+            self._follow(upgrade_page.SECTIONS[heading])
             assert self._policy() == policy
-            assert self._tags() == ({"NEW_TAG"} if heading.startswith(("2.", "3.")) else tags)
+            assert self._tags() == tags
 
     def remove(self):
         """Remove Bayplan, and install it again. The shop's pods must not notice."""
-        policy, pods = self._policy(), self._get("pods", "-n", SHOP)
-        for heading in self._follow(guide.REMOVE):
-            if heading.startswith("4."):
-                kinds = self.cluster.plane.kubectl("api-resources", "--verbs=deletecollection", "-o", "name").split()
-                kept = ",".join(kind for kind in kinds if not kind.startswith("events"))
-                assert [name for name in self._get(kept, "-A") if "bayplan" in name] == []
-        self.checkout.run(INSTALL.replace("-f values.yaml", guide.command(guide.REMOVE, "-f bayplan-values.yaml")))
+        policy = self._policy()
+        pods = self._get("pods", "-n", SHOP)
+        for heading in (upgrade_page.SAVE, upgrade_page.WITH_HELM, upgrade_page.CHECK):
+            self._follow(upgrade_page.SECTIONS[heading])
+        kinds = self.cluster.plane.kubectl("api-resources", "--verbs=deletecollection", "-o", "name").split()
+        kept = ",".join(kind for kind in kinds if not kind.startswith("events"))
+        assert [name for name in self._get(kept, "-A") if "bayplan" in name] == []
+
+        self._follow(upgrade_page.SECTIONS[upgrade_page.REINSTALL], apply_by=INSTALL)
         before, after = (load(text, file="policy.yaml").policy for text in (policy, self._policy()))
         differing = {"enforce": True, "eviction": {"mode"}, "signals": {"estimate_pressure"}}  # as the page says
         assert after.model_dump(exclude=differing) == before.model_dump(exclude=differing)
@@ -134,21 +153,35 @@ class Reader:
         assert self._get("pods", "-n", SHOP) == pods
 
     def _apply(self, *commands):
-        self._installation.upgrade(*commands)
-        self.checkout.run(guide.command("5.", "rollout status"))
+        printed = self._installation.upgrade(*commands)
+        self.checkout.run(upgrade_page.command(upgrade_page.VERIFY, "rollout status"))
         self._installation.wait_for_policy()
+        return printed
 
     def _observe(self):
-        self._apply(OBSERVE)
+        """Keep only what the numbered steps of earlier pages have set, and empty the list."""
+        self._values.write_text(self._kept_values)
+        self.checkout.edit_values("enforce: []")
+        self._apply(APPLY)
         self._check_denied(f"create pods --subresource=eviction -n {SHOP}")
 
-    def _follow(self, job, skip=()):
-        """Run the commands of each section, and then yield its heading."""
-        for section in guide.section(job).split("\n## ")[1:]:
-            if not section.startswith(skip):
-                for sample in samples_in(section):
-                    (self._look if READS_ONLY.match(sample.command) else self._change)(sample)
-                yield section.partition("\n")[0]
+    def _follow(self, section, apply_by=APPLY):
+        """Take a section's steps. If it edits the values and shows no command that applies them, run `apply_by`."""
+        has_edits_to_apply = False
+        for step in steps_in(section):
+            if isinstance(step, ValuesEdit):
+                if not step.needs_extender or self.cluster.kubelets.running("extender"):
+                    self.checkout.edit_values(step.text)
+                    has_edits_to_apply = True
+            elif step.command == APPLY:
+                assert step.matches(self._apply(APPLY)), step
+                has_edits_to_apply = False
+            elif READS_ONLY.match(step.command):
+                self._look(step)
+            else:
+                self._change(step)
+        if has_edits_to_apply:
+            self._apply(apply_by)
 
     def _look(self, sample):
         """Repeat a command until it shows the sample. It must succeed, unless the sample is an error."""
@@ -157,7 +190,8 @@ class Reader:
             code, printed = self.checkout.attempt(sample.command)
             if sample.matches(printed) and bool(code) == printed.startswith("Error:"):
                 return True
-            self._hurry.age()
+            if not WATCHES_A_MOVE.match(sample.command):
+                self._hurry.age()
             self._hurry.run_cron_job()
             return False
 
@@ -165,8 +199,7 @@ class Reader:
 
     def _change(self, sample):
         with ThreadPoolExecutor(1) as pool:
-            run = self._installation.upgrade if sample.command.startswith("helm upgrade") else self.checkout.run
-            running = pool.submit(run, sample.command)
+            running = pool.submit(self.checkout.run, sample.command)
             if sample.command.startswith("kubectl drain"):
                 self._installation.wait(lambda: self._hurry.age() or running.done(), "the drain")
         assert sample.matches(running.result()), sample

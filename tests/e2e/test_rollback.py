@@ -9,6 +9,7 @@ from collections import Counter
 import pytest
 
 from controlplane.observer import Observer, is_active_pod, is_healthy
+from tests import upgrade_page
 from tests.e2e.hosting.cluster import COOL, SHOP, TAINTED, WORKLOADS, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import HOT, MOVES, carry_out_moves, enforced, pod_of, pod_on
@@ -28,7 +29,7 @@ INSTALL = (
     "--set policy.eviction.mode=enforce --set 'policy.scope.namespaces.include={shop}'"
 )
 # The changelog asks for the extended fence, whose pods 119573ae cannot give back.
-UPGRADE = guide.command(guide.UPGRADE, "helm upgrade").replace("NEW_TAG", "new") + " --set surge.fence=extended"
+NEW_VALUES = "{image: {tag: new}, surge: {fence: extended}}"
 
 
 @pytest.fixture(params=RELEASES)
@@ -63,7 +64,9 @@ def upgrade_during_surges(installation):
     installation.wait(lambda: detached(installation).keys() == {*leaving.values()}, "the release's surges")
     assert runs_the_release(installation)
 
-    installation.checkout.run(UPGRADE)
+    installation.checkout.run(upgrade_page.command(upgrade_page.PREPARE, "helm get values"))
+    installation.checkout.edit_values(NEW_VALUES)
+    installation.checkout.run(upgrade_page.command(upgrade_page.UPGRADE, "helm upgrade"))
     installation.wait(lambda: tags(cluster, "descheduler") == {"new"}, "the new descheduler")
     assert detached(installation).keys() == {*leaving.values()}
     cluster.kubelets.slow_starts = False
@@ -76,7 +79,7 @@ def upgrade_during_surges(installation):
 
 def roll_back_during_a_surge(installation):
     cluster, pod = installation.cluster, pod_on(installation.cluster, TAINTED)
-    stop, give_back, roll_back = guide.commands(guide.UPGRADE)[-3:]
+    stop, give_back, roll_back = upgrade_page.commands(upgrade_page.ROLL_BACK)
     before = identities(cluster, "cart")
     cluster.kubelets.slow_starts = True
     cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu:NoSchedule")

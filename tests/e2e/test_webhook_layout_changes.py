@@ -12,13 +12,13 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import carry_out_moves, pod_on
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import REMOVE, Checkout, command
+from tests.nodes.guide import Checkout
+from tests.upgrade_page import UNINSTALL
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
 INSTALL, SWITCH = older_commands.WEBHOOK, command("Switching", "helm upgrade")
 GATES_ON, GATES_OFF = "--set steering.gates=true", command("Gates", "gates=false")
-UNINSTALL = command(REMOVE, "helm uninstall")
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 
 

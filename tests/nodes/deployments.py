@@ -17,7 +17,7 @@ import yaml
 from controlplane import objects
 from controlplane.waiting import wait_until
 from sources.kube.decode.fields import unix_seconds
-from tests import older_commands
+from tests import older_commands, upgrade_page
 from tests.e2e.scenes import is_ready, node_of
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -118,16 +118,18 @@ class GuidedInstallation:
     def remove(self):
         """Follow the page on removing."""
         self.cluster.plane.wait_established()
-        self.run(guide.command(guide.REMOVE, "delete cronjob"))
+        self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "delete cronjob"))
         if self.base:
-            self.run(guide.command(guide.REMOVE, "enrolment stop"))
+            self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "enrolment stop"))
         if self.host_files.exists():
             self._reconfigure({})
             shutil.rmtree(self.host_files)
-        self.run(guide.command(guide.REMOVE, "get evictionrecords"))
-        steps = ("delete -k",) if self._helm is None else ("helm uninstall", "delete crd", "delete namespace")
-        self.run(*(guide.command(guide.REMOVE, words) for words in steps))
-        self.run(guide.command(guide.REMOVE, "bayplan give-back"))
+        self.run(upgrade_page.command(upgrade_page.SAVE, "get evictionrecords"))
+        if self._helm is None:
+            self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "delete -k"))
+        else:
+            self.run(*upgrade_page.commands(upgrade_page.WITH_HELM))
+        self.run(upgrade_page.command(upgrade_page.CHECK, "bayplan give-back"))
 
     def _reconfigure(self, section):
         """Give kubeadm this `scheduler` section, and wait until the restarted kube-scheduler leads."""

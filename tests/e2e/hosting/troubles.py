@@ -1,4 +1,4 @@
-"""The cluster of the pages in docs/jobs/, and the trouble with which each job begins.
+"""The cluster of the pages in docs/tasks/, and the trouble with which each job begins.
 
 The workers are reserved for the workloads, so that Bayplan's own pods take no room there, and each trouble has one
 best cure. No Deployment is piled up beside an empty worker, or it would be evened out too.

@@ -1,0 +1,36 @@
+"""The commands by which the manual upgrades, rolls back and uninstalls Bayplan, by the heading of their section."""
+
+import re
+
+from tests.nodes import guide
+from tests.samples import samples_in, sections_in
+
+PREPARE = "1. Prepare"
+UPGRADE = "2. Upgrade with Helm"
+VERIFY = "3. Verify the upgrade"
+ROLL_BACK = "Roll back"
+SAVE = "1. Save your values and records"
+WITH_HELM = "3. Uninstall with Helm"
+CHECK = "4. Check that nothing is left"
+WITH_KUSTOMIZE = "Uninstall with Kustomize"
+WITH_ARGO_CD = "Uninstall with Argo CD"
+REINSTALL = "Reinstall"
+DRAINS_OFF = "Turn drains off without Helm"
+
+SECTIONS = sections_in(guide.section(guide.UPGRADE))
+SECTIONS[DRAINS_OFF] = sections_in(guide.read("docs/reference/drains.md"))[DRAINS_OFF]
+
+
+def commands(heading):
+    """Return the commands in the `console` blocks of a section."""
+    return [sample.command for sample in samples_in(SECTIONS[heading])]
+
+
+def command(heading, words):
+    """Return the one command of a section that has these words, from a block or from a sentence."""
+    in_sentences = re.findall(r"`([^`\n]+)`", SECTIONS[heading])
+    (found,) = [line for line in (*commands(heading), *in_sentences) if words in line]
+    return found
+
+
+UNINSTALL = command(WITH_HELM, "helm uninstall")
