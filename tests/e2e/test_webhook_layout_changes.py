@@ -12,7 +12,7 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import carry_out_moves, pod_on
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import Checkout
+from tests.nodes.guide import Checkout, command
 from tests.upgrade_page import UNINSTALL
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
