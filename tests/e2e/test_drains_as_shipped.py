@@ -89,7 +89,7 @@ def test_helm_turns_drains_off_during_a_hold(installation):
     (installation.checkout.folder / "off.yaml").write_text(turning_off.text)
 
     with removing_during_hold(installation):
-        installation.checkout.run(f"{ENFORCE} -f off.yaml")
+        installation.checkout.run(ENFORCE.replace("--set drains.enabled=true", "-f off.yaml"))
 
     installation.checkout.run(UNINSTALL)
 

@@ -20,7 +20,7 @@ from simulator.kube.objects import merged
 INSTALLED = {"preset": "recommended-v2", "enforce": ["shop"]}  # after the README's three commands
 
 _ROOT = Path(__file__).parents[3]
-_PAGES = ("README.md", "docs/*.md", "docs/jobs/*.md", "docs/reference/*.md")
+_PAGES = ("README.md", "docs/*.md", "docs/tasks/*.md", "docs/setup/*.md", "docs/operate/*.md", "docs/reference/*.md")
 _POLICY_KEYS = {"preset", *(field.alias for field in Policy.model_fields.values())}
 _FENCED = re.compile(r"```(\w*)\n(.*?)```", re.DOTALL)
 _INDENTED = re.compile(r"\n\n((?: {4,}.*\n)+)")
