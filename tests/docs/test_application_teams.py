@@ -8,7 +8,7 @@ from policies.values.drains import HOLD
 from policies.values.enrolment import ENROLL
 from policies.values.steering import STEERED_TO
 
-PAGE = Path(__file__).parents[2] / "docs/application-teams.md"
+PAGE = Path(__file__).parents[2] / "docs/setup/application-teams.md"
 SET_BY_OTHERS = {*pods.HANDOVER_MARKS, pods.REVISION, pods.SCALE_DOWN_DISABLED, pods.INDEX_FAILURES, STEERED_TO}
 
 

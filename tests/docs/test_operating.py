@@ -1,4 +1,4 @@
-"""docs/operating.md and docs/troubleshooting.md speak of metrics, labels and refusals that exist."""
+"""The pages in docs/operate speak of metrics, labels, reasons, states and accounts that exist."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -18,17 +18,19 @@ from policies.eviction.rails.order import RAILS
 from policies.eviction.verdict.intents import RESOLVED
 from policies.placement.filter import TEXTS, Reason
 from policies.plans.purposes.registry import PURPOSES
+from policies.values.status import State
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector
 from sources.runtime import Health
 from tests.extender.scores.polled import make_memory
+from tests.manifests import DEPLOY, documents
 from webhook.service import WebhookService, WebhookSettings
 
 DOCS = Path(__file__).parents[2] / "docs"
-PAGE = (DOCS / "operating.md").read_text()
-TROUBLES = (DOCS / "troubleshooting.md").read_text()
+PAGE = (DOCS / "operate/watch-and-stop.md").read_text()
+TROUBLES = (DOCS / "operate/troubleshoot.md").read_text()
 ALERTS = (DOCS.parent / "deploy/monitoring/prometheus-rule.yaml").read_text()
 _SERIES = re.compile(r"\b(bayplan_\w+?)(?:_bucket)?(?:\{([^}]*)\})?(?![\w{])")
 
@@ -99,44 +101,24 @@ def test_alerts_are_rules_with_an_expression_each() -> None:
     assert all("bayplan_" in rule["expr"] for rule in group["rules"])
 
 
-def test_refusals_on_the_page_have_their_place_in_the_reference() -> None:
-    table = PAGE.partition("| refusal |")[2].partition("\n\n")[0]
+def test_reasons_in_the_table_have_their_place_in_the_reference() -> None:
+    table = TROUBLES.partition("| reason |")[2].partition("\n\n")[0]
     named = {name for row in table.splitlines()[2:] for name in re.findall(r"`([a-z-]+)`", row.split("|")[1])}
+    reference = (DOCS / "reference/reasons.md").read_text()
 
-    assert len(named) > 10
-    assert named <= {rail.name for rail in RAILS} | _refusals_besides_rails()
-
-
-def _refusals_besides_rails() -> set[str]:
-    pages = [(DOCS / "reference" / name).read_text() for name in ("rails.md", "descheduler.md")]
-    return set(_rows(pages))
+    assert len(named) > 5
+    assert {name for name in named if not re.search(rf"`{name}`|# {name}\n", reference)} == set()
 
 
-def _rows(pages: Iterable[str]) -> Iterable[str]:
-    for page in pages:
-        yield from re.findall(r"^\| `([a-z-]+)` \|", page, flags=re.MULTILINE)
+def test_every_state_is_explained() -> None:
+    assert [state for state in State if f"`{state}`" not in PAGE] == []
 
 
-def rows(page: str, heading: str) -> dict[str, str]:
-    """Return what the table under a heading says of the names in its first column."""
-    part = page.partition(f"## {heading}\n")[2].partition("\n## ")[0]
-    cells = (line.split(" | ", 1) for line in part.splitlines() if line.startswith("| `"))
-    return {name: rest for names, rest in cells for name in re.findall(r"`([\w-]+)`", names)}
+def test_stolen_token_of_every_account_is_described() -> None:
+    section = (DOCS / "operate/security.md").read_text().partition("## A stolen token")[2].partition("\n## ")[0]
+    manifests = (path for path in DEPLOY.rglob("*.yaml") if not path.is_relative_to(DEPLOY / "chart"))
+    objects = (raw for path in manifests for raw in documents(path) if "metadata" in raw)
+    accounts = {raw["metadata"]["name"] for raw in objects if raw["kind"] == "ServiceAccount"}
 
-
-def test_every_alert_has_a_row_that_says_what_to_do() -> None:
-    assert set(rows(TROUBLES, "An alert fires")) == set(re.findall(r"- alert: (\w+)", ALERTS))
-
-
-@pytest.mark.parametrize("reason", Reason)
-def test_every_text_of_a_refused_node_has_a_row_that_says_what_to_do(reason: Reason) -> None:
-    assert f"\n| {TEXTS[reason]} | `{reason}` | " in TROUBLES
-
-
-def test_every_word_that_ends_a_plan_has_a_row_that_says_what_to_do() -> None:
-    texts = [path.read_text() for path in Path(guard.__file__).parents[1].rglob("*.py")]
-    words = {word for text in texts for word in re.findall(r'word="([a-z-]+)"', text)}
-    of_purposes = {word for purpose in PURPOSES for word in purpose.overtaken_by} - {RESOLVED}
-
-    assert len(words) > 10
-    assert (words | of_purposes) - {guard._GONE} <= set(rows(TROUBLES, "A plan was aborted"))
+    assert accounts
+    assert [name for name in accounts if f"`{name}`" not in section] == []

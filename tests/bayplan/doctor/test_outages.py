@@ -13,8 +13,9 @@ from tests.bayplan.doctor.drains_installation import Draining
 from tests.bayplan.doctor.webhook_installation import Steered
 from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import NAMESPACE
+from tests.manifests import DEPLOY, NAMESPACE
 from tests.raw import raw_object, raw_pod
+from tests.samples import samples_in
 
 LOST = "Prometheus cannot be reached: Connection refused"
 ENFORCE = {"eviction": {"mode": "enforce", "minPodAge": "0s", "surge": {"enabled": False}}}
@@ -75,6 +76,13 @@ def test_prometheus_without_a_pod_comes_first_and_its_consequences_take_one_line
     assert "clock of Prometheus" in "\n".join(result.lines())
     assert "clocks" in [finding["check"] for finding in result.as_json()["findings"]]
     assert result.exit_code == 9
+
+
+def test_troubleshooting_page_shows_this_outage(without_prometheus):
+    page = (DEPLOY.parent / "docs/operate/troubleshoot.md").read_text()
+    (sample,) = [sample for sample in samples_in(page) if sample.command == "bayplan doctor"]
+
+    assert sample.matches(printed(without_prometheus(**ENFORCE)))
 
 
 def test_prometheus_that_runs_but_is_cut_off_is_not_called_down(without_prometheus):

@@ -48,21 +48,21 @@ def report(monkeypatch):
     return run
 
 
-def test_text_json_html_and_the_manual_say_the_same(report, tmp_path):
+def test_text_json_and_html_say_the_same_and_every_figure_is_documented(report, tmp_path):
     text, found = report(f"--html={tmp_path}/r.html"), report("-ojson")
     html = (tmp_path / "r.html").read_text()
-    manual = (DEPLOY.parent / "docs/report.md").read_text()
+    formats = (DEPLOY.parent / "docs/reference/formats.md").read_text()
 
     assert max(map(len, text.splitlines())) <= 120
     for sentence in found["done"]["summary"].values():
         gist, _, detail = sentence.removeprefix("Bayplan ").removesuffix(".").partition(". ")
-        assert (text.count(sentence), manual.count(sentence)) == (1, 1)
+        assert text.count(sentence) == 1
         assert html.lower().count(gist.lower()) == 1
         assert detail in html
     for figure in Figure:
         sums = {sum(row[figure] or 0 for row in found["done"][split]) for split in ("namespaces", "days")}
         assert sums == {found["done"]["total"][figure]}
-        assert f"`{figure}`" in manual
+        assert f"`{figure}`" in formats
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Every way of stopping undoes the same things, under the preset `recommended`. docs/operating.md has the table."""
+"""Every way of stopping undoes the same things, under the preset `recommended`."""
 
 import math
 from dataclasses import replace
