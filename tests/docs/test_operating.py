@@ -1,7 +1,7 @@
 """The pages in docs/operate speak of metrics, labels, reasons, states and accounts that exist."""
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
@@ -10,14 +10,9 @@ from prometheus_client import CollectorRegistry
 from prometheus_client.metrics_core import Metric
 
 from descheduler.plans.dependencies import PlanMetrics
-from descheduler.plans.execution import guard
 from descheduler.reporting.metrics import Metrics
 from extender.gauges import Gauges
 from extender.metrics import RequestMetrics
-from policies.eviction.rails.order import RAILS
-from policies.eviction.verdict.intents import RESOLVED
-from policies.placement.filter import TEXTS, Reason
-from policies.plans.purposes.registry import PURPOSES
 from policies.values.status import State
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer

@@ -22,6 +22,7 @@ INSTALLED = {"preset": "recommended-v2", "enforce": ["shop"]}  # after the READM
 _ROOT = Path(__file__).parents[3]
 _PAGES = ("README.md", "docs/*.md", "docs/tasks/*.md", "docs/setup/*.md", "docs/operate/*.md", "docs/reference/*.md")
 _POLICY_KEYS = {"preset", *(field.alias for field in Policy.model_fields.values())}
+_CHART_VALUES = yaml.safe_load((_ROOT / "deploy/chart/values.yaml").read_text())
 _FENCED = re.compile(r"```(\w*)\n(.*?)```", re.DOTALL)
 _INDENTED = re.compile(r"\n\n((?: {4,}.*\n)+)")
 _INLINE = re.compile(r"`([a-zA-Z][\w.]*: [^`\n]+)`")
@@ -79,10 +80,21 @@ def _as_change(snippet):
         nested = value
         for key in reversed(str(path).split(".")):
             nested = {key: nested}
-        change = merged(change, nested.get("policy", nested))  # the chart's value `policy` holds a patch
+        if not _is_only_for_the_chart(nested):
+            change = merged(change, nested.get("policy", nested))  # the chart's value `policy` holds a patch
     if not isinstance(change, dict) or not change.keys() <= _POLICY_KEYS or change.get("kind", "Policy") != "Policy":
         return None
     return {key: value for key, value in change.items() if key not in {"apiVersion", "kind"}}
+
+
+def _is_only_for_the_chart(values):
+    """Return whether this sets a value such as `drains.allowFrom`, whose section the policy has too."""
+    for section in ("drains", "steering"):
+        in_policy = {field.alias for field in Policy.model_fields[section].annotation.model_fields.values()}
+        only_in_chart = _CHART_VALUES[section].keys() - in_policy
+        if isinstance(values.get(section), dict) and only_in_chart & values[section].keys():
+            return True
+    return False
 
 
 def why_invalid(policy):
