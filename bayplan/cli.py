@@ -104,24 +104,22 @@ _TASKS: Final = {
         "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
     },
     "See what it is doing": {
-        "status": LazyCommand(
-            "bayplan.status.command", "status", "Show the state, overloaded nodes, moves and budgets."
-        ),
+        "status": LazyCommand("bayplan.status.command", "status", "Show the state, overloaded nodes and recent moves."),
         "report": LazyCommand("bayplan.report.command", "report", "Show what Bayplan has gained, and what that cost."),
         "explain": LazyCommand(
             "bayplan.explain.command", "explain", "Explain why a pod is Pending, evicted or left in place."
         ),
-        "page": LazyCommand("bayplan.page", "page", "Open a live dashboard of nodes, workloads, decisions and plans."),
+        "page": LazyCommand("bayplan.page", "page", "Open the web UI: nodes, workloads, decisions and plans."),
         "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
     },
     "Stop and undo": {
         "pause": LazyCommand("bayplan.controls.pause", "pause", "Pause all evictions, including those made by plans."),
         "resume": LazyCommand("bayplan.controls.pause", "resume", "Resume evictions after a pause."),
         "give-back": LazyCommand(
-            "bayplan.controls.give_back", "give_back", "Return detached pods to their ReplicaSets."
+            "bayplan.controls.give_back", "give_back", "Roll back unfinished moves, and remove Bayplan's taints."
         ),
         "enrolment": LazyCommand(
-            "bayplan.controls.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."
+            "bayplan.controls.enrolment", "enrolment", "Stop or resume assigning pods to the second scheduler."
         ),
     },
     "Make room, or run fewer nodes": {
@@ -133,7 +131,7 @@ _TASKS: Final = {
         ),
         "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
         "record": LazyCommand(
-            "bayplan.trials.record", "record", "Record a cluster and its signals for `bayplan replay`."
+            "bayplan.trials.record", "record", "Record a cluster and its metrics for `bayplan replay`."
         ),
         "replay": LazyCommand(
             "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
@@ -151,7 +149,7 @@ _TASKS: Final = {
             "bayplan.services.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
         ),
         "webhook": LazyCommand(
-            "bayplan.services.webhook", "webhook", "Serve the admission webhooks for drains and steering."
+            "bayplan.services.webhook", "webhook", "Serve the admission webhooks for drains and moves."
         ),
     },
 }
@@ -161,9 +159,9 @@ COMMANDS: Final = {name: lazy for commands in _TASKS.values() for name, lazy in 
 @click.group(cls=_RootGroup, table=COMMANDS, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(package_name="bayplan", prog_name="bayplan")
 def main() -> None:
-    """Move misplaced pods, relieve overloaded nodes and make room, beside an unmodified kube-scheduler.
+    """Move running pods to keep latency objectives, rebalance nodes, make room and drain without downtime.
 
-    Begin with `bayplan assess`, which changes nothing in your cluster.
+    Bayplan works with an unmodified kube-scheduler. Begin with `bayplan assess`, which changes nothing in your cluster.
     """
 
 

@@ -138,8 +138,9 @@ class Screen(Protocol):
 def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     """Run a demo on a simulated cluster.
 
-    Simulates 20 minutes of an overloaded 12-node cluster twice: first with kube-scheduler alone, then with Bayplan.
-    Needs no cluster, network or root access. Exits with status 0 if all of the demo's checks pass, and 1 otherwise.
+    The demo simulates 20 minutes of an overloaded cluster of 12 nodes twice: first with kube-scheduler alone, then with
+    Bayplan. It needs no cluster, network or root access, but the extra `optimiser`. It exits with 1 if one of its
+    checks fails.
     """
     if importlib.util.find_spec("ortools") is None:
         raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")

@@ -13,7 +13,7 @@ from policies.model.document import PolicyErrors, PolicyProblem
 
 
 class Exit(IntEnum):
-    """The exit codes of `bayplan`, documented in docs/reference/cli.md.
+    """The exit codes of `bayplan`, documented in docs/reference/commands.md.
 
     An unexpected exception is a bug, and exits with a traceback and status 1.
     """

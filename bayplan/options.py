@@ -187,7 +187,7 @@ namespace_option = click.option(
     callback=_object_name,
     show_envvar=True,
     show_default=True,
-    help="Namespace where Bayplan is installed.",
+    help="Namespace where Bayplan is installed, not that of your workload.",
 )
 _SERVICE_OPTIONS: Final = (
     _kubeconfig_option("the pod's ServiceAccount"),
@@ -305,11 +305,11 @@ policy_option = click.option(
     type=POLICY_NAME,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="Policy file or preset. Default: the installed policy if a cluster is asked, or else the built-in defaults.",
+    help="Policy file or preset. Default: the installed policy for a live cluster, or else the built-in defaults.",
 )
 
 whole_option = click.option(
-    "--whole", is_flag=True, help="Take kubectl's output to be one whole cluster, even if it looks partial or mixed."
+    "--whole", is_flag=True, help="Treat saved files as one whole cluster, even if they look partial or mixed."
 )
 
 

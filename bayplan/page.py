@@ -98,11 +98,10 @@ def create_forwarding_app(forwarder: PageForwarder) -> Flask:
 @click.option("--port", type=click.IntRange(0, 65535), default=0, help="Local port. Default: any free port.")
 @click.option("--no-browser", is_flag=True, help="Print the URL without opening a browser.")
 def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool) -> None:
-    """Open a live dashboard of nodes, workloads, decisions and plans.
+    """Open the web UI: nodes, workloads, decisions and plans, live and read-only.
 
-    The read-only page is served by an extender and forwarded to 127.0.0.1 through the API server until you press
-    Ctrl-C. The extender must run with --page (Helm: page.enabled=true). In the layout `webhook`, that value runs a
-    Deployment only for the page.
+    The command forwards a port on 127.0.0.1 to Bayplan through the API server, until you press Ctrl-C. The chart's
+    value `page.enabled` must be on, as it is with recommended-v2. Without the chart, run the extender with `--page`.
     """
     forwarder = _connect(kubeconfig, namespace)
     try:

@@ -28,6 +28,7 @@ from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.assess.values_text import is_unedited, write_values_text
 from bayplan.cluster.access import ClusterAccess, cluster_connection
+from bayplan.examples import examples
 from bayplan.exits import Exit
 from bayplan.helm import VALUES_FILE, own_kubeconfig
 from bayplan.options import (
@@ -74,7 +75,7 @@ def _registry(_context: click.Context, _option: click.Parameter, value: str | No
     return value
 
 
-@click.command()
+@click.command(epilog=examples("bayplan assess", "bayplan assess --html report.html", "bayplan assess cluster.json"))
 @click.argument("files", nargs=-1, type=click.Path(exists=True, allow_dash=True, path_type=Path), is_eager=True)
 @click.option(
     "--past",
@@ -151,14 +152,14 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
-    Begins with what is down, and with the gain in three sentences: overload, cost and upgrades. The findings follow,
-    and --html adds a row for each workload. Use comes from Prometheus, else from metrics-server; without either,
-    requests are shown. It ends with the layout that suits the cluster, and the commands that install it.
+    The answer says what you would gain in overload, cost and upgrades, and lists the findings. It ends with the layout
+    that suits the cluster, and the commands that install it.
 
-    Where Bayplan is installed, its policy, enrolment and measurements are used.
+    Usage comes from Prometheus, or else from metrics-server. Without either, you see only requests. If Bayplan is
+    already installed, the command uses its policy and its measurements.
 
-    With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump`, or a snapshot, instead of a
-    cluster. `-` is standard input.
+    To assess a saved cluster, pass FILES: a snapshot, or the output of `kubectl get -o json`, `-o yaml` or
+    `cluster-info dump`. `-` is standard input.
     """
     if past > _LONGEST_PAST:
         raise click.UsageError(

@@ -16,6 +16,7 @@ from bayplan.cluster.signals import (
     open_prometheus,
     read_measurements,
 )
+from bayplan.examples import examples
 from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, require_listed
 from bayplan.options import (
     default_kubeconfig_path,
@@ -179,7 +180,7 @@ def snapshot() -> None:
     """Save snapshots of a cluster."""
 
 
-@snapshot.command()
+@snapshot.command(epilog=examples("bayplan snapshot save cluster.json --mask"))
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 @click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
 @policy_option
@@ -188,8 +189,11 @@ def snapshot() -> None:
 def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | None, namespace: str) -> None:
     """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
 
-    The snapshot contains the cluster's objects, eviction records and current measurements. Nothing in the cluster is
-    changed. --mask cannot be reversed, and generates different names each time.
+    The file has the nodes, pods, workloads, PodDisruptionBudgets, storage objects, EvictionRecords and present
+    measurements. It has no Secrets, environment variables or images, and only you can read it.
+
+    `--mask` cannot be reversed, and makes up other names each time. The namespaces and labels in your policy then no
+    longer match.
     """
     check_destination(file)
     whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)

@@ -26,10 +26,10 @@ _SETTLE_SECONDS: Final = 1.0  # for every API server to see the switch, and for 
 
 @click.group()
 def enrolment() -> None:
-    """Stop or resume routing new pods to bayplan-scheduler.
+    """Stop or resume assigning new pods to the second scheduler, bayplan-scheduler.
 
-    This routing, called enrolment, applies to the namespaces in `enforce` or, without that list, to those labelled
-    bayplan.dev/enroll=true. The layout `webhook` has no such routing.
+    Only the layout `base` assigns pods. It does so in the namespaces of `enforce` or, without that list, in those
+    labelled bayplan.dev/enroll=true.
     """
 
 
@@ -39,10 +39,10 @@ def enrolment() -> None:
 def stop(*, kubeconfig: Path | None, namespace: str) -> None:
     """Send new pods to the default scheduler again.
 
-    Pods that are still waiting for bayplan-scheduler are recreated. Running pods are not touched. Exits with status 5
-    if a pod is left waiting.
+    This matters only in the layout `base`, which runs a second scheduler. Pods that still wait for that scheduler are
+    recreated, and running pods stay. The command exits with 5 if a pod is left waiting.
 
-    If you uninstall with Kustomize, you must also run this command, in either order. `helm uninstall` runs it for you.
+    `helm uninstall` runs this command for you. With Kustomize, run it yourself, before or after you uninstall.
     """
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:
@@ -66,7 +66,10 @@ def stop(*, kubeconfig: Path | None, namespace: str) -> None:
 @kubeconfig_option
 @namespace_option
 def start(*, kubeconfig: Path | None, namespace: str) -> None:
-    """Undo `bayplan enrolment stop`. New pods are enrolled again after the descheduler's next cycle."""
+    """Undo `bayplan enrolment stop`.
+
+    New pods go to the second scheduler again after the descheduler's next cycle.
+    """
     with cluster_connection(kubeconfig) as api:
         if not _set_stopped(api, namespace, stopped=False):
             if _has_webhook(api, namespace):

@@ -10,6 +10,7 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.installations import read_activity
+from bayplan.examples import examples
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.consolidation import patches
@@ -29,23 +30,24 @@ from sources.runtime import SystemClock
 _MARK: Final = re.compile(r"([a-z0-9][-a-z0-9]*)/")
 
 
-@click.command("give-back")
-@click.option("--dry-run", is_flag=True, help="Only list the detached pods and closed nodes.")
-@click.option("--only", type=click.Choice(["pods", "nodes", "gates"]), help="Leave the rest alone; pods include gates.")
+@click.command("give-back", epilog=examples("bayplan give-back --dry-run"))
+@click.option("--dry-run", is_flag=True, help="Only list the detached pods and tainted nodes.")
+@click.option(
+    "--only", type=click.Choice(["pods", "nodes", "gates"]), help="Roll back only these. `pods` includes their gates."
+)
 @kubeconfig_option
 @namespace_option
 def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: str | None = None) -> None:
-    """Return detached pods to their ReplicaSets, and open closed nodes.
+    """Roll back unfinished moves, and remove Bayplan's taints and scheduling gates.
 
-    In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
-    This command undoes all such moves, and each ReplicaSet then deletes the replacement. A pod stays detached if its
-    ReplicaSet cannot be kept from deleting another pod instead. The command also removes the taint and
-    annotations that consolidation puts on nodes, which ends their rests, and the scheduling gate of
-    `steering.gates`. It covers every installation in the cluster.
+    To start a new pod first, Bayplan detaches the old pod from its ReplicaSet. This command attaches all such pods
+    again, and each ReplicaSet then deletes the new pod. A pod stays detached if its ReplicaSet might delete another pod
+    instead. The command also removes the taints and annotations of consolidation from all nodes. It covers every
+    installation in the cluster.
 
-    Run `bayplan pause` first to keep the descheduler from starting new moves. You need permission to list, get and
-    patch pods, and to list and patch nodes. Beside an unready replica, the replacement must be evicted, which takes
-    that permission too. Exits with status 1 if a pod is still detached or gated, or a node still closed.
+    Run `bayplan pause` first, so that Bayplan starts no new move. You need permission to list, get and patch pods, and
+    to list and patch nodes. If a workload has an unready replica, you also need permission to evict. The command exits
+    with 1 if a pod is still detached or gated, or a node is still tainted.
     """
     done = True
     owners = set[str]()

@@ -14,6 +14,7 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.installations import Activity, Installations, find_installations, read_activity
+from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo, progress
@@ -47,7 +48,7 @@ class _NoInstallation(click.ClickException):
     exit_code = click.UsageError.exit_code
 
 
-@click.command()
+@click.command(epilog=examples('bayplan pause --reason "database migration"'))
 @click.option(
     "--reason", default="", help="Reason for the pause, shown by `explain`, `doctor` and the DeschedulerReport."
 )
@@ -55,14 +56,15 @@ class _NoInstallation(click.ClickException):
 @kubeconfig_option
 @namespace_option
 def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float = _WAIT) -> None:
-    """Pause all of Bayplan's evictions, including those made by plans, until `bayplan resume`.
+    """Pause all of Bayplan's evictions until `bayplan resume`.
 
-    Surges are undone and closed nodes opened. Scheduling is not affected. Uses your credentials to create the Lease
-    bayplan-pause, which the descheduler checks before every eviction. An existing pause is left unchanged.
+    Bayplan rolls back its unfinished moves, and removes its taints from nodes. Scheduling goes on. Node drains go on
+    too, but Bayplan no longer delays their evictions.
 
-    Drains by others go on, and their evictions are no longer held for a replacement.
+    The pause is the Lease `bayplan-pause`, which Bayplan checks before every eviction. You need `create` on Leases in
+    Bayplan's namespace, and `delete` to resume. An existing pause stays as it is.
 
-    If Bayplan is not in the given namespace, the cluster's only installation is paused. Exits with status 2 if there is
+    If Bayplan is not in `--namespace`, the command pauses the cluster's only installation. It exits with 2 if there is
     none, or more than one.
     """
     with cluster_connection(kubeconfig) as api:
@@ -103,9 +105,9 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
 @kubeconfig_option
 @namespace_option
 def resume(*, kubeconfig: Path | None, namespace: str, wait: float = _WAIT) -> None:
-    """Resume evictions after `bayplan pause`. Does not override `eviction.paused` in the policy.
+    """Resume evictions after `bayplan pause`.
 
-    Finds the installation as `bayplan pause` does.
+    This does not override `eviction.paused` in the policy. The command finds the installation as `bayplan pause` does.
     """
     with cluster_connection(kubeconfig) as api:
         try:

@@ -52,6 +52,7 @@ from bayplan.doctor.impact import describe_impact
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
 from bayplan.doctor.outages import find_outages
 from bayplan.doctor.query_load import QueryLoad
+from bayplan.examples import examples
 from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
 from bayplan.policy.command import checked_prometheus_url
 from bayplan.policy.powers import describe_lists, lists_of
@@ -219,7 +220,7 @@ def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
         yield unchecked(str(problem), "try again when the API server is healthy: kubectl get --raw '/readyz?verbose'")
 
 
-@click.command()
+@click.command(epilog=examples("bayplan doctor", "bayplan doctor --scheduler-config scheduler.yaml --skip clocks"))
 @click.option(
     "--scheduler-config",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
@@ -231,7 +232,7 @@ def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
     type=click.Choice(list(CHECKS)),
     metavar="CHECK",
     multiple=True,
-    help=f"Skip a check; may be repeated. Checks: {', '.join(CHECKS)}.",
+    help="Skip one of the checks above. May be repeated.",
 )
 @kubeconfig_option
 @namespace_option
@@ -247,12 +248,31 @@ def doctor(
 ) -> None:
     """Diagnose an installation and suggest fixes.
 
-    Prints what is wrong, what still works, and how to fix it. With -o wide, also prints the findings that follow from
-    an outage, the notes, and what the services ask of Prometheus. Nothing in the cluster is changed.
+    The command prints what is wrong, what still works, and how to fix it. It changes nothing. Run the same version of
+    `bayplan` as in the cluster, and fix the findings from the top. `-o wide` adds notes, the findings that only follow
+    from an outage, and how much Bayplan queries Prometheus.
 
-    Exits with status 0 if there are no errors (warnings are allowed), 5 if the cluster is unreachable, 9 if there are
-    errors, and 10 if no errors were found but some checks could not run.
-    """
+    \b
+    installation  missing or duplicate services, unsupported versions
+    crds          CRDs that are missing or from another release
+    policy        what `bayplan policy check` finds
+    rights        missing permissions and admission policies
+    size          requests and limits that are too small for the cluster
+    steering      new pods that do not reach their chosen node
+    extender      replicas that are down or have another policy
+    scheduler     mistakes in kube-scheduler's configuration
+    latency       an httpTimeout below the extender's response time
+    clocks        Prometheus or nodes over 10 s off the API server's time
+    signals       metrics that are missing or stale
+    objectives    objectives that are invalid, ignored or not measured
+    scope         pods whose scheduler does not call the extender
+    eviction      a pause, or settings and tools that block every move
+    descheduler   runs that fail or are overdue
+    drains        a webhook that evictions do not reach
+
+    The exit code is 9 if there is an error, 10 if a check could not run, and 5 if the cluster is unreachable. Warnings
+    leave it at 0. A check that cannot run usually lacks one of your permissions.
+    """  # noqa: D301  # \b keeps click from rewrapping
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:
         installation = InstallationReader(

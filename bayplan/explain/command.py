@@ -12,6 +12,7 @@ import click
 import orjson
 
 from bayplan.cluster.access import cluster_connection
+from bayplan.examples import examples
 from bayplan.exits import BadSnapshot
 from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, Json, LiveInputs, SavedInputs
@@ -56,20 +57,28 @@ class _SubjectChoice(click.Choice[str]):
         return super().convert(value, param, ctx)
 
 
-@click.command()
+@click.command(
+    epilog=examples(
+        "bayplan explain pod shop/web-0",
+        "bayplan explain node node-2 -o wide",
+        "bayplan explain node node-2 --snapshot cluster.json --policy recommended-v2",
+    )
+)
 @click.argument("subject", type=_SubjectChoice(list(_FORMS), case_sensitive=False))
 @click.argument("name")
 @click.option(
     "--snapshot",
     type=click.Path(exists=True, path_type=Path),
     is_eager=True,
-    help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output.",
+    help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output. A file has no "
+    "policy, so the built-in defaults apply, and not those of a new installation. Pass `--policy recommended-v2` "
+    "to judge as `assess` does, or pass your own policy.",
 )
 @whole_option
 @policy_option
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
 @click.option(
-    "--all", "everything", is_flag=True, help="Show all nodes, pods and eviction records, not just the first."
+    "--all", "everything", is_flag=True, help="Show all nodes, pods and eviction records, instead of the first few."
 )
 @offline_kubeconfig_option
 @namespace_option
@@ -87,7 +96,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     output: str,
     whole: bool = False,
 ) -> None:
-    """Explain Bayplan's decisions. Read-only; uses your credentials.
+    """Explain why a pod is Pending, was evicted or stays where it is.
 
     \b
     pod NAMESPACE/NAME       why it is Pending, evicted or left in place, what
@@ -98,9 +107,10 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     eviction UID             why a pod was evicted, and whether that helped
     plan NAME                its steps, the reason for each, and the outcome
 
-    -o wide adds the numbers behind the answer.
-    With rights in one namespace only, pod and workload tell what happened there.
-    Unlike in kubectl, -n is Bayplan's namespace, not the pod's.
+    `-o wide` adds the numbers behind the answer. Unlike in kubectl, `-n` is Bayplan's namespace, not the pod's.
+
+    The command only reads, with your credentials. If you have permissions in only one namespace, `pod` and `workload`
+    still tell you what happened there.
     """  # noqa: D301  # \b keeps click from rewrapping
     parts = name.split("/")
     if len(parts) != _FORMS[subject].count("/") + 1 or not all(map(_NAME.fullmatch, parts)):

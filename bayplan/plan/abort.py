@@ -24,10 +24,10 @@ from sources.runtime import SystemClock
 @kubeconfig_option
 @namespace_option
 def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: str) -> None:
-    """Abort the plan NAME (default: the active plan) before its next eviction.
+    """Abort the plan NAME, or else the active plan, before its next eviction.
 
-    Pods that were already evicted are scheduled as usual. You need permission to patch placementplans in Bayplan's
-    namespace.
+    Pods that were already evicted are scheduled as usual. Another plan may follow after five minutes; `bayplan pause`
+    prevents that. You need permission to patch `placementplans` in Bayplan's namespace.
     """
     with cluster_connection(kubeconfig) as api:
         plan = request_plan_abort(api, namespace, name=name, reason=reason)

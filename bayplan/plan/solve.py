@@ -19,6 +19,7 @@ from bayplan.assess.fewer_nodes import (
 )
 from bayplan.assess.reading import read_cluster, read_files
 from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot, policy_or_default
+from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, NotInstalled
 from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
@@ -92,7 +93,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     return int(text)
 
 
-@click.command()
+@click.command(epilog=examples("bayplan plan solve --live", "bayplan plan solve --live --consolidate --max-nodes 2"))
 @click.argument("snapshot", type=click.Path(exists=True, path_type=Path), required=False)
 @click.option(
     "--live",
@@ -124,7 +125,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     "--price",
     callback=_price,
     metavar="PODS",
-    help="Maximum number of pods to disrupt for each extra pod placed, or `any`. Default: the policy's `plan.price`.",
+    help="The most moves that scheduling one more pod may take, or `any`. Default: the policy's `plan.price`.",
 )
 @solver_option
 @click.option(
@@ -159,15 +160,16 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     output: str,
     whole: bool = False,
 ) -> None:
-    """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
+    """Compute and print a plan for SNAPSHOT or the live cluster (dry run).
 
-    -o wide adds the solver's objective values and bounds, and how many pods would be placed at other values of --price.
+    The plan shows which pods would move so that Pending pods fit, each with a reason. If pods stay Pending, the answer
+    names the setting that prevents a plan. If the policy has `plan.keepRoom`, you also see a plan that frees that
+    capacity. `-o wide` adds the solver's figures, and the result at other values of `--price`.
 
-    If the policy reserves spare capacity with plan.keepRoom, the output shows how much is free, and a plan to free more
-    if needed.
+    With `--consolidate`, the command prints the nodes that could go, the moves that empty them, and why the other nodes
+    stay. As in `bayplan assess`, recommended-v2 then replaces the built-in defaults.
 
-    With --consolidate, prints the nodes that could go, the moves that empty them, and why the other nodes stay.
-    The answer is that of `bayplan assess`, so the preset recommended-v2 replaces the built-in defaults.
+    The command needs the extra `optimiser`.
     """
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"
@@ -301,8 +303,9 @@ def _read(path: Path, *, whole: bool) -> Snapshot:
 def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
     """Run the solver again on a saved problem, and validate the result.
 
-    PROBLEM is a file saved by `bayplan descheduler run --failed-solves`. The solution that was originally rejected is
-    validated too. No cluster is needed.
+    PROBLEM is a file from `bayplan descheduler run --failed-solves`. The descheduler's log names it, and its Deployment
+    keeps it in /failed-solves until the pod is deleted. The command also validates the solution that was rejected. It
+    needs no cluster.
     """
     try:
         saved = protocol.decode_rejected(read_input(problem))

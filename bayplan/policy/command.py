@@ -11,6 +11,7 @@ from pydantic import ValidationError
 from rich.table import Column, Table
 from rich.text import Text
 
+from bayplan.examples import examples
 from bayplan.exits import BadPolicy, Exit
 from bayplan.options import (
     DEFAULT_NAMESPACE,
@@ -49,7 +50,7 @@ def policy() -> None:
     """Validate or import a policy, or print a preset or the schema."""
 
 
-@policy.command()
+@policy.command(epilog=examples("bayplan policy check policy.yaml", "bayplan policy check --live"))
 @click.argument("file", type=POLICY_NAME, required=False)
 @click.option("--preset", "preset_name", help="Check a built-in preset instead of a file.")
 @click.option("--effective", is_flag=True, help="Print the whole policy, with preset and defaults, as YAML.")
@@ -82,12 +83,14 @@ def check(  # noqa: PLR0913  # one for each option
     kubeconfig: Path | None = None,
     namespace: str = DEFAULT_NAMESPACE,
 ) -> None:
-    """Validate a policy, and show its main settings, what it lets act, and how it differs from its preset.
+    """Validate a policy, and show what it lets Bayplan do and how it differs from its preset.
 
-    FILE may be a preset's name. With --live and no FILE, the installed policy is checked.
+    FILE may be the name of a preset. Each error and warning has its line and the path of its setting. The command exits
+    with 3 if the policy is invalid, and with 0 if it only has warnings.
 
-    Prints each error and warning with its line and field path. Exits with status 0 if the policy is valid, even with
-    warnings, and 3 if it is not. With --live, exits with 7 if no signal can be read, and 8 if some are unusable.
+    `--live` also runs every query, and shows how many nodes and pods have fresh values. That works before Bayplan is
+    installed. Without FILE, it checks the installed policy. It exits with 7 if no metric can be read, and with 8 if
+    some are unusable.
     """
     installed = live and file is None and preset_name is None
     if (file is None) == (preset_name is None) and not installed:
@@ -163,21 +166,21 @@ def checked_prometheus_url(url: str) -> str:
         raise click.BadParameter(message, param_hint="--prometheus-url") from error
 
 
-@policy.command("import")
+@policy.command("import", epilog=examples("bayplan policy import descheduler.yaml > policy.yaml"))
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, allow_dash=True, path_type=Path))
 @click.option(
     "--interval",
     metavar="DURATION",
     callback=duration,
-    help="How often the descheduler ran, which converts its limits. Default: what FILE says, or 5m.",
+    help="How often the descheduler ran, to convert its limits to rate limits. Default: what FILE says, or 5m.",
 )
 @click.option("--pick", type=click.IntRange(1), metavar="NUMBER", help="Which policy to import, if FILE has several.")
 def import_(file: Path, interval: float | None, pick: int | None) -> None:
     """Translate a policy of kubernetes-sigs/descheduler.
 
-    FILE (or -) is a DeschedulerPolicy, a ConfigMap with one, or the chart's values, also in a HelmRelease. Prints a
-    policy that only observes, and on standard error what becomes of each setting. Exits with status 3 if FILE cannot
-    be understood.
+    FILE is a DeschedulerPolicy, a ConfigMap with one, or the values of that chart, also in a HelmRelease. `-` is
+    standard input. The command prints a policy that only observes, and says on standard error what becomes of each
+    setting. It exits with 3 if it cannot understand FILE.
     """
     from bayplan.importing.command import import_policy  # noqa: PLC0415  # the other commands do not need it
 
@@ -190,15 +193,14 @@ def schema() -> None:
     _print_json(json_schema())
 
 
-@policy.command()
+@policy.command(epilog=examples("bayplan policy preset --describe"))
 @click.argument("name", required=False)
 @click.option("--describe", is_flag=True, help="Say what each preset, or the preset NAME, is for.")
 def preset(name: str | None, *, describe: bool = False) -> None:
     """Print the preset NAME, or list all presets.
 
-    On a terminal the list says what each is for; in a pipe it has only the names.
-
-    To use one, write `preset: NAME` in your policy, followed by what differs.
+    Use recommended-v2; the others are older. On a terminal, the list says what each preset is for. In a pipe, it has
+    only the names.
     """
     if name is not None:
         _require_preset(name)

@@ -10,6 +10,7 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.doctor.installation import InstallationReader
+from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
 from bayplan.options import html_option, kubeconfig_option, namespace_option, output_option, refuse_overwriting
 from bayplan.report.moves import MoveHistory
@@ -35,7 +36,7 @@ def _checked_since(_ctx: click.Context, _param: click.Parameter, text: str) -> s
     return text
 
 
-@click.command()
+@click.command(epilog=examples("bayplan report --since 7d"))
 @click.option(
     "--since",
     callback=_checked_since,
@@ -49,10 +50,10 @@ def _checked_since(_ctx: click.Context, _param: click.Parameter, text: str) -> s
 @namespace_option
 @output_option
 def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace: str, output: str) -> None:
-    """Show what Bayplan has gained and what that cost, in all and by namespace.
+    """Show what Bayplan has gained and what that cost, in total and by namespace.
 
-    Where it only observes, it says what it would have done. Read-only: the figures are daily totals, which the cluster
-    keeps for 90 days. Exits with status 5 if the cluster is unreachable or has no totals.
+    For namespaces that Bayplan only observes, the report says what it would have done. The figures are daily totals,
+    which the cluster keeps for 90 days. The command exits with 5 if the cluster is unreachable or has no totals.
     """
     refuse_overwriting(html, inputs=(kubeconfig,))
     with cluster_connection(kubeconfig) as api:

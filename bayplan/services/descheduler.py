@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from bayplan.examples import examples
 from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable, Exit, NoLease, exit_on_bad_policy
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import (
@@ -58,7 +59,7 @@ def descheduler() -> None:
     """Evict pods that would run better on another node."""
 
 
-@descheduler.command()
+@descheduler.command(epilog=examples("bayplan descheduler run --once --policy policy.yaml --kubeconfig ~/.kube/config"))
 @common_options
 @click.option("--once", is_flag=True, help="Run a single cycle, print its decisions and exit.")
 @click.option(
@@ -83,7 +84,7 @@ def descheduler() -> None:
     "--keeper-image",
     envvar="BAYPLAN_KEEPER_IMAGE",
     show_envvar=True,
-    help="Image of the pods of `plan.keeper`, which their fence must allow. Default: Kubernetes' pause image.",
+    help="Image for `plan.keeper`, which its admission policy must allow. Default: Kubernetes' pause image.",
 )
 @output_option
 def run(  # noqa: PLR0913  # one argument an option, as click has it
@@ -98,14 +99,15 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     diagnostics_access: str = "any",
     keeper_image: str | None = None,
 ) -> None:
-    """Run the descheduler.
+    """Run the descheduler, which moves pods as the policy says.
 
-    Evicts pods that suffer sustained contention or miss an SLO, if moving them would help. Runs until SIGTERM, unless
-    --once is given.
+    It moves pods off overloaded nodes, keeps latency objectives, fixes broken placement, makes room for Pending pods,
+    and starts the new pods for node drains. It runs until SIGTERM or SIGINT, finishes its current work, and exits
+    within 20 s.
 
-    In enforce mode, --once exits with status 4 if another process holds the leader Lease, and with 5 if Bayplan's CRDs
-    are missing. In observe mode it runs in both cases: without the Lease it writes only events, and without the CRDs
-    it writes nothing.
+    With `--once`, it runs one cycle, as in a CronJob. An enforcing run exits with 4 if another process is the leader,
+    and with 5 if Bayplan's CRDs are missing. An observing run works in both cases: without the lead it writes only
+    Events, and without the CRDs it writes nothing.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()

@@ -48,7 +48,7 @@ def extender() -> None:
     is_flag=True,
     envvar="BAYPLAN_PAGE",
     show_envvar=True,
-    help="Serve the read-only page for `bayplan page` on the admin port (loopback clients only).",
+    help="Serve the web UI for `bayplan page` on the admin port (loopback clients only).",
 )
 @click.option(
     "--scheduler-lease",
@@ -86,10 +86,10 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     diagnostics_access: str = "any",
     scheduler_lease: str | None = None,
 ) -> None:
-    """Run the scheduler extender.
+    """Run the extender, which advises kube-scheduler on each new pod.
 
-    On SIGTERM, it reports not ready, finishes in-flight requests and exits within 20 s. The TLS files are reloaded for
-    each connection, so certificates can be rotated without a restart.
+    On SIGTERM, it reports not ready, finishes its requests and exits within 20 s. It reloads the TLS files for each
+    connection, so you can rotate certificates without a restart.
     """
     set_up_logging(process.log_level, process.log_format)
     try:

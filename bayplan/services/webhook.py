@@ -22,7 +22,7 @@ from webhook.service import WebhookService, WebhookSettings
 
 @click.group()
 def webhook() -> None:
-    """Run the admission webhooks for drains and steering."""
+    """Run the admission webhooks for drains and moves."""
 
 
 @click.command()
@@ -93,5 +93,5 @@ def _add_command(name: str, route: Route, summary: str) -> None:
     )
 
 
-_add_command("serve", DRAINS, "Hold a drain's evictions until replacements are Ready.")
-_add_command("steer", STEERING, "Send the replacement of each move to its checked node.")
+_add_command("serve", DRAINS, "Delay a drain's evictions until the new pods are Ready.")
+_add_command("steer", STEERING, "Send the new pod of each move to its chosen node.")

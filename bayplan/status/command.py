@@ -9,6 +9,7 @@ import click
 import orjson
 
 from bayplan.cluster.access import cluster_connection
+from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
 from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
 from bayplan.status.printing import render
@@ -19,17 +20,18 @@ from sources.runtime import COLLECTOR
 _PARALLEL_REQUESTS: Final = 16
 
 
-@click.command()
+@click.command(epilog=examples("bayplan status", "bayplan status -o wide"))
 @kubeconfig_option
 @namespace_option
 @wide_output_option
 def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
     """Show on one screen what needs attention, and what Bayplan is doing about it.
 
-    With `-o wide`, nothing is shortened, and you also see the budgets, what may act, and Bayplan's permissions.
+    With `-o wide`, you also see how much of each rate limit is used, which features may act in which namespaces, and
+    Bayplan's permissions. To check those permissions, you need `create` on `subjectaccessreviews`.
 
-    Read-only; lists what your credentials cannot read. Exits with status 0 in every state, and with 5 if the cluster
-    is unreachable or Bayplan is not installed.
+    The command only reads, and lists what your credentials may not read. It exits with 0 in every state, and with 5 if
+    the cluster is unreachable or Bayplan is not installed.
     """
     # Failed queries are part of the answer; without a handler they would also go to standard error.
     logging.getLogger("sources.signals").addHandler(logging.NullHandler())

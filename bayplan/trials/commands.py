@@ -11,6 +11,7 @@ from typing import TypeVar
 
 import click
 
+from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import interruptible, stop_on_signals
@@ -51,7 +52,7 @@ _seed_option = click.option(
 _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
 
-@click.command()
+@click.command(epilog=examples("bayplan simulate", "bayplan simulate misplaced-pods --policy recommended-v2 --enforce"))
 @click.argument("scenario", required=False)
 @click.option(
     "--policy",
@@ -78,8 +79,10 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Try a policy on a simulated cluster.
 
-    SCENARIO is a YAML file or the name of a built-in scenario; omit it to list the built-in ones. The result is
-    compared with kube-scheduler alone, or with the policy given by --compare. No cluster is needed.
+    SCENARIO is a YAML file, or the name of a built-in scenario. Leave it out to list those. The command compares the
+    result with kube-scheduler alone, or with the policy in `--compare`. It needs no cluster.
+
+    To see what a new installation would do, pass `--policy recommended-v2 --enforce`.
     """
     if scenario is None:
         if policy or compare or html or print_only:
@@ -123,7 +126,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     _run_and_print(report, [first, second], open_trial, html=html, output=output)
 
 
-@click.command()
+@click.command(epilog=examples("bayplan replay hour.jsonl --policy recommended-v2 --enforce"))
 @click.argument("file", type=click.Path(exists=True, path_type=Path))
 @click.option(
     "--policy",
@@ -135,7 +138,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 )
 @_compare_option
 @_enforce_option
-@click.option("--keep-schedulers", is_flag=True, help="Do not treat other schedulers' pods as if they were enrolled.")
+@click.option("--keep-schedulers", is_flag=True, help="Leave out pods whose scheduler is not in the policy's scope.")
 @whole_option
 @_seed_option
 @html_option
@@ -154,9 +157,9 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Replay a recording to see what a policy would have done.
 
-    FILE comes from `bayplan record`, `bayplan snapshot save` or kubectl. The extender and descheduler run on a
-    simulated copy of the cluster; the real one is not contacted. Exits with status 8 if a policy needs a query that
-    was not recorded.
+    FILE comes from `bayplan record`, `bayplan snapshot save` or kubectl. Bayplan runs on a simulated copy of the
+    cluster, and does not contact the real one. The command exits with 8 if a policy needs a query that was not
+    recorded.
     """
     refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(path, enforce=enforce) for path in (policy, compare) if path is not None]

@@ -12,6 +12,7 @@ from typing import Final
 import click
 
 from bayplan.cluster.access import check_destination, cluster_connection
+from bayplan.examples import examples
 from bayplan.exits import Exit, require_listed
 from bayplan.explain.live_inputs import LiveInputs
 from bayplan.interrupts import interruptible, stop_on_signals
@@ -45,13 +46,13 @@ _DEFAULT_PAST: Final = 3600.0
 _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the services' queries
 
 
-@click.command()
+@click.command(epilog=examples("bayplan record hour.jsonl --policy recommended-v2"))
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 @click.option(
     "--past",
     callback=duration,
     metavar="DURATION",
-    help="How much signal history to record. Default: 1h, or none with --watch.",
+    help="How much history of metrics to record. Default: 1h, or none with --watch.",
 )
 @click.option("--watch", callback=duration, metavar="DURATION", help="Record changes for this long, or until Ctrl-C.")
 @click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
@@ -78,12 +79,12 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
     namespace: str,
     output: str,
 ) -> None:
-    """Record the cluster and its signals to FILE for `bayplan replay`.
+    """Record the cluster and its metrics to FILE for `bayplan replay`.
 
-    By default, saves the current state and the past hour of signals (metrics). With --watch, records changes as they
-    happen. If you pass --policy, Bayplan does not need to be installed.
+    The command saves the present state and the past hour of metrics. With `--watch`, it records changes as they happen.
+    If you pass `--policy`, Bayplan need not be installed.
 
-    Nothing in the cluster is changed. The file contains no Secrets, environment variables or event messages.
+    Nothing in the cluster changes. The file contains no Secrets, environment variables or messages of Events.
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:

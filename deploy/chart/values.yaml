@@ -1,114 +1,146 @@
-# Most installations need only the first five values, which `bayplan assess --write-values values.yaml` chooses.
+# Keep your own values in a file, values.yaml, and apply every change with `helm upgrade ... -f values.yaml`.
+# `bayplan assess --write-values values.yaml` writes a first one for your cluster.
+# docs/reference/policy.md describes the settings under `policy`.
+#
+# `make docs` makes docs/reference/chart-values.md of this file. A comment describes the keys that follow it.
 
-# Name recommended-v2. It brings surges, drains, plans, objectives and the page, and runs as a Deployment.
-preset: ""  # default: standalone in the layout descheduler, recommended in webhook and with `kubelets`, else kubelet-psi
+## Main values
 
-# Where Bayplan acts: [shop, search], [] for nowhere, or ["*"] for all but the protected namespaces.
-# Quote a name that looks like a number or a boolean: ["007", "no"].
-# Bayplan observes all others, and its rights follow the list. Without a list, the policy's modes and scope decide.
-enforce: null  # --set 'enforce={shop}'
+# The built-in policy that yours is based on. Write `recommended-v2`. If this is empty, the chart takes an older preset.
+preset: ""
 
-# base: a second kube-scheduler with the extender as its sidecar. Before Kubernetes 1.36, pods must name it.
-# webhook: a mutating webhook steers each moved pod's replacement, with no extender.
-# control-plane-host, service: the cluster's own kube-scheduler calls the extender (docs/reference/deployment.md).
-# descheduler: the descheduler alone, which measures no load.
+# The namespaces in which Bayplan places and moves pods, such as `[shop, search]`. It only observes the others, and its
+# permissions follow this list. `[]` is a dry run, and `["*"]` means all but the protected namespaces.
+# Quote `*`, and a name that looks like a number or a boolean: `["007", "no"]`. This list overrides one in the policy.
+enforce: null
+
+# Which parts are installed. With `webhook`, a mutating webhook sends moved pods to their nodes; that suits managed
+# clusters. With `control-plane-host` or `service`, your kube-scheduler calls the extender. `base` runs a second
+# scheduler with the extender. `descheduler` runs only the descheduler, which then measures no load.
 layout: base
 
-# Reads load from the kubelets instead of Prometheus. Latencies still come from policy.signals.prometheus.
-# verified: their serving certificates must be signed by the cluster's CA.
-# unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet can falsify its load.
+# Reads load from the kubelets instead of Prometheus. With `verified`, the cluster's CA must have signed their
+# certificates. `unverified` accepts self-signed ones, as on kubeadm and kind; whoever impersonates a kubelet can then
+# falsify its load. Latencies still come from Prometheus.
 kubelets: ""
 
-image:
-  registry: ""  # where you pushed bayplan-extender and bayplan-descheduler
-  tag: ""  # default: the chart's appVersion
-  # Each as sha256:..., which wins over the tag. A published chart knows those of its own images and of the keeper's.
-  digests: {extender: "", descheduler: "", scheduler: "", keeper: ""}
-  pullSecrets: []  # names of Secrets
-  architecture: ""  # amd64 or arm64, if the images have only that one: all pods then keep to such nodes
-
-# The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace unless
-# written as {add: [...]}, and `off` switches off a rule, resource, query or objective. RBAC is derived from the result.
-# Avoid null: Helm 4.2 loses it when this is a subchart, and what it dropped is on again.
-policyText: ""  # --set-file policyText=policy.yaml
+# Your changes to the settings of the preset. Maps are merged, and a list replaces the preset's unless you
+# write it as `{add: [...]}`. Switch things off with `off`, not `null`. Bayplan's permissions follow the result, so
+# change the policy here and not in its ConfigMap.
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
-#  signals: {source: metrics-server}  # with recommended-v2: needs no Prometheus, and sends no token to any node
 #  rules: {tooManyRestarts: off}
 
-# Each `resources` is merged over the shipped requests and limits, which suit up to 100 nodes (docs/large-clusters.md).
-# `limits: {memory: off}` drops one.
-scheduler:  # layout base
-  repository: registry.k8s.io/kube-scheduler
-  tag: ""  # default: the cluster's version, which `helm template` needs as --kube-version
-  resources: {}
+# The text of a policy file, which takes the place of `preset`. `policy` is merged over it.
+policyText: ""
 
-extender:  # in layout base these also apply to the scheduler's pod; in webhook, to the page's single pod
-  replicas: 2  # ignored by control-plane-host, which runs one per host
-  clusterIP: 10.96.99.99  # layout service: a free address of your Service range, IPv4 or IPv6
-  # For over 100 nodes in the layouts control-plane-host and service, where kube-scheduler weighs only a sample of them.
-  nominate: false  # grants the fenced right to nominate a pod's node, in the namespaces of `enforce`
-  resources: {}
-  nodeSelector: {}
-  tolerations: []
-  affinity: {}
-  priorityClassName: ""  # default: a system class, since scheduling depends on these pods
+## Images
+
+image:
+  # The registry and path that hold the images `bayplan-extender` and `bayplan-descheduler`.
+  registry: ""
+  # Their tag. Empty means the chart's `appVersion`.
+  tag: ""
+  # Pins images by digest, as `sha256:...`. A digest wins over the tag, so change it at each upgrade. `scheduler` is the
+  # second kube-scheduler, and needs `scheduler.tag` too. `keeper` is the pause image of `plan.keeper`.
+  digests: {extender: "", descheduler: "", scheduler: "", keeper: ""}
+  # The names of image pull Secrets.
+  pullSecrets: []
+  # `amd64` or `arm64`, if your images have only that architecture. Bayplan's pods then run only on such nodes.
+  architecture: ""
+
+## Descheduler
 
 descheduler:
-  # CronJob or Deployment. recommended-v2 defaults to a Deployment; as a CronJob, it does without what Helm's notes name.
-  # Other presets default to a CronJob, but always get a Deployment if a feature needs one.
+  # `Deployment` or `CronJob`. Empty means a Deployment with `recommended-v2`. A CronJob cannot help with drains or empty
+  # nodes, and moves pods for load only with Prometheus.
   kind: ""
-  schedule: "*/2 * * * *"  # CronJob
-  activeDeadlineSeconds: 300  # CronJob
-  replicas: 2  # Deployment
+  # When the CronJob runs.
+  schedule: "*/2 * * * *"
+  # How long one run of the CronJob may take.
+  activeDeadlineSeconds: 300
+  # The replicas of the Deployment, for high availability. Only the leader evicts.
+  replicas: 2
+  # CPU and memory requests and limits. Yours are merged over the chart's, which suit up to 100 nodes.
+  # `limits: {memory: off}` removes one.
   resources: {}
+  # As in a pod's spec.
   nodeSelector: {}
   tolerations: []
   affinity: {}
   priorityClassName: ""
 
-# For extender and descheduler, for example to mount Prometheus' token or CA certificate.
-extraVolumes: []
-extraVolumeMounts: []
-extraEnv: []  # as {name: HTTPS_PROXY, value: ...}
-sidecars: []  # containers, such as a proxy that signs requests to a managed Prometheus
-podAnnotations: {}
-podLabels: {}
-serviceAccount:
-  annotations: {}  # for a cloud's workload identity
-commonLabels: {}  # on every object
+## Extender and second scheduler
 
-hooks:
-  checkPolicy: auto  # a Job lets the services' loader judge a changed policy, if it can run; true: always; false: never
-  cleanUp: true  # Jobs give pods and nodes back at removal; set false under Argo CD (docs/jobs/remove.md)
+extender:
+  # The replicas of the extender. The layout `control-plane-host` ignores this, and runs one on each host.
+  replicas: 2
+  # In the layout `service`: a free IPv4 or IPv6 address of your Service range, which kube-scheduler calls.
+  clusterIP: 10.96.99.99
+  # Set this above 100 nodes in the layouts `control-plane-host` and `service`, where kube-scheduler looks at only a
+  # sample of the nodes. The extender may then nominate a node for pods in the namespaces of `enforce`.
+  nominate: false
+  # As under `descheduler`. In the layout `webhook`, these apply to the pod of the web UI.
+  resources: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  # Empty means a system class, because scheduling depends on these pods.
+  priorityClassName: ""
 
-fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
-criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
+scheduler:
+  # The image of the second kube-scheduler, in the layout `base`. It shares the extender's pod.
+  repository: registry.k8s.io/kube-scheduler
+  # Empty means the cluster's version. `helm template` needs that as `--kube-version`.
+  tag: ""
+  # As under `descheduler`.
+  resources: {}
 
-# These two are on with the presets recommended and recommended-v2, where they can work, and off otherwise.
-# true or false overrides that. In the layouts descheduler and webhook, surge follows the policy.
-surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
-  enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
-  # extended grants more than basic, so that surges get along with drains, autoscalers, Cilium and OpenShift (docs/surge.md).
-  fence: ""  # default: extended with recommended-v2, else basic
+enrolment:
+  # In the layout `base`, assigns new pods in the namespaces of `enforce` to the second scheduler. On with
+  # `recommended-v2` from Kubernetes 1.36. Before that version, pods must name `bayplan-scheduler` themselves.
+  enabled: null
 
-enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
-  enabled: null  # gives bayplan-scheduler the pods of the namespaces in `enforce`, or else of those labelled bayplan.dev/enroll=true
+## Permissions to move pods
 
-consolidation:  # Kubernetes 1.30; the policy needs plan.consolidation.mode: enforce
-  enabled: false  # the right to taint nodes, and the admission policy that fences it; makes the descheduler a Deployment
+surge:
+  # Grants the permission to patch pods, which Bayplan needs to start a new pod before it evicts the old one. An admission
+  # policy narrows that permission. On with `recommended-v2`.
+  enabled: null
+  # Which admission policy. `extended` permits more than `basic`, so that moves work with drains, autoscalers, Cilium and
+  # OpenShift. Empty means `extended` with `recommended-v2`. `basic` also switches drains off.
+  fence: ""
 
-# Everybody's evictions wait for a Ready replacement (docs/drains.md), where Bayplan acts.
-# Deadlines are set under policy.drains.
+consolidation:
+  # Grants the permission to taint nodes, narrowed by an admission policy. You need it to set
+  # `policy.plan.consolidation.mode` to `enforce`.
+  enabled: false
+
+## Webhook for drains
+
 drains:
-  enabled: null  # the webhook, which needs the extended fence and a Deployment; default: on with recommended-v2
-  enforce: null  # where drains are held besides `enforce`: ["*", kube-system] takes in CoreDNS
-  certManager: false  # cert-manager issues the webhook's certificate; otherwise it makes its own
-  issuerRef: {}  # with certManager, your own issuer: {kind: ClusterIssuer, name: company}; without a name, a self-signed CA
-  clientCA: ""  # callers must show a certificate from this CA: --set-file drains.clientCA=ca.crt (docs/security.md)
-  port: 10250  # the control planes of EKS and GKE reach it; on Fargate and the host's network, the kubelet has it
-  hostNetwork: false  # for an overlay network on EKS; takes `port` and the next one on the node
-  allowFrom: []  # who may call it, as the peers of a NetworkPolicy, which `bayplan doctor` prints; default: anyone
+  # Installs the webhook that delays the evictions of a node drain until the new pods are Ready. On with `recommended-v2`.
+  # Its deadlines are under `policy.drains`.
+  enabled: null
+  # Further namespaces in which Bayplan helps with drains only. `["*", kube-system]` covers all that are not protected,
+  # and CoreDNS.
+  enforce: null
+  # Lets cert-manager issue the webhook's certificate. Otherwise the webhook makes and renews its own.
+  certManager: false
+  # Your own issuer, such as `{kind: ClusterIssuer, name: company}`. It must put its CA into the Secret's `ca.crt`, which
+  # ACME issuers do not. Empty means a self-signed CA.
+  issuerRef: {}
+  # A CA certificate as PEM text. Callers must then show a client certificate from this CA.
+  clientCA: ""
+  # The port that the API server calls. The control planes of EKS and GKE can reach 10250. On Fargate or the host's
+  # network, the kubelet has that port, so choose another, such as 10270.
+  port: 10250
+  # Runs the webhook on the host's network, which EKS with an overlay network needs. It takes `port` and the next one,
+  # and the namespace's Pod Security level must be `privileged`.
+  hostNetwork: false
+  # Who may call the webhook, as the peers of a NetworkPolicy. `bayplan doctor` prints them. Empty means anyone.
+  allowFrom: []
+  # As under `descheduler`.
   replicas: 2
   resources: {}
   nodeSelector: {}
@@ -116,15 +148,21 @@ drains:
   affinity: {}
   priorityClassName: ""
 
-# The webhook of the layout webhook (docs/steering.md). All values but the first mean what they do under `drains`.
+## Webhook of the layout webhook
+
 steering:
-  gates: false  # for over 100 nodes: a surge's replacement waits until its node is nominated; grants fenced rights to patch pods
+  # For over 100 nodes: a new pod that Bayplan starts waits behind a scheduling gate until its node is nominated. The
+  # webhook then gets the permission to patch pods, narrowed by an admission policy.
+  gates: false
+  # As under `drains`.
   certManager: false
   issuerRef: {}
   clientCA: ""
+  allowFrom: []
+  # As under `drains`. On the host's network, the two webhooks need different ports, such as 10270 and 10272.
   port: 10250
   hostNetwork: false
-  allowFrom: []
+  # As under `descheduler`.
   replicas: 2
   resources: {}
   nodeSelector: {}
@@ -132,19 +170,66 @@ steering:
   affinity: {}
   priorityClassName: ""
 
+## Web UI, monitoring and network
+
 page:
-  enabled: null  # for `bayplan page`, with the Role bayplan-page to bind to its viewers; default: on with recommended-v2
+  # Serves the web UI for `bayplan page`. Bind the Role `bayplan-page` to its viewers. On with `recommended-v2`, except in
+  # the layout `descheduler`.
+  enabled: null
 
-# Who may read /explain, /nodes and the details of /readyz, which reveal pod names from all namespaces.
-diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to every pod
-
-networkPolicy:
-  enabled: true
-  extraEgressPorts: []  # as {port: 5353, protocol: UDP}; 53, 443, 6443, 9090, the API server and Prometheus' port are open
-
-monitoring:  # set `labels` to match the selectors of your Prometheus Operator or Grafana
+monitoring:
+  # A PodMonitor for the Prometheus Operator. Set `labels` to match the selector of your Prometheus.
   podMonitor: {enabled: false, labels: {}}
+  # A PrometheusRule with Bayplan's alerts.
   prometheusRule: {enabled: false, labels: {}}
+  # A Grafana dashboard, in a ConfigMap for Grafana's sidecar.
   dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
 
-valuesVersion: 3  # leave this alone: it tells these defaults from an earlier chart's, which --reuse-values brings along
+# Who may read `/explain`, `/nodes` and the details of `/readyz`, which show pod names from all namespaces. `loopback`
+# means users who may forward a port, and `any` means every pod.
+diagnosticsAccess: loopback
+
+networkPolicy:
+  # Installs NetworkPolicies for Bayplan's pods. They allow egress to the API server, to the port in Prometheus' URL, and
+  # to the ports 53, 443, 6443 and 9090.
+  enabled: true
+  # Further ports, each like `{port: 5353, protocol: UDP}`. Add the port of your Prometheus or DNS pods if their Service
+  # maps it. Under Argo CD, also add an unusual port of the API server, such as 8443.
+  extraEgressPorts: []
+
+## Extra volumes, variables and labels
+
+# Volumes and mounts for the extender and the descheduler, for example with Prometheus' token or CA certificate.
+extraVolumes: []
+extraVolumeMounts: []
+# Environment variables for both, such as `HTTPS_PROXY`.
+extraEnv: []
+# Further containers for both, such as a proxy that signs requests to Prometheus.
+sidecars: []
+serviceAccount:
+  # Annotations of their ServiceAccounts, for a cloud's workload identity.
+  annotations: {}
+# Annotations and labels of Bayplan's pods.
+podAnnotations: {}
+podLabels: {}
+# Labels of every object.
+commonLabels: {}
+
+## Helm hooks and platforms
+
+hooks:
+  # A Job checks a changed policy before Helm applies it. `auto` skips the Job if it could not run, `true` insists, and
+  # `false` never runs it. Narrowing `enforce` needs no Job, so that works in an outage.
+  checkPolicy: auto
+  # Jobs roll back unfinished moves and remove Bayplan's taints when you uninstall. Set `false` under Argo CD, and run
+  # `bayplan give-back` yourself.
+  cleanUp: true
+
+# Set `false` on OpenShift, so that the cluster assigns user and group IDs.
+fixedUser: true
+# Adds a ResourceQuota for the system priority classes. Set `true` on GKE if Events say "insufficient quota to match
+# these scopes".
+criticalPodsQuota: false
+
+# Leave this alone. It lets the chart tell its own defaults from those of an earlier release.
+valuesVersion: 3

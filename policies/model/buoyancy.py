@@ -16,7 +16,8 @@ def _above_threshold(data: dict[str, Any]) -> float:
 class Buoyancy(Section):
     """When a node is overloaded, and when pods move off it.
 
-    The thresholds are spare capacity, which is 1 minus the load: `0.1` means a load of 90%, and `0` a load of 100%.
+    The thresholds apply to all resources alike. They are spare capacity, which is 1 minus the load: `0.1` means a load
+    of 90%, and `0` a load of 100%.
     """
 
     filter_below: Number = Field(

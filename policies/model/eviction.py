@@ -29,7 +29,11 @@ from policies.values.workload_kinds import ROLLOUT, WorkloadKind
 
 
 class Limit(Section):
-    """A rate limit allows `max` evictions in any `window`. All rate limits of a list apply at once."""
+    """A rate limit allows `max` evictions in any `window`.
+
+    All rate limits of a list apply at once. If a fix has just used up a limit of 1, even an urgent move waits until the
+    window ends.
+    """
 
     scope: Literal["workload", "namespace", "node", "cluster"] = Field(
         description="What the evictions are counted for.", examples=["cluster"]
@@ -42,7 +46,8 @@ class Limit(Section):
     or_share: Share | None = Field(
         default=None,
         exclude_if=lambda share: share is None,
-        description="Raises `max` to this share of the pods in the `scope`, rounded down.",
+        description="Raises `max` to this share of the pods in the `scope`, rounded down. With a large share, hours "
+        "of evictions can reach `eviction.maxRecords`.",
     )
 
     def for_size(self, pods: int) -> "Limit":

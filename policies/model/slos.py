@@ -53,8 +53,9 @@ class Slo(Section):
     )
     at_least: Objective | None = Field(default=None, description="The lowest acceptable value, as for throughput.")
     window: Seconds = Field(
-        default=60.0,  # as in the paper
-        description="The time over which Bayplan averages the margin to the objective.",
+        default=60.0,
+        description="The time over which Bayplan averages the margin to the objective. For a percentile, write "
+        "`quantile_over_time` into the query.",
     )
     evict_below: Number = Field(
         default=0.0,

@@ -1,4 +1,5 @@
-# For the first weeks of enforcing: kubelet-psi with higher thresholds, longer waits and low limits.
+# Older preset. kubelet-psi with higher thresholds, longer waits and low rate limits. It evicts a pod before the new one
+# starts, so it is not the safer choice for a new installation.
 #
 # Requirements: the same as kubelet-psi.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format

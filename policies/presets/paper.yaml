@@ -1,4 +1,4 @@
-# The paper's rules without Bayplan's guards, for comparisons and experiments. Not for a cluster that matters.
+# Older preset. The paper's rules without most safety checks, for experiments. Not for a cluster that matters.
 #
 # Signals as in cadvisor-resctrl-perf. The protections that no policy can lift (system, DaemonSet, static and bare
 # pods, PodDisruptionBudgets, vetoes, local volumes) still apply.

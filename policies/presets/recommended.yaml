@@ -1,5 +1,5 @@
-# The base of recommended-v2. Relieves overloaded nodes and mends placement. Single replicas move without a gap,
-# scratch space does not pin a pod, and one label enrols a namespace.
+# Older preset, and the base of recommended-v2. Rebalances overloaded nodes and fixes broken placement. It starts the new
+# pod first, but has no plans, latency objectives or help with drains.
 #
 # Needs what kubelet-psi needs, and the components surge and enrolment (see docs/reference/older-settings.md).
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
@@ -18,7 +18,7 @@ signals:  # where values come from
     # selector: cluster="prod-eu"  # selects this cluster's series, if Prometheus holds several clusters
   step: 15s  # time between evaluations, independent of the scrape interval
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
-  minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
+  minCoverage: 80%  # with fewer fresh nodes, no pod moves for load
   countUnmeasurableNodes: false  # Fargate, virtual-kubelet and Windows nodes need no series
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
   resources:  # the measured resources
@@ -149,15 +149,15 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
 slos: []  # add your own; see docs/reference/policy.md
-buoyancy:  # headroom is 1 minus the score of the busiest resource
-  filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # pods move off a node with less headroom: demand exceeds capacity
+buoyancy:  # thresholds of spare capacity, which is 1 minus the load of the busiest resource
+  filterBelow: 0.1  # a node above 90% load takes no new pods
+  descheduleBelow: 0  # pods move off a node above 100% load: demand exceeds capacity
   descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
-  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
-  includeSlack: score  # SLO breaches lower a node's score, but never get it refused
+  clearAbove: 0.05  # the node has recovered below 95% load
+  includeSlack: score  # SLO breaches lower a node's score, but never get it filtered out
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
-  maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
-rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
+  maxHold: 5m  # longest block of a preemption, and longest wait if maxRefusedNodes is 100%
+rules:  # besides soft-slo and buoyancy; see docs/reference/policy.md
   memory: {}  # moves a pod before the kubelet evicts one, and names pods that leak
   expectedOverload: {enabled: true}  # picks pod and destination together; replaces buoyancy for additive resources
   nodeTaints: {enabled: true}  # NoSchedule taints, except those of drains, autoscalers and starting agents
@@ -170,22 +170,22 @@ rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
     states: [CrashLoopBackOff]  # a pod that has recovered stays
     includeInitContainers: true  # sidecars are init containers
 eviction:  # what every eviction must respect
-  mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
+  mode: observe  # decide and record everything, evict nothing; the list `enforce` switches evictions on
   paused: false  # set to true to stop evictions during an incident
   limits:  # rolling windows; all limits apply at once
   - {scope: workload, max: 1, window: 10m}  # a moved pod needs minutes to show whether the move helped
   - {scope: namespace, max: 5, window: 10m}  # spreads evictions across teams
-  - {scope: node, max: 1, window: 3m}  # choose the next victim on fresh samples
+  - {scope: node, max: 1, window: 3m}  # choose the next pod on fresh samples
   - {scope: cluster, max: 10, orShare: 1%, window: 10m}  # a wrong policy does little harm before the alerts are read
   minReadyReplicas: 2  # one may fail while another moves
   minPodAge: 5m  # start-up load is not contention
   consecutive: 3  # consecutive evaluations that must breach an SLO
   coolDown: {initial: 10m, factor: 2, max: 24h}  # per workload and node; grows while moves do not help
-  restAfter: 5  # a rule pauses after this many moves in vain in a row
-  onlyIfNodeBelow: 0.3  # a breach on a node with more headroom is not a placement problem
+  restAfter: 5  # a rule backs off after this many moves in a row that did not help
+  onlyIfNodeBelow: 0.3  # a missed objective on a node below 70% load is not a placement problem
   maxBreachedShare: 50%  # nor is a breach by most replicas at once
   surge: {enabled: true}  # a Deployment's replacement is Ready before the old pod goes
-  placeholderRoom: true  # a replacement may preempt an idle pod of negative priority that only holds spare room
+  placeholderRoom: true  # a replacement may preempt an idle pod of negative priority that only keeps capacity free
   statefulSetsForLoad: opt-in  # by the annotation bayplan.dev/move-for-load: "true"
   moveCost: {statefulSet: 4, claims: 3}  # other pods cost 1, and go first if that is enough
   discardEmptyDirs:  # scratch space; any other emptyDir protects its pod

@@ -1,12 +1,12 @@
-# The descheduler alone, without metrics: mends placement and clears stuck pods, for every scheduler.
+# Older preset. The descheduler alone, without metrics: fixes broken placement and removes stuck pods.
 #
 # It moves pods whose placement is no longer allowed, restarts pods that keep crashing, and removes failed pods.
-# docs/reference/rules.md has more rules.
+# docs/reference/policy.md has more rules.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
 kind: Policy  # the document type
 signals:  # where values come from
   source: none  # nothing is measured, so no pod is moved for load
-rules:  # what is repaired
+rules:  # what is fixed
   nodeTaints: {enabled: true}  # the pod does not tolerate a NoSchedule taint of its node
   nodeAffinity: {enabled: true}  # the node no longer matches the pod's nodeSelector or required affinity
   podAntiAffinity: {enabled: true}  # the pod runs beside one that it must avoid
@@ -21,4 +21,4 @@ rules:  # what is repaired
     scope: {ownerKinds: {exclude: [Job]}}  # Jobs have history limits of their own
 eviction:  # what every eviction must respect
   mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
-  surge: {enabled: false}  # true also moves single replicas, without a gap; needs permission to patch pods
+  surge: {enabled: false}  # true also moves single replicas, without downtime; needs permission to patch pods

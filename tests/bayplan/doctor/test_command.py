@@ -1,5 +1,6 @@
 """`bayplan doctor` on the shipped manifests in a fake API; tests/e2e/test_doctor.py plants faults in a real one."""
 
+import inspect
 import socket
 
 import pytest
@@ -16,7 +17,6 @@ from policies.buoyancy.saturation import Measured
 from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
 from tests import manifests
-from tests.bayplan.cli_page import PAGE, SHARED_OPTIONS, undocumented
 from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
 from tests.builders import NOW
 from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
@@ -66,11 +66,10 @@ def test_crd_outlines_are_current():
     assert crds.OUTLINES.read_text() == crds.render(DEPLOY / "common/crds"), "run `make docs`"
 
 
-def test_options_and_checks_are_documented():
-    section = PAGE.partition("### `bayplan doctor`")[2].partition("\n##")[0]
+def test_the_help_describes_every_check():
+    table = inspect.cleandoc(doctor.help).partition("\b\n")[2].partition("\n\n")[0]
 
-    assert set(undocumented(doctor.params, section)) <= SHARED_OPTIONS
-    assert all(f"\n| `{name}` |" in section for name in CHECKS)
+    assert [line.split()[0] for line in table.splitlines()] == list(CHECKS)
 
 
 def test_healthy_installation_has_no_findings():

@@ -176,8 +176,9 @@ def test_presets_are_described_on_request_and_on_a_terminal(monkeypatch: pytest.
     assert run("preset", "paper").output == preset_text("paper")
     one = " ".join(run("preset", "recommended", "--describe").output.split())
     assert [name for name, purpose in rows if purpose.startswith("Begin here.")] == ["recommended-v2"]
-    assert one.startswith("recommended The base of recommended-v2.")
-    assert one.endswith("does not pin a pod, and one label enrols a namespace.")
+    assert [name for name, purpose in rows if not purpose.startswith("Older preset")] == ["recommended-v2"]
+    assert one.startswith("recommended Older preset, and the base of recommended-v2.")
+    assert one.endswith("has no plans, latency objectives or help with drains.")
 
 
 def test_printed_preset_is_a_policy_file(file: Path) -> None:

@@ -1,4 +1,4 @@
-# For hardware with counters: measures CPU, last-level cache and memory bandwidth, as the paper does.
+# Older preset. For hardware with counters: measures CPU, last-level cache and memory bandwidth, as the paper does.
 #
 # Needs: cAdvisor as a DaemonSet of its own (the kubelet's has none of these) with the metric sets resctrl and sched,
 # built with libpfm and started with --perf_events_config; its series relabelled so that they carry `namespace`, `pod`,

@@ -1,4 +1,5 @@
-# Moves for load only, by the use and pressure of CPU, memory and IO. It evicts before a replacement starts.
+# Older preset. Moves pods only for load: the usage and pressure of CPU, memory and IO. It evicts a pod before the new
+# one starts.
 #
 # Needs: a Prometheus that scrapes the kubelets' /metrics/cadvisor and node_exporter on every node; kernel 4.20 with PSI
 # and cgroup v2; Kubernetes 1.34 (enables KubeletPSI by default). No other exporter, no recording rules.

@@ -1,4 +1,5 @@
-# For clusters with only metrics-server: goes by the plain use of CPU and memory.
+# Older preset. Moves pods only for the usage of CPU and memory that metrics-server reports. recommended-v2 can read
+# metrics-server too.
 #
 # It keeps no history, so run the descheduler as a Deployment (the `descheduler-deployment` overlay in deploy/), not as
 # the CronJob of the base: `bayplan policy check` warns about this, and --once never evicts. SLOs need Prometheus.
