@@ -231,7 +231,8 @@ class Signals(Section):
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
         description="Where load comes from. Prometheus and the kubelets give usage and pressure; metrics-server gives "
-        "only usage. Latencies always come from Prometheus.",
+        "only usage. Changing it replaces the preset's `resources` with suitable ones. Latencies always come from "
+        "Prometheus.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")
