@@ -372,8 +372,8 @@ class Plan(Section):
     )
     hold: Literal["reservations", "all"] = Field(
         default="reservations",
-        description="While a plan runs, other pods may use unreserved capacity (`reservations`), or must all wait "
-        "(`all`).",
+        description="While a plan runs, other Pending pods may use unreserved capacity (`reservations`), or must all "
+        "wait (`all`). This has nothing to do with an EvictionHold.",
     )
     max_held: Count = Field(
         default=50,  # each costs a filter call whenever any pod is bound

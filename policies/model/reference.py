@@ -171,7 +171,7 @@ def _section_at(path: str, schema: Schema) -> Schema:
 def _table(settings: Iterable[Setting]) -> Iterator[str]:
     """Yield a table, and then the values that are too long for its cells."""
     rows = []
-    long_values = []
+    long_values: list[str] = []
     for setting in settings:
         name = f"`{setting.path}` ({type_text(setting.schema)})"
         rows.append((name, _value_cell(setting), setting.schema["description"]))

@@ -10,7 +10,7 @@ Schema: TypeAlias = Mapping[str, Any]
 NAME: Final = "NAME"  # stands in a path for a key that the user chooses
 _KUBERNETES: Final = "https://kubernetes.io/docs/concepts"
 # Sections that are described in another place, and the link that stands for their type.
-LINKED: Final = {
+_LINKED: Final = {
     "Selector": f"[label selector]({_KUBERNETES}/overview/working-with-objects/labels/#label-selectors)",
     "RoomToleration": f"[tolerations]({_KUBERNETES}/scheduling-eviction/taint-and-toleration/)",
     "AddedAffinity": f"[node affinity]({_KUBERNETES}/scheduling-eviction/assign-pod-node/#node-affinity)",
@@ -49,7 +49,7 @@ def list_settings(path: str, section: Schema, values: Values, definitions: Schem
         built_in = default if values.built_in is None else values.built_in.get(key)
         value = default if values.chosen is None else values.chosen.get(key)
         suffix, inner = nested_section(field)
-        is_described_here = inner is not None and inner not in LINKED
+        is_described_here = inner is not None and inner not in _LINKED
         if not (is_described_here and not suffix):
             yield Setting(
                 path=place,
@@ -88,7 +88,7 @@ def type_text(field: Schema) -> str:
         return " or ".join(dict.fromkeys(members))
     if field.get("type") in {"array", "object"}:
         return _collection_text(field)
-    return LINKED.get(nested_section(field)[1] or "") or _WORDS.get(str(field.get("type")), "")
+    return _LINKED.get(nested_section(field)[1] or "") or _WORDS.get(str(field.get("type")), "")
 
 
 def _collection_text(field: Schema) -> str:

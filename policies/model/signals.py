@@ -181,7 +181,11 @@ class ResourceSignal(Section):
         description="Seconds since the newest sample of `pod`. Without it, no pod moves for this resource.",
     )
     zero: Number = Field(default=0.0, description="The raw value of an idle node.")
-    full: Number = Field(default=1.0, description="The raw value of a saturated node.")
+    full: Number = Field(
+        default=1.0,
+        description="The raw value of a saturated node. Pressure cannot exceed 1, so lower this for `io` if pods "
+        "should move for disk pressure.",
+    )
     rate_window: Seconds = Field(
         default=DEFAULT_RATE_WINDOW,  # four samples at 15 s; pods bound more recently are only partly measured
         description="The range of the rates in the queries, `$rateWindow`. Use `0s` for gauges.",

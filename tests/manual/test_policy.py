@@ -11,7 +11,7 @@ from policies.model.fields import Section
 from policies.model.loading import fields_by_yaml_key, load, load_preset, policy_to_dict, section_at
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
-from policies.model.settings_list import LINKED
+from policies.model.settings_list import _LINKED
 
 PAGE = policy_page.render()
 ROW = re.compile(r"^\| `([^`]+)` \(.*?\) \| (.*?) \| ", re.MULTILINE)
@@ -27,7 +27,7 @@ def settings_of(section, path=()):
     for name, field in type(section).model_fields.items():
         value = getattr(section, name)
         place = (*path, field.alias or name)
-        if isinstance(value, Section) and type(value).__name__ not in LINKED:
+        if isinstance(value, Section) and type(value).__name__ not in _LINKED:
             yield from settings_of(value, place)
         elif place in {("rules",), ("signals", "resources")}:
             for entry_name, entry in value.items():
