@@ -1,10 +1,10 @@
-"""Reads the tables of docs/concepts.md and docs/reference/older-settings.md."""
+"""Reads the tables of docs/how-it-works.md and docs/reference/older-settings.md."""
 
 import re
 from pathlib import Path
 
 _DOCS = Path(__file__).parents[1] / "docs"
-_TEXT = "".join((_DOCS / page).read_text() for page in ("concepts.md", "reference/older-settings.md"))
+_TEXT = "".join((_DOCS / page).read_text() for page in ("how-it-works.md", "reference/older-settings.md"))
 PAGE = re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", _TEXT)  # without the links' targets
 
 

@@ -1,4 +1,9 @@
-"""What draining the nodes, one at a time, would do to the cluster's pods."""
+"""What draining the nodes, one at a time, would do to the cluster's pods.
+
+An upgrade on GKE, AKS, DigitalOcean, EKS' managed node groups or under Karpenter first adds an empty node of the same
+kind, so the preview counts on one there. A workload that would lose its data does not count as helped. Services and
+quotas are not checked.
+"""
 
 from collections import Counter
 from dataclasses import dataclass, replace

@@ -1,4 +1,9 @@
-"""Which nodes could be emptied: the one answer of `assess` and `plan solve --consolidate`."""
+"""Which nodes could be emptied: the one answer of `assess` and `plan solve --consolidate`.
+
+The load is what the descheduler would see, if a snapshot, the installation or a policy's own metrics give it. Otherwise
+each node counts at its highest usage that lasted for two samples. A policy without `signals.resources` goes by
+requests. The search leaves no capacity for Bayplan's own pods. If `plan.timeLimit` cuts it short, two runs can differ.
+"""
 
 import math
 import threading

@@ -1,4 +1,8 @@
-"""Estimates what Bayplan would have gained in the worst hours, by playing their recorded use in the fast model."""
+"""Estimates what Bayplan would have gained in the worst hours, by playing their recorded use in the fast model.
+
+Expect real moves to gain less. The model assumes that Bayplan acts everywhere, that moves cost nothing and end on the
+chosen node, and that pods wanted no more CPU than they got.
+"""
 
 import math
 from dataclasses import dataclass

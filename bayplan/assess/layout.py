@@ -1,4 +1,9 @@
-"""Chooses the layout in which to install Bayplan on an assessed cluster."""
+"""Chooses the layout in which to install Bayplan on an assessed cluster.
+
+The first layout of `_rank` that applies is advised, unless the platform hinders it. The values, the pods that may move
+and the estimate all follow that layout. For `descheduler`, which moves nothing for load, the estimate and the nodes
+that could go show what another layout would do.
+"""
 
 import json
 from collections.abc import Iterator, Sequence

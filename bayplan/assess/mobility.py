@@ -1,4 +1,8 @@
-"""Which pods a policy lets move, and what holds the others."""
+"""Which pods a policy lets move, and what holds the others.
+
+Pods are judged as for a single move, and only by what blocks them for good. So a pod that is merely too young counts as
+one that may move, unlike in `bayplan explain`. Plans and consolidation go by `plan.eviction`, and may move more pods.
+"""
 
 from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping

@@ -1,4 +1,9 @@
-"""Reads files or a cluster, and chooses the policy, alike for `assess` and `plan solve --consolidate`."""
+"""Reads files or a cluster, and chooses the policy, alike for `assess` and `plan solve --consolidate`.
+
+A live cluster is judged by its installed policy, if it has one. Files are not judged by a policy that they contain,
+because they lack the installation's state, such as the namespaces in which enrolment works. To do so anyway, the user
+saves the ConfigMap `bayplan-policy` and passes it as `--policy`.
+"""
 
 from collections.abc import Sequence
 from contextlib import ExitStack

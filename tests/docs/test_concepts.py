@@ -1,17 +1,17 @@
-"""The pages on concepts and older settings agree with the code. tests/e2e checks the chart's choices."""
+"""The pages "How Bayplan works" and "Older settings" agree with the code. tests/e2e checks the chart's choices."""
 
 import itertools
 import json
 
 import pytest
-import yaml
 
 from bayplan.policy.powers import powers_of
-from policies.model.loading import load
-from policies.model.presets import preset_names, preset_text
+from policies.model.loading import load, load_preset
+from policies.model.presets import preset_names
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS, quoted, table
 from tests.manifests import DEPLOY
 
+POWER_NAMES = {"fixes": "repairs"}  # where JSON has another word than the pages
 ACTIONS = {name: (pods, quoted(modes)) for name, _, pods, modes in table("Label, scope and modes")[1:]}
 
 
@@ -52,17 +52,21 @@ def test_actions_for_steered_pods_are_those_that_need_enrolment(name):
     assert ACTIONS[name][0] == ("steered ones" if "enrolled" in everything_on()[name]["detail"] else "all")
 
 
-def test_list_turns_on_what_the_concepts_say():
-    told = {name: "enforce" if state == "on" else "off" for name, _, state in table("What may act where")[1:]}
+def test_list_turns_on_what_the_page_says():
+    _, *rows = table("What Bayplan does in a namespace")
+    told = {POWER_NAMES.get(name, name): "enforce" if state == "on" else "off" for name, _, state in rows}
 
     listed = powers(preset="recommended-v2", enforce=["shop"])
 
     assert told == {name: one["mode"] for name, one in listed.items() if name not in {"surges", "enrolment"}}
 
 
-def test_thresholds_of_overload_are_those_of_recommended():
-    preset = yaml.safe_load(preset_text("recommended"))["buoyancy"]
+def test_thresholds_of_load_are_those_of_the_preset():
+    buoyancy = load_preset("recommended-v2").policy.buoyancy
 
-    told = [setting for row in table("Overloaded") for setting in quoted(row[2])]
+    told = [threshold for threshold, _ in table("Load")[1:]]
 
-    assert told == [f"buoyancy.{key}: {preset[key]}" for key in ("filterBelow", "descheduleBelow", "descheduleAfter")]
+    assert told == [
+        f"above {1 - buoyancy.filter_below:.0%}",
+        f"above {1 - buoyancy.deschedule_below:.0%} for {buoyancy.deschedule_after / 60:g} minutes",
+    ]

@@ -72,5 +72,5 @@ def test_next_release_replaces_the_last_and_none_restores_the_pages(checkout):
 
 
 def test_reworded_passage_is_named():
-    with pytest.raises(ValueError, match=r"docs/limits.md: expected 'larger clusters.*passages.py"):
-        pages.render("Something else.", page="docs/limits.md", release=RELEASE)
+    with pytest.raises(ValueError, match=r"docs/is-it-for-you.md: expected 'larger clusters.*passages.py"):
+        pages.render("Something else.", page="docs/is-it-for-you.md", release=RELEASE)

@@ -76,7 +76,7 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
             "`kustomization.yaml`. `REGISTRY` is `{registry}`, or where you pushed your own images:",
         ),
     ),
-    "docs/limits.md": (
+    "docs/is-it-for-you.md": (
         Passage("larger clusters are simulated. No images are published.\n", "larger clusters are simulated.\n"),
     ),
     "docs/reference/deployment.md": (_ASSESS,),

@@ -4,11 +4,11 @@ import re
 from pathlib import Path
 
 DOCS = Path(__file__).parents[3] / "docs"
-OVERLOAD = "an overloaded node"
-OBJECTIVE = "a missed objective"
-MISPLACED = "a misplaced pod"
+OVERLOAD = "overloaded node"
+OBJECTIVE = "missed objective"
+MISPLACED = "misplaced pod"
 IN_MEMORY = "metrics-server or the kubelets"
-AFTER_A_START = "with those two, from a start or a new leader"
+AFTER_A_START = "those two, counted from Bayplan's restart"
 CRON_JOB = "as a CronJob, add"
 
 
@@ -19,7 +19,7 @@ def prometheus_row(scrape_interval):
 
 def stated_seconds(row, trouble):
     """Return one cell of the table "How long a move takes"."""
-    section = (DOCS / "limits.md").read_text().partition("## How long a move takes")[2].partition("\n## ")[0]
+    section = (DOCS / "how-it-works.md").read_text().partition("## How long a move takes")[2].partition("\n## ")[0]
     lines = [line.strip("|").split("|") for line in section.splitlines() if line.startswith("| ")]
     header, *rows = [[cell.strip() for cell in line] for line in lines]
     (cells,) = [cells for cells in rows if cells[0] == row]

@@ -38,8 +38,8 @@ def test_the_manual_names_the_pairs_that_move_nothing_for_load():
     with_other_layouts = {pair for pair in not_offered if "descheduler" not in pair}
 
     assert with_other_layouts == {("metrics-server", "CronJob"), ("kubelet", "CronJob")}
-    assert "With the kubelets or metrics-server, a run measures nothing" in page("reference/descheduler.md")
-    assert "| Moves for load, plans, consolidation and the live page | yes | yes | no |" in page("concepts.md")
+    assert "It moves pods for load or latency only if its metrics come from Prometheus." in page("../README.md")
+    assert "| only placement fixes and drains, without metrics | `--layout descheduler` |" in page("install.md")
 
 
 @pytest.mark.parametrize("source", ["metrics-server", "kubelet"])
