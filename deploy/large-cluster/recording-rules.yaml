@@ -1,5 +1,12 @@
-# The costly queries of the preset recommended, computed once for all replicas. See docs/large-clusters.md.
+# The costly queries of the preset recommended, computed once for all replicas. See docs/setup/large-clusters.md.
 # A timestamp is recorded only after its value, so a value never looks fresher than it is.
+# Use them from about 1,000 nodes, or from 500 if Prometheus has only two slow cores.
+# - The nodes' values are up to a minute old, and turn stale if the rules stop. If a rule for nodes fails, all moves for
+#   load stop. If the rule for page cache fails, they stop for five minutes; after that, cache counts as used memory.
+# - If you lengthen the range of 1m, write it into each resource's rateWindow too. Add what it has grown by to
+#   buoyancy.descheduleAfter and signals.staleAfter, which makes 6m and 5m for scrapes every minute.
+# - A rule must see the result of the one before it. vmalert does not promise that, and would record no timestamps.
+# - Azure rejects these rules, because their interval is under a minute.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

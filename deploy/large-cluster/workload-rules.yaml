@@ -1,5 +1,9 @@
-# For workload-policy.yaml: the use of workloads, computed once for all replicas. See docs/large-clusters.md.
+# For workload-policy.yaml: the use of workloads, computed once for all replicas. See docs/setup/large-clusters.md.
 # Apply either this or recording-rules.yaml, which includes it. No interval is under a minute, as Azure requires.
+# - The range of 1m suits scrapes every 15 s. For rarer scrapes, write four times their interval there.
+# - The rules add up whatever their selectors match, and drop the label of the cluster. If Prometheus stores several
+#   clusters, add your matcher to every selector, and give each rule that label under `labels`.
+# - Alert on prometheus_rule_evaluation_failures_total.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,7 +1,7 @@
 # Chart values for Google Cloud Managed Service for Prometheus. The Google account needs roles/monitoring.viewer, and
 # Bayplan's ServiceAccounts need roles/iam.workloadIdentityUser on it.
 # Queries are billed by the series that they return, which recording rules do not reduce.
-# `bayplan doctor` shows what Bayplan asks for; see "Managed Prometheus" in docs/reference/deployment.md.
+# `bayplan doctor` shows what Bayplan asks for; see "Managed Prometheus" in docs/setup/metrics-sources.md.
 # If you collect only the default series, also pass google-default-series.yaml, or no node is measured.
 serviceAccount:
   annotations:

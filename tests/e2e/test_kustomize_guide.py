@@ -1,10 +1,11 @@
-"""The example of docs/kustomize.md on a real API server, and the mistakes that its page lists."""
+"""The example of "Install with Kustomize" in docs/setup/platforms.md on a real API server, and the usual mistakes."""
 
 import re
+import shutil
 import subprocess
-import textwrap
 
 import pytest
+import yaml
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.doctor.installation import InstallationReader
@@ -21,10 +22,9 @@ from tests.manifests import DEPLOY, NAMESPACE
 
 pytestmark = pytest.mark.together
 
-PAGE = (DEPLOY.parent / "docs/kustomize.md").read_text()
-OVERLAY = re.search(r"(?s)```yaml\n(.*?)```", PAGE)[1]
+PAGE = (DEPLOY.parent / "docs/setup/platforms.md").read_text().partition("## Install with Kustomize\n")[2]
+OVERLAY, ACTING, *_ = re.findall(r"(?s)```yaml\n(.*?)```", PAGE)
 POLICY = (DEPLOY.parent / re.search(r"cp (\S+) \.", PAGE)[1]).read_text()
-ACTING = textwrap.dedent(re.search(r"    enforce:.*\n(    .*\n)+", PAGE)[0])
 MOVES = [name for name in ROWS if name.startswith(("evict", "detach"))]
 
 
@@ -119,6 +119,21 @@ def test_comments_open_nothing_and_renaming_does_no_harm(server, write):
 
     variables = found["ValidatingAdmissionPolicy", None, "our-bayplan-reach"]["spec"]["variables"]
     assert [names_in(one["expression"]) for one in variables[3:5]] == [{"shop", "b-2"}, set()]
+
+
+def test_recipes_patches_and_quota_fit_an_overlay(server, write):
+    overlay = yaml.safe_load(OVERLAY) | yaml.safe_load((DEPLOY / "recipes/kustomize-patches.yaml").read_text())
+    overlay["resources"] = ["deploy/overlays/recommended-v2-service", "quota.yaml"]
+    folder = write(overlay=yaml.safe_dump(overlay))
+    shutil.copy(DEPLOY / "recipes/critical-pods-quota.yaml", f"{folder}/quota.yaml")
+
+    built = server.plane.kubectl("kustomize", folder)
+
+    found = by_identity(built)
+    egress = found["NetworkPolicy", NAMESPACE, "bayplan-egress"]["spec"]["egress"]
+    assert egress[0]["ports"][-1] == {"port": 8428, "protocol": "TCP"}
+    assert ("ResourceQuota", NAMESPACE, "bayplan-critical") in found
+    assert "runAsUser:" not in built
 
 
 @pytest.mark.parametrize("layout", ["webhook", "control-plane-host", "service"])

@@ -1,8 +1,7 @@
-"""The chart's values for the webhooks' client CA and issuer, and the manual's patches that do the same."""
+"""The chart's values for the webhooks' client CA and issuer, and the recipe's patches that do the same."""
 
 import os
 import subprocess
-import textwrap
 
 import pytest
 import yaml
@@ -69,9 +68,8 @@ def test_empty_values_switch_both_off():
     assert off == both_with("drains", certManager=True)
 
 
-def test_manuals_patches_do_the_same(binaries, tmp_path):
-    section = (DEPLOY.parent / "docs/reference/deployment.md").read_text().partition("### Callers and issuer")[2]
-    overlay = yaml.safe_load(textwrap.dedent(next(one for one in section.split("\n\n") if one.startswith("    "))))
+def test_recipes_patches_do_the_same(binaries, tmp_path):
+    overlay = yaml.safe_load((DEPLOY / "recipes/kustomize-webhook-trust.yaml").read_text())
     deploy = os.path.relpath(DEPLOY, tmp_path)
     overlay["resources"] = [f"{deploy}/base"]
     overlay["components"] = [f"{deploy}/components/{name}" for name in (*FOR_DRAINS, "drains-cert-manager")]

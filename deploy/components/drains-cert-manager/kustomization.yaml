@@ -1,5 +1,6 @@
 # cert-manager issues the webhook's certificate, and the webhook loses the rights to make its own.
 # To be put into `components` after `drains`.
+# When the CA changes, calls fail open until the pods see the new Secret.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

@@ -1,6 +1,8 @@
-# Copies the policy's `enforce` and `drains.enforce` into the fence and the webhooks' conditions (docs/kustomize.md).
+# Copies the policy's `enforce` and `drains.enforce` into the fence and the webhooks' conditions (docs/setup/platforms.md).
 # To be put into the `components` of the overlay that has your policy, on top of an overlay recommended-v2*.
 # Kustomize sees the policy as text, so this cuts the lists out of it. A cut that finds nothing stops the build.
+# Without this component, or if `drains.enforce` is indented otherwise, the fence stays shut. If a patch changes a list,
+# the fence keeps the file's list, and Bayplan acts only where both agree. `doctor` and `status` report both mistakes.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 replacements:

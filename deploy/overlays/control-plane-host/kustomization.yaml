@@ -1,5 +1,5 @@
 # Layout "control-plane host", for kubeadm: the cluster's own kube-scheduler asks an extender on 127.0.0.1 of its host.
-# The scheduler's configuration is put on each control-plane host by hand: docs/reference/deployment.md.
+# The scheduler's configuration is put on each control-plane host by hand: docs/setup/layouts.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

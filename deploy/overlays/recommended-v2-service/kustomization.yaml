@@ -1,5 +1,5 @@
 # Layout "service" with the preset recommended-v2 and all that it needs. It acts only where the policy's `enforce` says.
-# docs/kustomize.md shows how to build on it.
+# docs/setup/platforms.md shows how to build on it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,5 +1,5 @@
 # Layout "service": the cluster's own kube-scheduler calls the extender through a Service with a fixed ClusterIP, over TLS
-# with client certificates. The secret bayplan-extender-tls and the scheduler's files are made by hand: docs/reference/deployment.md.
+# with client certificates. The secret bayplan-extender-tls and the scheduler's files are made by hand: docs/setup/layouts.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,5 +1,5 @@
 # Layout "webhook", for any cluster, managed ones too: no extender and no second scheduler. A mutating webhook sends the
-# replacement of each moved pod to its checked node (docs/steering.md).
+# replacement of each moved pod to its checked node (docs/setup/layouts.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

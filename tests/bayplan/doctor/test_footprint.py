@@ -141,9 +141,12 @@ def test_a_missing_request_is_its_limit_and_a_missing_limit_is_enough(resources,
 
 
 def test_the_manual_has_the_same_table():
-    rows = [[f"`{row.values}`", *(cell.replace(" ", ", ") for cell in row.cells)] for row in sizes._TABLE.values()]
-    rows += [[f"{one} s" for one in sizes._DEADLINES], [f"{one:,} nodes" for one in sizes._NODES]]
+    """The page leaves out the first size, which the manifests have."""
+    rows = [[f"`{row.values}`", *(cell.replace(" ", ", ") for cell in row.cells[1:])] for row in sizes._TABLE.values()]
+    rows += [[f"{nodes:,} nodes" for nodes in sizes._NODES[1:]]]
+    deadlines = f"to {sizes._DEADLINES[2]} above {sizes._NODES[1]} nodes, and to {sizes._DEADLINES[3]} above "
 
-    page = (DEPLOY.parent / "docs/large-clusters.md").read_text()
+    page = (DEPLOY.parent / "docs/setup/large-clusters.md").read_text()
 
-    assert [row for row in rows if f"| {' | '.join(row)} |\n" not in page] == []
+    assert [row for row in rows if f" {' | '.join(row)} |\n" not in page] == []
+    assert f"{deadlines}{sizes._NODES[2]:,}." in page

@@ -24,6 +24,7 @@ from tests.bayplan.importing.descheduler_policies import (
     run,
 )
 from tests.nodes import guide
+from tests.samples import Sample
 
 NESTED = "nodeResourceUtilizationThresholds"
 SHOP = {"exclude": ["shop"]}
@@ -117,8 +118,9 @@ def test_label_values_stay_strings_for_helm():
     assert "a: 'no' b: '1_000' c: 'y' d: web" in " ".join(printed.split())
 
 
-def test_the_page_shows_what_the_import_prints(monkeypatch):
-    monkeypatch.setattr("bayplan.helm._chart", lambda: "deploy/chart")
-    old, new, report = re.findall(r"(?ms)^```\w+\n(.*?)^```", guide.read("docs/coming-over.md"))
+def test_the_page_shows_what_the_import_prints():
+    page = (guide.ROOT / "docs/tasks/migrate-from-descheduler.md").read_text()
+    old, new, report, *_ = re.findall(r"(?ms)^```(?:yaml|text)\n(.*?)^```", page)
     result = run(old)
-    assert (result.stdout, result.stderr) == (new, report)
+    assert result.stdout == new
+    assert Sample("bayplan policy import", report.splitlines()).matches(result.stderr)
