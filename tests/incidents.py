@@ -1,6 +1,20 @@
 """A pytest plugin that fails a test if a service logs a traceback, fails a cycle or task, or is `blind`.
 
-A test that causes such an incident on purpose names a piece of its cause in a marker. See docs/testing.md.
+A test that causes such an incident on purpose names a piece of its cause in a marker. `expects_traceback` is for an
+exception, and `expects_blind` for the state `blind`. `expects_failure` is for a fault without an exception: a restarted
+task, a failed solver, HTTP 500 or a failed CronJob run. Any other cause still fails the test. Otherwise add no marker,
+but fix the service, or the stand-in that misled it.
+
+This covers services in the test's own process, and real processes, whose logs are read after each test. Start a real
+service through `RunSandbox`, or its log is not read. An end-to-end test with an exception or a fault is never retried.
+One whose process was only `blind` is retried once, because a busy machine can make Prometheus late.
+
+These need no marker:
+
+* The missing or stale samples that the stand-ins for load cause on purpose (`tests/e2e/missing_samples.py`).
+* `not enough history` while a new descheduler warms up with metrics-server or the kubelets.
+* A wait of up to 30 s for a new descheduler's first lists from the API server.
+* A process that goes blind while the test's fixtures stop it.
 """
 
 import json

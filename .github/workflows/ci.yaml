@@ -28,7 +28,7 @@ jobs:
         key: control-plane-${{ hashFiles('tools/controlplane/**/binaries/**', 'tools/controlplane/build.py') }}
     - run: git config --system safe.directory "$GITHUB_WORKSPACE"
     - run: bash .ci/run
-      env: {E2E_WITHOUT_LIMITS: "1"}  # real nodes have never run with them (docs/testing.md)
+      env: {E2E_WITHOUT_LIMITS: "1"}  # real nodes have never run with them (tests/nodes/conftest.py)
 
   packaging:
     runs-on: ubuntu-24.04

@@ -1,4 +1,4 @@
-# A tag publishes images, chart and command, with no secret (docs/releasing.md). PyPI trusts this file by its name.
+# A tag publishes images, chart and command, with no secret (docs/testing.md). PyPI trusts this file by its name.
 # Started by hand, it is a rehearsal that ends before `push`. The jobs that may publish run none of the repository's code.
 name: release
 on:
@@ -102,7 +102,7 @@ jobs:
         mkdir published
         if helm pull "oci://$HOST/${GITHUB_REPOSITORY_OWNER,,}/charts/bayplan" --version "$version" --destination published; then
           cmp "published/bayplan-$version.tgz" "bayplan-$version.tgz" || {
-            echo "::error::Another build of $version is published. See docs/releasing.md#if-a-job-fails."
+            echo "::error::Another build of $version is published. See docs/testing.md#if-a-job-fails."
             exit 1
           }
         fi

@@ -1,4 +1,7 @@
-"""Keeps each workload in as many zones as it has, by naming one replica in each zone that must not join another."""
+"""Keeps each workload in as many zones as it has, by naming one replica in each zone that must not join another.
+
+Choosing that replica beforehand can hide a plan. The check on fresh state counts zones exactly.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterator, Mapping

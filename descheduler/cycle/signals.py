@@ -1,6 +1,10 @@
 """Reads the signals that a cycle needs, each only when a decision or the verdict on an earlier move depends on it.
 
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
+
+Decoding the history of healthy nodes would take most of a cycle, and a cache would miss late or deleted samples. So
+from 50 nodes on, a cycle reads every node's newest value, but history and pods only where there is trouble. It reads
+everything if two reads disagree, or if a query cannot be narrowed. Faults in unread samples are not reported.
 """
 
 import math

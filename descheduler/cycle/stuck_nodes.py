@@ -1,4 +1,9 @@
-"""Paces the look at overloaded nodes of which no pod can move. That may last for days, and each look queries pods."""
+"""Paces the look at overloaded nodes of which no pod can move. That may last for days, and each look queries pods.
+
+With `signals.calmStep`, a node whose pods have all been refused for three calm steps is looked at once in a calm step,
+and after sixty once in five. The cycles between repeat its refusals and top users, without Events on pods. The wait
+ends when a rail lets go of a pod, the node's pods or the policy change, or its score rises by 10 points.
+"""
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -5,6 +5,9 @@ That is the cluster, from a watch or from lists, and the controls: state outside
 Filtered lists stand in for `get`, because they need no further rights. Siblings are found by the controller's selector:
 their shared labels would miss a pending one, since binding adds zone labels. Under an attach limit all
 VolumeAttachments are listed, as they cannot be selected by node. Records are listed, since a watch would add a second.
+
+Listing the whole cluster would take seconds. So only both nodes, the pod's owners, siblings, volumes and PDBs, the
+destination's pods and the recent records are read again. Everything else comes from the watch.
 """
 
 from collections.abc import Callable, Iterable, Mapping

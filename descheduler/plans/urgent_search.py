@@ -1,4 +1,9 @@
-"""Looks for a more urgent plan while the running one waits. Only one plan can be in force."""
+"""Looks for a more urgent plan while the running one waits. Only one plan can be in force.
+
+Each request for a more urgent plan is solved on trial. The running plan ends only if that gives a plan, so a pod that
+fits nowhere does not disturb it. A plan for pending pods also makes way for a swap or relief, but only until it has
+evicted a pod.
+"""
 
 from dataclasses import dataclass, field, replace
 

@@ -1,4 +1,18 @@
-"""Updates the daily totals in a report that is about to be written. It never keeps the report from being written."""
+"""Updates the daily totals in a report that is about to be written. It never keeps the report from being written.
+
+Each cycle offers all records, holds and plans that the process knows. A *mark* beside the sums says what has been
+counted of each, and only the difference is added. Sums and marks are stored by one write, which fails if the report has
+changed. So a kill, a lost answer or a second leader counts nothing twice, and the next cycle makes up for a failed
+write.
+
+The totals are an annotation of the report. A second report would not do, because older extenders would take it for the
+first. If the totals grow too large, the least busy namespaces are summed together, so the sums stay exact. If the
+report is deleted or the annotation damaged, the totals begin anew, and say since when.
+
+An older release keeps the annotation, and the next upgrade counts the moves that are still on record. If an older
+release notes over 7,000 misplaced pods beside full totals, its report may be too large to write until somebody removes
+the annotation.
+"""
 
 import logging
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 """The pod placement problem in integer form, its solvers, and an independent checker for their plans.
 
-The package works without Kubernetes objects or cluster access; docs/design/optimiser.md explains its methods.
+The package works without Kubernetes objects or cluster access; docs/design/plans.md explains its methods.
 
 Read `problem.py` first, and then `stages.py`, which runs Bayplan's own search.
 

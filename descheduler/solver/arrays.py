@@ -1,6 +1,6 @@
 """A problem as NumPy arrays, with classes of interchangeable pods, lower bounds and plan scores.
 
-A plan is an array `where` holding each pod's node. See docs/design/optimiser.md, sections 2, 3 and 5.
+A plan is an array `where` holding each pod's node. See docs/design/plans.md.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -1,6 +1,9 @@
 """Two searches on the full CP-SAT model: `TargetLadder` places more pods, and `Prover` proves a plan optimal.
 
-Both derive the model's limits from the incumbent (the best plan so far). See docs/design/optimiser.md, section 5.
+Both derive the model's limits from the incumbent (the best plan so far).
+
+The counts of placed pods are hard constraints while disruptions are minimised. A weighted sum of both proves less, and
+moves more pods.
 """
 
 from dataclasses import dataclass

@@ -2,7 +2,7 @@
 
 All indices are positions in the tuples of one `Problem`. *Fixed* pods, which a plan must not touch, are not items:
 their requests are subtracted from `Site.room`, and they appear in constraints as constants. A constraint's *carriers*
-are the pods whose spec declares it. See docs/design/optimiser.md.
+are the pods whose spec declares it. See docs/design/plans.md.
 """
 
 from dataclasses import dataclass

@@ -122,7 +122,7 @@ def _configure(solver: cp_model.CpSolver, effort: CpSatSettings) -> None:
     parameters = solver.parameters
     parameters.num_workers = effort.workers
     parameters.random_seed = effort.seed
-    # Symmetry breaking may make a complete hint infeasible (docs/design/optimiser.md, section 6).
+    # Symmetry breaking may make a complete hint infeasible.
     parameters.symmetry_level = 0
     parameters.stop_after_first_solution = effort.first
     if effort.workers == 1:

@@ -1,6 +1,6 @@
 """The solver interface, its options and result, and the objective vector by which plans are compared.
 
-All arithmetic is exact. Every assignment has a vector, even an infeasible one. See docs/design/optimiser.md.
+All arithmetic is exact. Every assignment has a vector, even an infeasible one. See docs/design/plans.md.
 """
 
 from collections.abc import Mapping
@@ -33,7 +33,7 @@ class Proof(StrEnum):
 class Options:
     """Solver options. `time_limit` is in wall-clock seconds and includes building the model.
 
-    `order` selects how plans are compared (docs/design/optimiser.md). `evict_for_count` drops the rule that a pod is
+    `order` selects how plans are compared (docs/design/plans.md). `evict_for_count` drops the rule that a pod is
     evicted only for a strictly higher tier. `price` is the number of extra disruptions allowed for each extra placed
     pod, or None for no limit. `deterministic` replaces the time limit with a limit in CP-SAT's deterministic time,
     which makes runs reproducible. `start` is an earlier plan to start from; it need not be valid, and a solver may

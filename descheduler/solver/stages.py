@@ -1,7 +1,11 @@
 """Bayplan's own solver: the stages of a solve and each one's share of the time.
 
 It holds a complete plan from the start and returns the incumbent when cancelled. Callers verify the result with the
-`checker` package. See docs/design/optimiser.md, section 5.
+`checker` package. docs/design/plans.md lists the stages.
+
+Each stage gets a share of the time, so a longer run without a proof is not sure to beat a shorter one. Moves are tried
+before preemption, and can use up the limit on disruptions although evictions would have placed more important pods.
+Cancelling usually takes hundredths of a second, but several tenths with thousands of nodes and budgets.
 """
 
 import itertools

@@ -1,4 +1,8 @@
-"""Open a policy's signal sources, and poll them into the node score cache."""
+"""Open a policy's signal sources, and poll them into the node score cache.
+
+Only metrics-server is read in the serving process, because it gives one answer for all nodes and needs the Kubernetes
+credentials. Prometheus is read in child processes.
+"""
 
 import math
 import threading

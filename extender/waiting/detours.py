@@ -2,6 +2,9 @@
 
 Where nominating is forbidden, the pod goes through the next samples until one has its node. A detour is bounded in time
 and in tries, after which the pod takes what it is offered. Times are monotonic seconds.
+
+Each try takes about a second, or another turn in the queue during a burst, and leaves a `FailedScheduling` Event. Plans
+and drains do not count the pod as unschedulable. Autoscalers do until it is nominated, but find that it fits.
 """
 
 import threading

@@ -6,14 +6,14 @@ The idea is from the paper "Beyond the Limits: Flexible and Congestion-Aware Clu
 * Keep new pods off a node whose buoyancy is too low.
 * Relieve such a node by evicting the largest user of its busiest resource.
 
-The formulas are Bayplan's, and docs/design/buoyancy.md defines them. A missing reading must never count as zero. Read
+The formulas are Bayplan's, and docs/design/load.md defines them. A missing reading must never count as zero. Read
 `node_scores.py` first: buoyancy is the lower of a node's headroom and its pods' slack.
 
 * `saturation.py` puts every resource on one scale, and `contention.py` derives the headroom from that.
 * `aging.py` lets readings go stale when no poll replaces them.
 * `assumed_load.py` and `departed_load.py` correct for pods that came or left after the last sample.
 * `headroom.py` tells whether a node keeps its headroom with one more pod.
-* `expected_use.py` makes scenarios from each workload's last day (docs/design/overload.md).
+* `expected_use.py` makes scenarios from each workload's last day.
 * With those, `ranking.py` finds the nodes at risk for a new pod, and `risk_scores.py` scores them.
 * `slo_cost.py` says what a new pod would cost on each node in missed objectives.
 

@@ -3,6 +3,10 @@
 `dR = sum(use * f) / capacity` with `use = request * ratio`, positive for a bound pod and negative for an ended one.
 `ratio` is the workload's usage per requested unit. Only additive resources that pods can request have assumed load.
 `estimate_use` derives the workloads' use from their signals, for the extender, cycles and plans alike.
+
+The extender learns of a binding from its watch, so pods that are placed before that event arrives see the node's
+earlier score. A new pod's load can be underestimated until it is measured, mainly in workloads of one or two pods,
+because the queries for workloads use `rate()` alone. They do so in order that short-lived pods do not count in full.
 """
 
 import math

@@ -2,6 +2,19 @@
 
 Bayplan's own evictions are read from the ledger. Other departures (completion, deletion, scale-down) are inferred from
 the snapshot and from samples that still show the pod, so a single run finds the same departures as a long-running loop.
+
+A node waits for a terminating pod within three minutes of either end of its grace period (one minute for memory),
+whoever deleted it. At other times the pod's load counts, and a neighbour can move.
+
+The correction has these limits:
+
+* A pod that ends while no descheduler runs is taken to have left at the next cycle, or at the end of its grace period
+  if that is earlier. That can delay the next eviction from its node by one debounce.
+* A pod's load is subtracted only if its raw series carry a `nodeLabel`. metrics-server reports terminating pods, but
+  not those that are gone, so their last sample counts.
+* An exporter that goes on reporting a deleted pod hides as much of its node's load. So does the pod's last working set,
+  for one rate window, if the node's memory is not read as the sum of its pods.
+* While large pods come and go within the debounce, nothing is evicted for load.
 """
 
 import math

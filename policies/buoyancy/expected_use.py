@@ -2,6 +2,10 @@
 
 A row of expected use is a set of equally likely scenarios. A column means the same moment in every row, so the sum over
 a node's pods is high where they peak together. Missing history never counts as zero use: it repeats the present.
+
+This assumes that the next hours resemble the last day, and that replicas vary alike, so it foresees no weekly peak. A
+node's history is that of its present pods. The history is kept per replica: for a day after a scale-up, it can expect
+too much from replicas that now share the same traffic.
 """
 
 import math

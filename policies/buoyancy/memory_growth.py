@@ -2,6 +2,10 @@
 
 A new pod's working set starts small, so its present size says little. It is expected to grow to the size of its oldest
 siblings, or of the pod that it replaced.
+
+A leaking pod without a measured sibling can move once before it is recognised. A pod without a sample is assumed to
+need what it requests, so it can overfill its destination. If the whole query fails, moves for load and plans wait, but
+repairs and optional moves go by that assumption.
 """
 
 import heapq

@@ -5,6 +5,10 @@ resource, the destination's headroom before the move must be 0.1 more than the f
 
 The verdict's `move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against
 every node. A property test checks that they agree.
+
+A move is judged by the busier of its two nodes. If only the source counted, two nodes could pass a pod back and forth
+for ever. The prediction leaves out pressure: both the part that ends on the source, and the rise on the destination.
+Where pressure is high well below 90% use, as on nodes of one CPU, a move can overload its destination.
 """
 
 import math

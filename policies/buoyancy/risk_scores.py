@@ -1,10 +1,17 @@
-"""Turns the risk that a new pod runs on each node into the extender's scores. See docs/design/overload.md.
+"""Turns the risk that a new pod runs on each node into the extender's scores. See docs/design/load.md.
 
 A node is in one of three states for a pod:
 
 * *calm*: it stays well below its limits. Calm nodes all get the same score, so kube-scheduler decides among them.
 * *near a limit*: it loses points, but only to a node that spreads the pod's workload as well.
 * *unsafe*: the pod would overload it, or miss its own objective there. Only that outweighs spread and preferences.
+
+If all nodes are unsafe, those with the mildest danger count as usable. A missed objective is better than an overload,
+and running out of memory is worst.
+
+The thresholds were chosen in the fast model (`simulator/estimate/`), on other seeds than the published ones. Taking
+points only above 84% raised the time in which objectives were missed by about a twentieth. Taking them from 70% gained
+almost nothing.
 """
 
 import math

@@ -8,6 +8,9 @@ resource. For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 w
 
 `compute_saturation` applies this to every resource, node and evaluation time. A missing or stale reading gives a
 missing score (NaN), never 0. The code calls a saturation a score, and the design calls it `R`.
+
+Setting `full` below `zero` inverts the scale, as for free memory. A node that reboots within one rate window reads as
+busy until that window has passed.
 """
 
 import math

@@ -1,6 +1,9 @@
 """What a new pod costs on each node in missed objectives, its own and the residents'.
 
 A limit is a step, which a slope at the present load does not see. So each node has a table of its cost by CPU use.
+
+A node is near a service's limit from 6% of the node below it, but never while it is at most 50% busy. These costs
+become only scores, so no pod stays Pending for them.
 """
 
 import math

@@ -1,6 +1,6 @@
 """Decisions about other people's evictions: which are held for a replacement, for how long, and what happens next.
 
-Unlike Bayplan's own evictions, these fail open: whatever is unknown lets the eviction pass. See docs/design/drains.md.
+Unlike Bayplan's own evictions, these fail open: whatever is unknown lets the eviction pass. See docs/design/moves.md.
 
 Read `answers.py` first: it is the webhook's answer to an eviction.
 

@@ -1,4 +1,19 @@
-"""Keeps autoscalers from buying room for a held pod. docs/design/drains.md has the reasons."""
+"""Keeps autoscalers from buying room for a held pod.
+
+Karpenter buys room for every pod on a node that it removes, except for those with `karpenter.sh/do-not-disrupt`. The
+patch that detaches a pod therefore sets that annotation, as a duration that ends at the hold's deadline. The duration
+ends in `0ns`, by which Bayplan and the fence tell it from an owner's veto. Versions differ while the veto lasts:
+
+* Up to 1.11, Karpenter knows only the value `true`. It ignores the veto, and counts the pod twice.
+* From 1.12 to 1.14, it keeps retrying the eviction, unless it is restarted.
+* 1.15 does not ask for the pod. So silence under a veto does not cancel a hold, and the leader shortens the veto if the
+  pod may go and Karpenter has not asked for 20 s.
+
+Cluster Autoscaler buys no room for pods with `cluster-autoscaler.kubernetes.io/daemonset-pod`. The patch sets that
+together with `bayplan.dev/uncounted`, which tells it from an owner's. The running drain has already listed its pods,
+and still waits for this one. A later drain would not, and the annotation does not expire. So a pod under a PDB never
+gets it, and may cost a node.
+"""
 
 import math
 from collections.abc import Iterable

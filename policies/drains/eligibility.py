@@ -1,6 +1,9 @@
 """Decides whether a pod that somebody else evicts gets its replacement first.
 
 The pod leaves either way, so no limit, veto or destination is asked: only whether two copies of it are safe.
+
+A surge uses none of a PDB's allowance. But its replacement adds to the allowance, which another workload's pod could
+take. So a PDB over several workloads permits a surge only if the pod's workload meets it alone.
 """
 
 from collections.abc import Container, Iterator

@@ -2,6 +2,10 @@
 
 `descheduler/drains/` stores the result and acts on its phase: in Surging it detaches the pod, and in GivingBack it
 returns the pod to its ReplicaSet. Only the caller evicts.
+
+If a rule or plan has already detached the pod, the hold waits for that replacement, and the move is not undone
+meanwhile. A pod that has left makes its hold Evicted while the workload's gap is measured, and then Done. If the pod
+stays, the hold ends as Cancelled. After either, the next eviction starts a new hold.
 """
 
 import math

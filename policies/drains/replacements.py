@@ -1,4 +1,8 @@
-"""Tells which of a workload's new pods replaces a held one. A ReplicaSet does not say for whom it creates a pod."""
+"""Tells which of a workload's new pods replaces a held one. A ReplicaSet does not say for whom it creates a pod.
+
+Each hold names one new pod that no other hold counts on. If it takes a rollout's pod for its own, that is still one
+more Ready pod for one that goes.
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence

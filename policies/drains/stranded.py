@@ -1,4 +1,7 @@
-"""Finds a workload that a drain strands: it is down until the node returns, and every hold there puts that off."""
+"""Finds a workload that a drain strands: it is down until the node returns, and every hold there puts that off.
+
+A new node may take longer to come than the old one to return, so none is waited for.
+"""
 
 from collections.abc import Iterable
 from typing import Final

@@ -2,6 +2,9 @@
 
 Without the move, the source would carry the replacement's use and the destination would not. The difference in overload
 is sampled for an hour and summed in the move's record. A sample with a missing value is skipped, never taken as 0.
+
+Resources that do not add up are judged by headroom before and after, once no window of the policy reaches back to the
+old placement. If the restart itself cured a pod's CPU use, its move counts as in vain.
 """
 
 import math

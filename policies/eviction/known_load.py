@@ -1,4 +1,10 @@
-"""What the verdict knows of the signals. Cycles measure it, and the checks between cycles reuse it."""
+"""What the verdict knows of the signals. Cycles measure it, and the checks between cycles reuse it.
+
+When the CPU or memory of all nodes can no longer be read, moves wait for five minutes. A new leader waits too, if its
+predecessor's last cycle could read them. After that, in a single run, or if there never were any readings, repairs,
+restarts and plans go by requests and by the resources that are still measured. Optional moves, swaps and enforced
+consolidation do so only if the policy has no signals.
+"""
 
 import math
 from collections.abc import Collection, Container, Mapping

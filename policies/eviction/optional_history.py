@@ -1,6 +1,11 @@
 """What earlier moves mean for an optional move: one that evens out requests, or meets a soft constraint better.
 
 They count for as long as the ledger keeps their records, which is twice `eviction.coolDown.max` or longer.
+
+* A node that was relieved of load, or cleared for kept room, takes no pod, and the pod that left it stays where it is.
+* A pod does not return to a node that it left in an optional move, or for required pod affinity, anti-affinity or
+  spread.
+* After a bad landing, the workload moves again only for a new destination or a new ReplicaSet.
 """
 
 from collections.abc import Collection, Iterator

@@ -4,6 +4,9 @@ The capacity that they reserve counts as free.
 
 A move into that capacity lets kube-scheduler preempt the placeholder, ignoring vetoes and, as a last resort, PDBs. Real
 batch jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
+
+A placeholder belongs to a ReplicaSet, and has no data volume and no group. It runs only the `pause` image, or it has a
+grace period of 0 and its workload is measured as idle. A plan may move any other pod of negative priority as usual.
 """
 
 from collections.abc import Callable, Container, Iterable

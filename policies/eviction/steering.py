@@ -1,4 +1,14 @@
-"""What the steering webhook can promise. Unlike the extender, it only states a preference (docs/design/steering.md)."""
+"""What the steering webhook can promise. Unlike the extender, it only states a preference (docs/design/moves.md).
+
+A plain eviction cannot be given back, so it needs more than a surge:
+
+* A 95% chance that kube-scheduler's sample has a checked node that wins. This assumes default sampling, and that those
+  nodes are not neighbours in the scheduler's list.
+* Every replica's acknowledgement of the reservation.
+* Under a StatefulSet, a grace period within `eviction.landingTimeout`.
+
+The landings of a plan's steps are not predicted, so those all surge.
+"""
 
 from collections.abc import Sequence
 from typing import Final

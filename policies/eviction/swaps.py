@@ -1,6 +1,9 @@
 """Finds two pods that should trade places, for an oversubscribed node that no single move relieves.
 
 Both pods must pass the rails of single moves together, and the gain must pay for both. A swap is carried out as a plan.
+
+Each node needs memory for both pods at once. A swap counts as two single moves of its rule, so the limits of `eviction`
+apply, and not those of `plan.eviction`. `plan.maxGrace` still does.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,4 +1,10 @@
-"""Filters that depend on a node alone: state, node affinity, features, taints, resources and host ports."""
+"""Filters that depend on a node alone: state, node affinity, features, taints, resources and host ports.
+
+They follow kube-scheduler 1.37, and so miss node features that later versions infer from a pod. While one container
+grows and another shrinks, 1.36 counts more than these filters do. kube-scheduler 1.36 and 1.37 also count a running
+pod's RuntimeClass overhead twice (kubernetes#139627). On a node with many Kata or gVisor pods, it may therefore reject
+a pod that passes here.
+"""
 
 import re
 from collections.abc import Callable, Iterable, Iterator

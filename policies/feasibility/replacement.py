@@ -2,6 +2,10 @@
 
 A controller creates it from its template, admission mutates it, and the scheduler's profile adds its rules. Where the
 running pod differs from its template, the cause may be admission or a later change, so the stricter value is used.
+
+A toleration that a webhook added counts only while the pod's spec is unchanged, which Kubernetes reports since 1.33.
+For custom resources, the pod's siblings stand in for a template. `defaultConstraints` are applied for each controller,
+ignoring Services.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -2,6 +2,9 @@
 
 ImageLocality is left out, because Bayplan does not read the images of nodes. The simulator has a separate
 implementation, which the tests compare this one with.
+
+The scores follow 1.36 and 1.37. Earlier versions score the balance of CPU and memory differently, so a close call can
+go to another node there.
 """
 
 from dataclasses import dataclass

@@ -1,6 +1,8 @@
 """Chooses the node for a pod that can never move: one that consolidation cannot empty anyway.
 
 The choice is only a score, so it never keeps a pod pending, and the pod's own preferences still outweigh it.
+
+Such a pod is recognised by its spec alone, because the extender sees no PDBs, volumes or annotations of workloads.
 """
 
 import heapq

@@ -2,6 +2,13 @@
 
 Bayplan never adds victims. Because preemption evicts pods, it is vetoed when in doubt. The one exception is that
 unmeasured nodes pass, as they do in the filter.
+
+The node whose victims violate the fewest PDBs wins. Among equals, the node that the workload was just evicted from
+comes last. Then the victims' priority and number count, and last the buoyancy gained.
+
+One pod of a workload may preempt on an overloaded node, in order to end or prevent an outage. Pods that are
+terminating, not Ready a minute after their binding, or on a node that is cordoned, being removed or not Ready do not
+count as serving.
 """
 
 import math

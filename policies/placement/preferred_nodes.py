@@ -1,6 +1,8 @@
 """Finds a node that meets a pod's soft constraints clearly better than any in kube-scheduler's sample.
 
 kube-scheduler checks the node before it binds the pod, so what is unknown here, such as volumes, costs only a try.
+
+The preferences of other pods and cached images count only within the sample.
 """
 
 from collections.abc import Collection, Iterable

@@ -1,4 +1,13 @@
-"""Decides when a pod should skip kube-scheduler's sample of the nodes, and which node it should try instead."""
+"""Decides when a pod should skip kube-scheduler's sample of the nodes, and which node it should try instead.
+
+Searching every node multiplies kube-scheduler's CPU time. But with samples of 100 among 1,000 nodes, only 4 of 20
+replacements were offered their node. Refusing such a sample and nominating the pod costs one attempt, installs nothing
+and fails open. A scheduling gate, or a second profile that searches all nodes, would need a mutation at admission.
+
+The cluster's own scheduler keeps its default sample, because a smaller one would also change the placement of pods
+outside `enforce`. A sample would miss the few nodes on which consolidation gathers pods, so the chart has all nodes
+searched while consolidation is enforced.
+"""
 
 from collections.abc import Collection, Container
 from functools import lru_cache

@@ -4,6 +4,9 @@ Claims stand in for kube-scheduler's Reserve phase, in which extenders are not c
 the room that the plan reserves for it on a node. Any other pod claims its requests on every planned node that passed
 the filter. Host ports need no claim, since kube-scheduler itself prevents conflicts between the pods it places. Times
 are monotonic seconds.
+
+Each replica of the extender knows only its own claims. If a scheduler calls several, two pods may get the same place,
+which ends the plan.
 """
 
 import math

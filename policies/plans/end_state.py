@@ -3,6 +3,10 @@
 Victims are removed, and planned pods that are already bound stay. Each planned pod that is not bound yet is represented
 by a stand-in: a made-up pod on its target node. This works at any point of a plan's execution, so the same check runs
 at validation and before each eviction.
+
+A StatefulSet's pods differ in their volumes. Between a pod's eviction and the creation of its replacement, those
+volumes are only counted. The solver counts the expected replacements of single evictions, but this check sees only pods
+that exist.
 """
 
 from collections import Counter

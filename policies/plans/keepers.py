@@ -1,4 +1,12 @@
-"""Decides which nodes of an unheld plan get a keeper: a pod whose anti-affinity repels all but the wanted pods."""
+"""Decides which nodes of an unheld plan get a keeper: a pod whose anti-affinity repels all but the wanted pods.
+
+A keeper requests nothing. It lets in DaemonSets' pods, and those that share a label with the wanted pod, if possible
+its revision's hash. It has the wanted pod's priority, so a more important pod preempts it. There is none on a node
+without a spare pod slot, or for a pod without labels.
+
+A keeper closes the whole node, so an autoscaler may buy another for a pod that it repels. On Kubernetes 1.34.3, such a
+pod may wait five more minutes after the keeper has gone.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass

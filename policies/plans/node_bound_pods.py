@@ -1,6 +1,11 @@
 """Pods that wait for room on one particular node: a DaemonSet's pending pod, and a pod whose resize is deferred.
 
 No new node helps them. Plans never touch such a pod, so only its neighbours have to be in scope.
+
+Such a pod is called *tied*. It may be of any namespace and scheduler, no pod loses its place to it, and load does not
+keep it off its node. A DaemonSet's pod has no reservation, so its neighbours move only by surges. It gets no plan if it
+is preempting, or if only a port or an affinity is in its way. For a deferred resize, kube-scheduler itself reserves the
+larger size. An `Infeasible` resize gets no plan.
 """
 
 from collections.abc import Iterable

@@ -1,4 +1,13 @@
-"""How the active plan affects one pod: where it should go, whether it must wait, and which nodes it may not use."""
+"""How the active plan affects one pod: where it should go, whether it must wait, and which nodes it may not use.
+
+To fit 150,000 pods into memory, the extender tracks neither topology spread nor volumes. A planned node that
+kube-scheduler rejects for one of these looks like one that its sample lacks, so the pod is woken again and again until
+the plan times out.
+
+Holding pods is costly, because kube-scheduler retries refused pods at every bind. In one run on 20 nodes, 50 of them
+raised its CPU use from 3% to 19%, and the p99 of other binds from 23 to 89 ms. That is why `plan.maxHeld` is 50, and
+why only reservations are held by default.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping

@@ -7,6 +7,10 @@ restarts. The capacity left on a node is
 
 The plan's victims count as gone while they still run, because their capacity is reserved. Reservations and nominations
 count only against pods of equal or lower priority. Claims are subtracted separately.
+
+A place stays reserved until the plan ends, even if its pod found room elsewhere. An extra pod that appears without
+scaling may take a planned pod's place, and two gangs of one controller may take each other's. The plan then ends or
+times out. If a planned pod binds and then dies, the plan waits for its replacement.
 """
 
 from collections import Counter

@@ -1,6 +1,11 @@
 """Decide which moves of a plan use a surge, and in which order.
 
 A move can surge once its target node has room for the replacement while the old pod is still running.
+
+Without `victimsPerWorkload: rolling-update`, pods that could each be evicted alone still share their Ready floor and
+PDB in a plan, even if they then surge. No surge preempts a placeholder. In a CronJob, a plan's surges must end within
+the Job's `activeDeadlineSeconds`. A relief that needs two in a row stops after the first, and the next run continues
+it.
 """
 
 from collections import Counter

@@ -3,6 +3,8 @@
 Steps that only made room for those pods are dropped. Pods with the same controller and requests (a `PodKind`) are
 interchangeable, so this module also chooses on which nodes to give up their reserved places. It also detects missing
 pods, and gangs that are too small to start.
+
+A deleted namespace's pending pods remain visible for a few seconds, so a step may still be taken for them.
 """
 
 from collections import Counter

@@ -1,6 +1,9 @@
 """Calls off moves for load that has ended, but is still in the window of a rate.
 
 The newest samples are noisy, so they never cause a move. Where they are missing, the rate decides alone.
+
+They are missing with recording rules for nodes, in a replay, and if the query fails. They never undo a move that has
+begun.
 """
 
 import math

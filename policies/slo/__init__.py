@@ -6,7 +6,7 @@ The idea is from the paper "Beyond the Limits: Flexible and Congestion-Aware Clu
 * Average that margin over a window, so that a short spike is tolerated.
 * Move the pod when the average falls below a threshold.
 
-docs/design/buoyancy.md has the formulas. This package proposes no move: the rules in `policies/rules/slo/` do. Read
+docs/design/load.md has the formulas. This package proposes no move: the rules in `policies/rules/slo/` do. Read
 `slack.py` first. `evaluation.py` applies it to pods and workloads, and `latency_objectives.py` finds the objectives
 that are written in one line.
 """

@@ -13,7 +13,8 @@ fraction of the objective, so one `evictBelow` suits any unit. It is capped at 1
    fewer samples, the average is unknown. So a small breach is tolerated for a while, and a large one shows at once.
 3. It finds the rows whose average has been too low for long enough.
 
-Section 1 of docs/design/buoyancy.md gives the origin of the idea.
+A sample is usable if it is fresh, finite and taken after the pod became Ready. So one bad sample after a restart cannot
+cause an eviction. docs/design/load.md gives the origin of the idea.
 """
 
 import math

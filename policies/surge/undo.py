@@ -2,6 +2,10 @@
 
 A pod that is given back is one too many, and its ReplicaSet chooses which to delete. That choice is predicted here, by
 the order of `ActivePodsWithRanks` in kube-controller-manager. docs/design/moves.md gives an outline.
+
+If the choice stays uncertain, or a Ready pod would go that the workload needs, the undo waits and is tried again. It
+also waits while a drain has detached the replacement in turn. A pod whose ReplicaSet is gone would run for ever, so it
+is evicted once the workload's other pods are Ready, unless it has a veto.
 """
 
 import math

@@ -1,6 +1,10 @@
 """Compares one moment with and without Bayplan's moves. One side is measured, and the other is estimated from it.
 
 All moves are undone together, or while observing made together, so several that relieve one node count once.
+
+In doubt, the estimate is low. Overload and misses on the nodes that the moves made busier are subtracted. An overload
+has ended only if it is over 92% on one side and at most 88% on the other. While observing, a saturated node is taken to
+need 110%.
 """
 
 import math

@@ -1,4 +1,12 @@
-"""Counts what held evictions have prevented, and for how long they made drains wait."""
+"""Counts what held evictions have prevented, and for how long they made drains wait.
+
+* An outage was avoided if `assess` predicts a gap for a drained workload, and it had none. While observing, a gap
+  counts if it ended within the hold's deadline.
+* A drain was unblocked if a workload's PDB never allows an eviction, and its pod was replaced. While observing, such a
+  workload counts if it can surge.
+* The time added to drains is that for which any pod of a node was held, even if a PDB would have refused it too. While
+  observing, it is the gap plus `eviction.readyFor`.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,4 +1,8 @@
-"""Follows moved pods and their use, from what a cycle has read anyway. docs/design/benefit.md gives the reasons."""
+"""Follows moved pods and their use, from what a cycle has read anyway.
+
+A pod's use may have fallen since its last measurement. So that no gain is overstated, any later fall in its node's load
+is taken to be that pod's.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,4 +1,14 @@
-"""Counts overload ended and objectives restored: the time as it passes, and each trouble once."""
+"""Counts overload ended and objectives restored: the time as it passes, and each trouble once.
+
+* Overload counts, in node time, while a node would use over 90% of its CPU or memory without the moves, and does not
+  with them. It goes under the namespace of the largest pod that left.
+* An objective counts, in pod time, while a service that missed on the source is well, and the source would still be as
+  busy as then, or busier than the service tolerates. It goes under the service's namespace.
+
+Nothing counts for the minutes until a move shows in the signals, once the moved pod is gone, or for placing new pods
+well. A cure that no additive resource explains counts without a time, and not while observing. Where `enforce` lists
+only some namespaces, an observed move gains nothing once its namespace is listed.
+"""
 
 import math
 from collections import Counter, defaultdict

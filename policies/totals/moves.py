@@ -1,4 +1,19 @@
-"""Counts moves and what they cost, and the pods and nodes that plans have gained."""
+"""Counts moves and what they cost, and the pods and nodes that plans have gained.
+
+* Moves are evictions, restarts and surges, also those that were undone. Clean-ups and drained pods do not count. While
+  observing, the figure is the most that were proposed at one time for a trouble.
+* A move was in vain if it was undone, if its replacement returned or was not Ready in time, or if
+  `policies/eviction/benefit.py` judged it so. That is not known while observing.
+* A gap begins when Bayplan evicts a workload's last Ready pod, and lasts until the replacement is Ready or has timed
+  out. While observing, only their number is known.
+* A pod counts as scheduled if a plan placed it on a node off which it moved another pod. While observing, the figure is
+  the most such pods of a workload in one plan.
+* A node counts as freed if it was removed soon after consolidation moved its pods. While observing, the figure is the
+  most that could have been emptied at one time, up to 100.
+
+Nobody can tell whether an autoscaler would later have removed a freed node by itself, or whether a pod would later have
+found room. If a single run is killed between a plan's end and its report, that plan's pods are not counted.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator

@@ -29,7 +29,7 @@ class Drainer(StrEnum):
 
 
 class HoldPhase(StrEnum):
-    """The phase of a hold. docs/design/drains.md has the transitions."""
+    """The phase of a hold. `policies/drains/holds.py` has the transitions."""
 
     WAITING = "Waiting"
     SURGING = "Surging"

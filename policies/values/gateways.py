@@ -1,6 +1,13 @@
 """Recognises the gateways that go by a workload's count of ready replicas, which leaves out a detached pod.
 
-docs/design/moves.md names the sources.
+This is what each does until the replacement is Ready. It is read from their source code, and has not been run.
+
+* Sablier (`deployment_inspect.go` at ace26351) gives a new session the waiting page while any replica is missing.
+* OpenFaaS (`function_scaler.go` at 8d803bf9) makes calls wait as for a start from zero, if no replica is available.
+* Fission (`newdeploymgr.go` and `containermgr.go` at 920a4df0) then distrusts the function's address, so calls that ask
+  its executor wait.
+* Knative (`reconcile_resources.go` and `resources/pa.go` at 98e5ef90) then inspects one pod. If that is unscheduled or
+  has restarted, the Revision fails and loses its minimum scale.
 """
 
 from collections.abc import Mapping

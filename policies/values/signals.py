@@ -1,6 +1,8 @@
 """Signal readings with their freshness, and the headroom and buoyancy of a node derived from them.
 
-Section 5 of docs/design/buoyancy.md defines the four freshness states.
+A value is fresh if it is finite and at most `staleAfter` old. Stale, missing and non-finite values are not used, and
+are never replaced by a number (docs/design/load.md says why). If an `age` query fails or omits an object, that object's
+values are stale, because `rate()` outlives a dead exporter.
 """
 
 from collections.abc import Mapping, Sequence
@@ -190,7 +192,7 @@ class NodeStanding:
     placed pods rather than measured. `headroom` is 1 minus the highest score. `slack` is the lowest average slack of
     the node's pods. `filter_buoyancy` and `score_buoyancy` are the node's buoyancy as used for filtering and for
     scoring (see `includeSlack`). `refusable` is False if the result depends on a value of unknown age. Such a node may
-    be scored but never filtered out. docs/design/buoyancy.md has the formulas.
+    be scored but never filtered out. docs/design/load.md has the formulas.
     """
 
     node: str

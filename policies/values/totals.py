@@ -1,4 +1,4 @@
-"""What Bayplan has gained and cost, by UTC day and namespace. docs/design/totals.md defines each figure."""
+"""What Bayplan has gained and cost, by UTC day and namespace. `policies/totals/` defines each figure."""
 
 import math
 from collections import Counter, defaultdict

@@ -1,4 +1,14 @@
-"""Write a `Preference` as preferred node affinity, and tell those terms from the owner's own."""
+"""Write a `Preference` as preferred node affinity, and tell those terms from the owner's own.
+
+The destination gets a weight of 100, each alternative 10, and any node but the source 1. kube-scheduler scales the
+highest sum to 100 and doubles it. So the destination leads an unchecked node by nearly 200 points, and the alternatives
+have that lead once it is full or outside the sample. Free requests give at most 100. But a `PreferNoSchedule` taint
+gives 300, and soft spread and pod affinity 200 each, so any one of them can win. If the owner has preferred terms, our
+weights grow up to tenfold.
+
+Each term also has a requirement that is true of every node. The decoder drops the terms that have it, so no rule, plan
+or snapshot sees them.
+"""
 
 from collections.abc import Mapping
 from typing import Any, Final

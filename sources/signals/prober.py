@@ -1,7 +1,7 @@
 """A background task that probes the policy's queries and keeps the findings for `/readyz`.
 
 Each round runs this module in a short-lived child process: decoding a series for every pod would hold up the extender's
-requests (docs/design/extender.md).
+requests.
 """
 
 import logging

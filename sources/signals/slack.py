@@ -3,6 +3,9 @@
 A vector of 150,000 pod series is 16 MB, and decoding it holds the GIL for half a second, too long for a webhook to
 wait. A long-lived child therefore queries and decodes, and returns one number per node. A child that makes no
 progress is killed; the next poll starts another.
+
+The worker keeps its own window of samples, because a range query would return about nine for each pod at every step.
+After a start, nodes are therefore scored by headroom alone for one window.
 """
 
 import logging

@@ -2,6 +2,14 @@
 
 Everything below this folder is marked `e2e` and left out unless that is asked for (`-m e2e`, or `make e2e`), so that
 the default run stays hermetic. One control plane serves all tests; each test has its own tokens and scene on it.
+
+Each worker has a control plane of its own. KWOK replaces the kubelets, so pods use nothing and most metrics are made
+up. The pods' addresses are made up too, so the API server reaches only loopback. kube-scheduler usually waits 30 s for
+the extender instead of the shipped 500 ms. Thanos Query Frontend and VictoriaMetrics are stand-ins. Some tests need
+Chromium or a writable cgroup v2 hierarchy.
+
+A test is retried once if its only failure is a wait that timed out. `tools/controlplane/judge.py` audits every plan
+from watches and the audit log. A test that is marked `needs(FEATURE)` is deselected on versions that lack the feature.
 """
 
 import os

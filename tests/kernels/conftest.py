@@ -1,4 +1,8 @@
-"""Stories on nodes with their own kernel. They run only if that is asked for (`-m kernels`, `make e2e-kernels`)."""
+"""Stories on nodes with their own kernel. They run only if that is asked for (`-m kernels`, `make e2e-kernels`).
+
+Each node boots Debian's kernel 6.1 under QEMU without hardware support, and has one CPU and 2 to 4 GiB. A story takes 4
+to 18 minutes, and needs an idle machine: beside another, its emulated kubelets answer too late.
+"""
 
 from contextlib import ExitStack
 from pathlib import Path

@@ -1,4 +1,16 @@
-"""Tests on real nodes. They are marked `nodes` and run only if that is asked for (`-m nodes`, `make e2e-nodes`)."""
+"""Tests on real nodes. They are marked `nodes` and run only if that is asked for (`-m nodes`, `make e2e-nodes`).
+
+Up to three nodes run on this machine, as sets of namespaces and cgroups. They need root, Debian 12, cgroup v2 and PSI;
+otherwise the tests skip and say why. They leave the machine's mounts, sysctls and firewall unchanged, and are cleaned
+up even after SIGKILL. `E2E_KEEP=1` keeps the logs.
+
+The kubelet, containerd, runc, the CNI bridge and kube-proxy are real, and so are cAdvisor and the kernel's PSI. The
+nodes share one kernel, clock and disk. There are no CSI volumes, devices, hardware counters, network latency, CoreDNS
+or enforced NetworkPolicies. Node metrics only borrow node_exporter's names.
+
+Limits are passed to runc if cgroup v2 has the controllers. That path has never run, nor has the test of memory
+pressure, so GitHub's workflow sets `E2E_WITHOUT_LIMITS=1`. `tests/kernels/` tests limits.
+"""
 
 import os
 from contextlib import ExitStack

@@ -1,4 +1,8 @@
-"""`recommended` on real nodes with the shipped images, checked as in docs/install.md. A class is one installation."""
+"""`recommended` on real nodes with the shipped images, checked as in docs/install.md. A class is one installation.
+
+Unlike in a user's cluster, the images have another base, and the upgrade changes only their tag. NetworkPolicies are
+compared with tracked connections, the nodes' load is made up, DNS is dnsmasq, and kubeadm is 1.34.
+"""
 
 # ruff: noqa: D101, D102, RUF012  # the classes only group tests
 

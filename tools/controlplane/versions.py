@@ -1,6 +1,15 @@
 """The control plane of each supported Kubernetes version: from conda-forge where it has one, else from Go modules.
 
 All share one etcd and KWOK, which are built without the newest Kubernetes if that is not there yet.
+
+Each version lacks what all later ones lack, and also this:
+
+* 1.36 does not refuse nodes without a CSI driver.
+* 1.35 has no enrolment, no declared node features, and another score for balance than the simulator.
+* 1.33 and 1.32 have no pressure from the kubelet.
+
+Older kubelets are stand-ins. Real nodes, the demo and the benchmarks always run 1.37. `KUBERNETES=1.38` builds a
+release candidate, which is not among the tested versions.
 """
 
 import os

@@ -2,6 +2,10 @@
 
 It wraps a few methods instead of adding a log handler, because commands and experiments replace the handlers, and some
 switch logging off.
+
+An incident fails the soak, the other long runs and the evaluation. Where these kill a descheduler, only the failed
+calls of that dead process are excused. Where they drop a node's samples, only the missing samples are, until four
+minutes after their return.
 """
 
 import functools

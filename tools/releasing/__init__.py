@@ -1,1 +1,1 @@
-"""Prepares and checks a release (docs/releasing.md). It needs only the standard library, so no job installs more."""
+"""Prepares and checks a release (docs/testing.md). It needs only the standard library, so no job installs more."""

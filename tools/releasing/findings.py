@@ -1,4 +1,8 @@
-"""Reads the JSON reports of Grype and pip-audit, and decides which findings stop a release."""
+"""Reads the JSON reports of Grype and pip-audit, and decides which findings stop a release.
+
+A finding stops a release only if we can act on it. For Python itself, only a later release of the images' own minor
+version counts as a fix. So a finding in 3.11.14 stops the release if 3.11.15 fixes it, but not if only 3.13 does.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,6 +1,9 @@
 """The one place that says whether a release is published, and where: deploy/published-chart.txt.
 
 The file is missing until the first release. The pages are generated from it, and the released command gets a copy.
+
+The checkout's own command and chart still need a registry, because their code can be newer than the release. The
+end-to-end tests therefore follow the pages as they read without this file.
 """
 
 import re

@@ -1,10 +1,14 @@
 """The mutating webhook that sends a replacement to its checked node. It changes no other pod.
 
 Read `pods.py` first: it asks `policies/placement/steering.py` whether a new pod is an awaited replacement. See
-docs/design/steering.md.
+docs/design/moves.md.
 
 * `moves.py` follows the reservations in the eviction records.
 * `claims.py` lets only one pod have each reservation.
 * `sources/kube/preferred_terms.py` writes the node affinity.
 * `gates.py` lifts the pod's scheduling gate, if it has one.
+
+A new pod has no UID yet, and usually no name. The replacement is therefore the first new pod of the same controller.
+Under a StatefulSet, it has its predecessor's name. If a quota or a later webhook refuses that pod, nothing tells
+Bayplan so, and the controller's next pod is not steered.
 """

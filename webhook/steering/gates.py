@@ -1,4 +1,14 @@
-"""Nominates the checked node for each gated pod, and lifts its gate. Every replica does so for every pod."""
+"""Nominates the checked node for each gated pod, and lifts its gate. Every replica does so for every pod.
+
+Above 100 nodes, a preference works only if its node is in kube-scheduler's sample. A step of a plan has just one node,
+so large clusters need gates for plans. Gates are opt-in, because a gated pod waits for Bayplan, which then needs
+`patch` on pods. The gate is lifted whether or not the nomination succeeded. A replica that cannot read pods, or has
+failed to lift a gate, sets no further one.
+
+KEP-5278 does not promise that a scheduler heeds such a nomination. If it does not, the preference still applies.
+Autoscalers buy no node for a nominated pod, so the nomination is cleared if kube-scheduler finds no node and preempts
+nothing.
+"""
 
 import logging
 import threading

@@ -1,6 +1,9 @@
 """Construction of the solver's placement problem from the cluster, the policy and measured load.
 
-docs/design/optimiser.md describes how Kubernetes' constraints are modelled.
+docs/design/plans.md describes how Kubernetes' constraints are modelled.
+
+GPU fractions are summed per node. A volume counts as detached as soon as its pod is gone. Pods whose claims wait for a
+pre-provisioned volume or for `storageCapacity` are left to kube-scheduler.
 """
 
 import math

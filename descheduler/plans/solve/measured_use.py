@@ -2,6 +2,9 @@
 
 It also does so if the estimates may have cost a workload a node or a zone.
 Asking for every pod's use in every cycle would cost far more.
+
+A plan that the workloads' means rule out is therefore never found. Each solve goes by the load of that moment, so one
+that falls into a dip finds too much room.
 """
 
 from collections.abc import Callable, Collection, Iterable

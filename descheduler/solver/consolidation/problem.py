@@ -1,4 +1,8 @@
-"""The input and the answer of a consolidation, as plain integers. See docs/design/optimiser.md."""
+"""The input and the answer of a consolidation, as plain integers. See docs/design/plans.md.
+
+A node is emptied whole, and any other may give up three pods. Once the nodes are gone, margins, `minDomains` and
+today's affinity matches must be kept, and no skew may exceed both `maxSkew` and today's.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,6 +1,8 @@
-"""Runs the stages of the search for a consolidation. See docs/design/optimiser.md.
+"""Runs the stages of the search for a consolidation. See docs/design/plans.md.
 
 Stages end by counted work, not by the clock, so a solve that finishes within its time limit is repeatable.
+
+Spread and affinity prevent most proofs beyond the knapsack's, and can hide a plan that needs one particular order.
 """
 
 import importlib.util

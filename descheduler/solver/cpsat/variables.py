@@ -95,7 +95,7 @@ class Sum:
 class ModelBuilder:
     """Writes a CP-SAT proto directly, and records how to derive auxiliary variables' values for hints.
 
-    OR-Tools' Python expressions cost ten times as much (docs/design/optimiser.md, section 6).
+    OR-Tools' Python expressions cost ten times as much.
     """
 
     def __init__(self) -> None:

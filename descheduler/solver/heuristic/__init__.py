@@ -1,6 +1,6 @@
 """Greedy placement, which gives a first plan within milliseconds, and local search that improves it.
 
-Every accepted step satisfies all constraints, without CP-SAT (docs/design/optimiser.md, section 5).
+Every accepted step satisfies all constraints, without CP-SAT.
 
 Read `placing.py` first.
 """

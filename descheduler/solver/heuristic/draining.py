@@ -1,8 +1,7 @@
 """Makes room for a pod by draining a node step by step, moving its pods away or swapping them for smaller pods.
 
 In a full cluster no node has room for an extra pod, but many can exchange one of their pods for a slightly larger pod.
-Each step is chosen to free as much of the needed room as possible per disruption. See docs/design/optimiser.md, section
-5.
+Each step is chosen to free as much of the needed room as possible per disruption.
 """
 
 from collections.abc import Callable

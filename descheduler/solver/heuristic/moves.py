@@ -1,7 +1,6 @@
 """Finds ways to place a pod. Each way, called an *insertion*, is a node and the moves that make room there.
 
-An insertion can be reused later, as long as the pods it moves are on the same nodes and the room is still free. See
-docs/design/optimiser.md, section 5.
+An insertion can be reused later, as long as the pods it moves are on the same nodes and the room is still free.
 """
 
 import math

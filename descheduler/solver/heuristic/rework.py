@@ -1,8 +1,7 @@
 """Ruin and recreate: repeatedly undoes part of a plan, rebuilds it in random order and keeps it if it is no worse.
 
 In the greedy plan, the pods placed first take room that later pods need more. A *trial* removes a few pods, undoes the
-moves made for them and places the pods again as cheaply as possible. Every placed pod stays placed. See
-docs/design/optimiser.md, section 5.
+moves made for them and places the pods again as cheaply as possible. Every placed pod stays placed.
 """
 
 from collections.abc import Callable

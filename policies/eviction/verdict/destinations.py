@@ -11,6 +11,9 @@ The rule that proposed the move must see a gain on the node too. The nodes that 
 counted by the first reason against them, so that a refusal can say why there is no destination.
 
 A set of nodes is a NumPy mask, with one element for each row of `forecast.occupancy.rows`.
+
+The pod's load is its own measurement, or else its workload's use, or else its requests. `withoutDestination` does not
+let a repair overload a node: a pod that fits a busy node by its requests would land there, and no autoscaler would act.
 """
 
 from collections import Counter

@@ -1,4 +1,8 @@
-"""The architectures and operating systems that a pod is known to run on. kube-scheduler does not look at images."""
+"""The architectures and operating systems that a pod is known to run on. kube-scheduler does not look at images.
+
+They are those of its own node, of siblings of the same revision that have been Ready for five minutes, and of the nodes
+that they surged off. An owner allows another by naming it in the pod's node selector, node affinity or tolerations.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final

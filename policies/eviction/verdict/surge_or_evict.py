@@ -1,4 +1,9 @@
-"""Decides whether a pod leaves by a surge or by a plain eviction, and what protects it from both."""
+"""Decides whether a pod leaves by a surge or by a plain eviction, and what protects it from both.
+
+A rule's move surges if it can, unless its workload is better off without. If the node would run out of memory during a
+surge, the pod is evicted outright where the rails allow that, because the old pod keeps its memory until the
+replacement has started.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -1,4 +1,9 @@
-"""The purpose of plans in which two pods trade places, and the check that the swap still pays."""
+"""The purpose of plans in which two pods trade places, and the check that the swap still pays.
+
+A swap does not begin if its measurements are stale, the overloaded node has lost a pod, or the other node has gained
+one. Its gain is not recomputed. Once begun, it goes on unless the verdict refuses the other step. A first surge that is
+still open is then undone.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,6 +1,8 @@
 """Finds the controllers that have all or nearly all of their pods on one node, or in one zone.
 
 Every cycle asks, so only the controllers whose pods have come or gone are looked at again.
+
+A large scale-down can leave such a pile, because a ReplicaSet empties its fullest nodes first.
 """
 
 from collections import Counter

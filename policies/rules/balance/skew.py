@@ -1,7 +1,11 @@
-"""Finds the Deployments with skewed replicas, and the nodes that lack them. See docs/design/optional-moves.md.
+"""Finds the Deployments with skewed replicas, and the nodes that lack them.
 
 A Deployment is piled up if it is concentrated on one node or in one zone, or if a returned node lacks its pods.
 Kubernetes keeps no time for an uncordoning, so a returned node is known by how empty it is and how new its pods are.
+
+An evening begins once two pods are beyond an even share, and a returned node has less than half of its share. A slight
+imbalance therefore stays. It goes on until that node has its share, so that the next small imbalance does not start it
+again.
 """
 
 import math

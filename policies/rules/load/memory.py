@@ -2,6 +2,17 @@
 
 It ranks pods as the buoyancy rule does, but acts sooner. A pod that leaks is named and stays: it would fill any other
 node too, and the kubelet evicts the pod that is furthest above its request. Nor does page cache move a pod.
+
+The kubelet evicts when the pods' working set exceeds the allocatable memory, or when the machine has less than its hard
+threshold available. The preset measures both, and counts the nearer one. Swap, hugepages and the kubelet's soft
+thresholds are ignored, and no move can outrun a sudden allocation. Only single moves for load leave room for pods that
+still grow; plans do not.
+
+Only this rule discounts page cache, so a node that is full of cache still takes no new pods. The kubelets cannot tell
+cache from tmpfs and shared memory. With them as the source, a node that those fill is not relieved either.
+
+The kubelet counts the kernel's own memory as available. A node that reserves nothing for the system can hang before its
+kubelet evicts a pod, so a leak that stays there takes its neighbours with it.
 """
 
 import math

@@ -11,6 +11,8 @@ the first that passes the safety checks (the rails), so this rule may list prote
 
 The rule looks only at headroom. It never evicts a pod because another pod on the node breaches an SLO, as the breach
 may come from a bad release or a slow backend.
+
+The second busiest resource is never tried, because relieving it would not raise the node's headroom.
 """
 
 import math

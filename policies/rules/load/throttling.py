@@ -2,6 +2,17 @@
 
 The kernel counts throttled time as pressure, which stays in the debounce after the pod has calmed down. So the rules
 judge a pod by its recent use as well as by its newest.
+
+A pod that has used three quarters of its CPU limit, or is limited and not measured, explains as much of its node's
+pressure as it has itself. The pods' own pressure is missing before Kubernetes 1.34, in recordings, and if `cpu.pod`
+reads a recording rule. It is then estimated from their use, which can be wrong in these ways:
+
+* A pod at its limit hides real contention on a node below 90% use.
+* A pod that is throttled in bursts, but averages under nine tenths of its limit, can make a neighbour move.
+* A throttled container beside an idle or unlimited sidecar is not recognised, as a pod's limit is its containers' sum.
+
+If a throttled pod's limit is raised in place, or a small one is deleted, its pressure counts for one more rate window.
+Any throttled pod can keep new pods off its node.
 """
 
 import math

@@ -1,4 +1,8 @@
-"""Backs off from moves for a service: one trial at a time, a wait after one in vain, and few neighbours a day."""
+"""Backs off from moves for a service: one trial at a time, a wait after one in vain, and few neighbours a day.
+
+While no replica is well, one move is tried at a time. If a move leaves the service no faster, the next waits an hour,
+and twice as long after each further one, unless new load has taken the place of the old.
+"""
 
 import hashlib
 import math

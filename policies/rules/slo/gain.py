@@ -1,4 +1,8 @@
-"""Weighs a move for a missed objective: as any move for load, but it must also be expected to cure the miss."""
+"""Weighs a move for a missed objective: as any move for load, but it must also be expected to cure the miss.
+
+A move costs `price * moveCost * (1 + m / 0.5 + (m / 2.8)**2)`, for `m` moves for load and objectives per 100 pods in
+the last day. The cost is lower in proportion where nodes have more than 20 pods.
+"""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace

@@ -1,4 +1,9 @@
-"""Learns from one more look at the signals what each service tolerates, and which nodes are slow."""
+"""Learns from one more look at the signals what each service tolerates, and which nodes are slow.
+
+No sample counts while its node's use has just changed by 10 points, or while the node is suspect or short of another
+resource. A CronJob sees such changes only if its runs are at most three rate windows apart. Changing or disabling an
+objective discards its samples, but an outage of its metric does not.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,4 +1,8 @@
-"""The measured replicas of each service, and whether their nodes' load explains a miss."""
+"""The measured replicas of each service, and whether their nodes' load explains a miss.
+
+Load does not explain a miss that is 1.5 times slower than usual at that use, or than a sibling on a node as busy. Such
+a miss moves no neighbour and weighs little in the curve, so a bad release changes a service's limit only slowly.
+"""
 
 import math
 from collections.abc import Hashable, Iterator, Mapping, Sequence

@@ -2,6 +2,9 @@
 
 If several services are slow on a node, it becomes a suspect, and they leave it. One slow service is only a hint: other
 services then choose that node last.
+
+A suspicion ends after three hours, or once two services are well on the node and none misses. A hint ends when every
+replica there meets its objective, or an hour after the slow one has left.
 """
 
 import math

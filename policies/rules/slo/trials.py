@@ -1,4 +1,19 @@
-"""Decides whether a pod may try another node while nothing proves that its own node slows it down."""
+"""Decides whether a pod may try another node while nothing proves that its own node slows it down.
+
+While a service's limit is only a guess, one of its pods may try a quieter node, once a day. The replacement usually
+gives the missing samples. There is no such trial in these cases:
+
+* The service usually meets its objective at that load.
+* The miss is below 20%, and has not lasted ten minutes.
+* The node is at or below 50% CPU, and the service is not known to be about 1.5 times faster on a quieter one.
+
+A move that made a pod slower gets one more try within the hour. A dependency that gets slower at that time looks the
+same, as does a warm-up that stays flat for over ten minutes.
+
+A pod also tries another node if it stays far slower than usual for three minutes, while the same release is fast
+elsewhere. If the cause moves with the pod, as a hot key does, the replacement stays for a day. So does a sibling that
+becomes slow just after the move, as a new leader does.
+"""
 
 import math
 from collections.abc import Sequence

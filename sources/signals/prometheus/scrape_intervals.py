@@ -1,4 +1,8 @@
-"""Keep track of how often a policy's metrics are scraped, so that its rate windows can follow."""
+"""Keep track of how often a policy's metrics are scraped, so that its rate windows can follow.
+
+A rate window spans four samples: one minute at a scrape interval of 15 s, and four minutes at 60 s. `staleAfter` and
+`descheduleAfter` grow accordingly, unless the policy changes them or lists them in `signals.pinned`.
+"""
 
 import logging
 import math

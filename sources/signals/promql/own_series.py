@@ -1,4 +1,8 @@
-"""Tell this cluster's series from those of other clusters in the same Prometheus."""
+"""Tell this cluster's series from those of other clusters in the same Prometheus.
+
+Two Prometheus installations that scrape the same kubelets look like two clusters if their series differ in the label
+`prometheus`. The policy must then select one of them.
+"""
 
 import json
 import re

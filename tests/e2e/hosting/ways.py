@@ -1,6 +1,13 @@
 """The ways to install Bayplan: the README's, and those that earlier releases taught.
 
 In the latter, the page is switched on besides. A new layout is one more class here.
+
+Each container runs with its own command, volumes and ServiceAccount. Each installation must make exactly the right
+moves, and `doctor` must find nothing. No wait is shortened; instead, pods and samples are back-dated. Only the README's
+walk back-dates nothing after installing, so it needs an idle machine.
+
+Load is made up, a checkout stands in for the images, the test starts the CronJob's runs, and NetworkPolicies are not
+enforced. AKS Automatic, Fargate, OpenShift and Talos are only imitated.
 """
 
 # ruff: noqa: D102  # `Way` says what the methods do

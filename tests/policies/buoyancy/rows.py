@@ -1,4 +1,4 @@
-"""Worked examples for the formulas of docs/design/buoyancy.md: workloads, nodes, moves, assumed load and a victim.
+"""Worked examples for the formulas of docs/design/load.md: workloads, nodes, moves, assumed load and a victim.
 
 None stands for a value that is missing; NaN for one that was measured as such.
 """

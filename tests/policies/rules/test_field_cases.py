@@ -1,6 +1,6 @@
 """What went wrong for users of other deschedulers, as far as rules and formulas decide it; named after the cases.
 
-FC-055 asks for a choice of percentiles: there is none, see the known limitations in docs/design/buoyancy.md. A policy
+FC-055 asks for a choice of percentiles: there is none, see the limits in docs/design/load.md. A policy
 has it where the operator's query takes a quantile over time.
 """
 

@@ -1,1 +1,5 @@
-"""Seeded runs that kill the descheduler at a random write while it surges, judged by `controlplane.judge`."""
+"""Seeded runs that kill the descheduler at a random write while it surges, judged by `controlplane.judge`.
+
+Services die at a write, lose its answer, or freeze until a successor has taken over. Meanwhile Deployments roll out,
+scale, fail and are drained. `--swaps` adds swaps; other plans are not covered.
+"""

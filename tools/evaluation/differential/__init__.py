@@ -1,1 +1,6 @@
-"""Seeded pairs of runs: the same cluster and the same outside actors, without Bayplan and with held drains."""
+"""Seeded pairs of runs: the same cluster and the same outside actors, without Bayplan and with held drains.
+
+The actors are models of kubectl, autoscalers and other tools that evict. A seed fails if a workload or a caller fares
+worse with Bayplan, unless `exceptions.py` names that harm. The default preset, `standalone`, only holds drains, so
+Bayplan's own pods, steering and failures of the services are not covered.
+"""

@@ -10,7 +10,7 @@ from evaluation.seeds import play_seeds
 from evaluation.spread.judging import Judgement, judge_seed
 from evaluation.spread.summary import summarise
 
-_KNOWN_TO_FAIL: Final = frozenset({23})  # docs/testing.md says why
+_KNOWN_TO_FAIL: Final = frozenset({23})  # the package's docstring says why
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -43,7 +43,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     print(summarise(judgements))
     failed_seeds = {judgement.scene.seed for judgement in judgements if judgement.findings}
     for seed in sorted(failed_seeds & _KNOWN_TO_FAIL):
-        print(f"seed {seed} is known to fail; see docs/testing.md")
+        print(f"seed {seed} is known to fail; see tools/evaluation/spread/__init__.py")
     return 1 if had_incident or failed_seeds - _KNOWN_TO_FAIL else 0
 
 

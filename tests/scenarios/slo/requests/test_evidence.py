@@ -1,4 +1,9 @@
-"""With real histograms in a real Prometheus, pods move for an objective only where load is the cause."""
+"""With real histograms in a real Prometheus, pods move for an objective only where load is the cause.
+
+Single requests are drawn into the default buckets of six exporters, with probes and streams among them. A new pod is
+four times as slow at first, and each pod's p99 varies by 15% every five minutes. Where latency does not depend on load,
+at most one pod of each service may move, and no neighbour. Where it does, each miss must end after one move.
+"""
 
 import pytest
 
