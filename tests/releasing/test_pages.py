@@ -10,6 +10,7 @@ from click.testing import CliRunner
 from bayplan import helm
 from bayplan.cli import main
 from releasing import pages, published, tag
+from releasing.passages import PASSAGES
 from releasing.published import Release
 from tests.manifests import DEPLOY
 
@@ -69,6 +70,10 @@ def test_next_release_replaces_the_last_and_none_restores_the_pages(checkout):
     (checkout / published.FILE).unlink()
     pages.write(checkout)
     assert pages.read_all(checkout) == unpublished
+
+
+def test_every_passage_is_on_a_page_that_exists():
+    assert set(PASSAGES) <= set(pages.read_all(ROOT))
 
 
 def test_reworded_passage_is_named():

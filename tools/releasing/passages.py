@@ -45,42 +45,31 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
     "docs/assess.md": (
         Passage(
             "No images are published, so `--registry` says where you pushed them.",
-            "If you push your own images, add `--registry` to say where. Only then is `image` written.",
+            "If you push your own images, add `--registry` to say where.",
         ),
         _ASSESS,
     ),
-    "docs/coming-over.md": (
+    "docs/is-it-for-you.md": (
+        Passage("larger clusters are simulated. No images are published.\n", "larger clusters are simulated.\n"),
+    ),
+    "docs/tasks/migrate-from-descheduler.md": (
         Passage(
-            "`REGISTRY` is where you [pushed Bayplan's images](install.md#1-build-the-images).",
-            "First [install the command](install.md#2-install-the-command).",
+            "You need [the images and the command `bayplan`](../install.md#1-build-the-images).",
+            "You need [the command `bayplan`](../install.md#2-install-the-command).",
         ),
         _ASSESS,
     ),
-    "docs/jobs/upgrade.md": (
-        Passage("an installation and a checkout of the new release.", "an installation, Helm and pipx."),
-        Passage(
-            "In the new checkout, [build the images and install the command](../install.md#1-build-the-images), "
-            "adding `TAG=NEW_TAG` to `make push`: nodes do not pull a tag twice.",
-            "Run `pipx upgrade bayplan`. If you [build your own images](../install.md#1-build-the-images), "
-            "add `TAG=NEW_TAG` to `make push`: nodes do not pull a tag twice.",
-        ),
-        Passage(" --reset-then-reuse-values --set image.tag=NEW_TAG\n", " --reset-then-reuse-values\n"),
-        Passage(
-            "Write the tag into `values.yaml` too.",
-            "With your own images, add `--set image.tag=NEW_TAG`, and write that tag into `values.yaml` too.",
-        ),
+    "docs/setup/metrics-sources.md": (
+        Passage("pipx install --force '.[optimiser,cloud]'", "pipx install --force 'bayplan[optimiser,cloud]'"),
+        _ASSESS,
     ),
-    "docs/kustomize.md": (
+    "docs/setup/platforms.md": (
         Passage(
             "`kustomization.yaml`, with your registry:",
             "`kustomization.yaml`. `REGISTRY` is `{registry}`, or where you pushed your own images:",
         ),
     ),
-    "docs/is-it-for-you.md": (
-        Passage("larger clusters are simulated. No images are published.\n", "larger clusters are simulated.\n"),
-    ),
-    "docs/reference/deployment.md": (_ASSESS,),
-    "docs/releasing.md": (
+    "docs/testing.md": (
         Passage(
             "**Nothing is published yet, and the workflows have never run on GitHub.** "
             "Until then, [push the images yourself](install.md#1-build-the-images).",
