@@ -319,7 +319,7 @@ e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel
 ##@ make measure SUITE=NAME
 
 .PHONY: bench
-bench: $(BENCH)/.installed chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair; compare a row with BESIDE=COMMIT
+bench: $(BENCH)/.installed chromium build-control-plane ## measure the outdated rows of docs/measurements/benchmarks.json; print all with ROW=--page; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair; compare a row with BESIDE=COMMIT
 	$(BENCH)/bin/python -m bench $(ROW) $(if $(BESIDE),--beside='$(BESIDE)') $(if $(NODES),--nodes='$(NODES)')
 
 .PHONY: evaluate

@@ -104,6 +104,7 @@ def test_an_unknown_commit_is_explained(capsys):
 
 def test_a_pair_is_published_once_and_outlasts_other_rows(tmp_path, monkeypatch):
     monkeypatch.setattr(publishing, "DATA", tmp_path / "data.json")
+    (tmp_path / "page.md").write_text(publishing.PAGE.read_text())
     monkeypatch.setattr(publishing, "PAGE", tmp_path / "page.md")
     facts = {"commit": "bbbb", "machine": "small", "versions": "Python with PGO"}
     lines = [*comparing.compare("cycle", reports(Figure("a cycle, s", 2.0)), reports(Figure("a cycle, s", 1.0)))]
@@ -112,7 +113,7 @@ def test_a_pair_is_published_once_and_outlasts_other_rows(tmp_path, monkeypatch)
     publishing.publish({"cycle beside aaaa": pair}, order=["cycle"])
     publishing.publish({"cycle": BenchRun(facts, [])}, order=["cycle"])
 
-    page = publishing.PAGE.read_text()
+    page = publishing.listing(publishing.read())
     assert "**`cycle`**: bbbb (new) and aaaa (old), with the preset `recommended`." in page
     assert page.count("| a cycle, s | 2 | 1 | 0.50 |\n") == 1
     assert "Python with PGO (bbbb)" in page

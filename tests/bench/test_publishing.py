@@ -1,16 +1,26 @@
 """Each row is published as it ends, with its commit, and is measured again only if the code has changed."""
 
+import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 
 from bench import __main__ as command
-from bench import commits, publishing, setup
+from bench import commits, pages, publishing, setup
 from bench.results import BenchResult
 
 
 def test_published_page_is_generated_from_the_data_file():
-    assert publishing.PAGE.read_text() == publishing.page(publishing.read())
+    page = publishing.PAGE.read_text()
+
+    assert page == pages.fill(page, publishing.parts(publishing.read())), "run make bench ROW=--page"
+    assert "not measured |" not in page, "a figure of bench/selection.py has another name in the data file"
+
+
+def test_a_page_without_a_place_for_a_figure_is_an_error():
+    with pytest.raises(ValueError, match="expected <!-- bench sizing -->"):
+        pages.fill("# Speed\n", {"sizing": "7"})
 
 
 class _Checkout:
@@ -50,7 +60,7 @@ def checkout(tmp_path, monkeypatch):
     made = _Checkout(tmp_path)
     monkeypatch.setattr(commits, "ROOT", tmp_path)
     monkeypatch.setattr(publishing, "DATA", tmp_path / "data.json")
-    monkeypatch.setattr(publishing, "PAGE", tmp_path / "page.md")
+    monkeypatch.setattr(publishing, "PAGE", Path(shutil.copy(publishing.PAGE, tmp_path)))
     monkeypatch.setattr(setup, "ensure_go_programs", lambda: None)
     monkeypatch.setattr(command, "GROUPS", ((("filter",), made.measure), (("cycle",), made.measure)))
     monkeypatch.setattr(command, "ROWS", ("filter", "cycle"))
@@ -58,16 +68,17 @@ def checkout(tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
-def test_an_interrupted_run_goes_on_with_the_next_row(checkout):
+def test_an_interrupted_run_goes_on_with_the_next_row(checkout, capsys):
     first, checkout.failing = commits.measured_commit(), {"cycle"}
     with pytest.raises(KeyboardInterrupt):
         command.main([])
     second, checkout.failing = checkout.commit("docs/page.md", "words"), set()
 
     command.main([])
+    command.main(["--page"])
 
     assert checkout.measured == ["filter", "cycle"]
-    assert f"|---|\n| filter | 1 s | {first} |\n| cycle | 2 s | {second} |\n\n" in publishing.PAGE.read_text()
+    assert f"|---|\n| filter | 1 s | {first} |\n| cycle | 2 s | {second} |\n\n" in capsys.readouterr().out
 
 
 @pytest.mark.slow

@@ -1,7 +1,10 @@
 """The layout of the head-to-head has exactly the stated faults, and its judges count what they say."""
 
+from dataclasses import fields
+
 import pytest
 
+from bench import pages
 from bench.population import ClusterSize
 from bench.repair import cluster, report
 from bench.repair.layout import Constraint, Workload, draw_layout, moves_needed
@@ -50,7 +53,11 @@ def test_only_the_time_without_any_ready_pod_counts():
 
 
 def test_the_comparison_has_a_place_for_the_table():
-    assert "| pods mended |" in report.TABLE.search(report.PAGE.read_text())[0]
+    page = report.PAGE.read_text()
+    labels = report.Repair(**{field.name: 1 for field in fields(report.Repair)}).cells()
+
+    assert [label for label in labels if f"| {label} |" not in page] == []
+    assert "| pods fixed |" not in pages.fill(page, {"repair": ""})
 
 
 def test_the_cluster_for_all_rules_has_misplaced_pods_and_a_valid_policy():

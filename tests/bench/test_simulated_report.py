@@ -1,7 +1,6 @@
-"""The simulator's page says how far the two schedulers agree, and follows its template."""
+"""The simulator's page says how far the two schedulers agree."""
 
-import re
-
+from bench import pages
 from bench.simulated import report
 from bench.simulated.playing import SchedulingLog, TraceComparison
 from bench.simulated.traces import all_traces
@@ -17,7 +16,10 @@ def test_a_disagreement_is_published():
     assert table.splitlines()[2:] == ["| filling | 1 of 2 | 1 | no |", "| filling | not compared | 0 | yes |"]
 
 
-def test_the_page_has_the_text_of_its_template():
-    parts = re.split(r"\{\w+\}|<!-- speeds -->", report._TEMPLATE.read_text())
+def test_the_page_has_a_place_for_every_figure():
+    pairs = [TraceComparison(trace, SchedulingLog(), SchedulingLog(), None) for trace in all_traces()]
+    parts = report.parts(pairs, "abcd1234")
+    page = report._PAGE.read_text()
 
-    assert [part for part in parts if part not in report._PAGE.read_text()] == []
+    assert parts["traces"] in page
+    assert "abcd1234" in pages.fill(page, parts | {"speeds": ""})

@@ -102,7 +102,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     if words[:1] == [_REPAIR]:
         return repair.main(words[1:])
     given = _parse(words)
-    if given.beside:
+    if given.page:
+        publishing.publish({}, order=ROWS)
+        print(publishing.listing(publishing.read()))
+    elif given.beside:
         try:
             _measure_pairs(given)
         except PairError as error:
@@ -122,6 +125,7 @@ def _parse(words: Sequence[str]) -> argparse.Namespace:
     )
     parser.add_argument("--seed", type=int, default=1, help="random seed")
     parser.add_argument("--keep", action="store_true", help="keep the log folders")
+    parser.add_argument("--page", action="store_true", help="only print the stored figures, and rewrite the page")
     parser.add_argument("--beside", metavar="COMMIT", help="compare this checkout with another commit")
     parser.add_argument("--nodes", type=int, help="with --beside: use this many nodes, and publish nothing")
     given = parser.parse_args(words)
@@ -177,7 +181,7 @@ def _measure_alone(given: argparse.Namespace) -> None:
 
 
 def _say_where_published(commit: str | None) -> None:
-    print(f"{publishing.PAGE} has these figures" if commit else "not published: the code is not that of a commit")
+    print(f"{publishing.DATA} has these figures" if commit else "not published: the code is not that of a commit")
 
 
 def _facts_at_start(commit: str, *, seed: int) -> dict[str, str]:

@@ -1,17 +1,16 @@
-"""Keeps each row's last measurement in `docs/benchmarks.json`, and generates `docs/benchmarks.md` from that file."""
+"""Keeps each row's last measurement in `benchmarks.json`, and fills the page "Speed and cost" from that file."""
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
-from pathlib import Path
 from typing import Final
 
+from bench import pages, selection
 from bench.pairs.comparing import COLUMNS
 from bench.results import BenchResult, format_facts, markdown
 
-PAGE: Final = Path(__file__).parents[2] / "docs" / "benchmarks.md"
-DATA: Final = PAGE.with_suffix(".json")
-_TEMPLATE: Final = Path(__file__).with_name("page.md")
+PAGE: Final = pages.FOLDER / "speed.md"
+DATA: Final = pages.FOLDER / "benchmarks.json"
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,28 +36,33 @@ def read() -> dict[str, BenchRun]:
 
 
 def publish(measured: Mapping[str, BenchRun], *, order: Sequence[str]) -> None:
-    """Replace the runs of some rows, and write the page with the rows in this order. Pairs come last."""
+    """Replace the runs of some rows, store the rows in this order with the pairs last, and update the page."""
     known = read() | dict(measured)
     runs = {row: known[row] for row in order if row in known}
     runs |= {name: run for name, run in sorted(known.items()) if run.is_pair}
     stored = {row: asdict(run) for row, run in runs.items()}
     DATA.write_text(json.dumps(stored, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
-    PAGE.write_text(page(runs), encoding="utf-8")
+    pages.update(PAGE, parts(runs))
 
 
-def page(runs: Mapping[str, BenchRun]) -> str:
-    """Return the page."""
+def parts(runs: Mapping[str, BenchRun]) -> dict[str, str]:
+    """Return the generated parts of the page by the names of their markers."""
+    alone = [run for run in runs.values() if not run.is_pair]
+    figures = {result.cells[0]: result.cells[1] for run in alone for result in run.results if result.cells}
+    machines = dict.fromkeys(run.facts["machine"].partition(", Linux")[0] for run in alone)
+    return selection.tables(figures) | {"machines": "; ".join(machines)}
+
+
+def listing(runs: Mapping[str, BenchRun]) -> str:
+    """Return every stored figure and every pair, for the terminal."""
     alone = [run for run in runs.values() if not run.is_pair]
     lines = ([*result.cells, run.facts["commit"]] for run in alone for result in run.results if result.cells)
     facts = {
         "machine": "; ".join(dict.fromkeys(run.facts["machine"] for run in runs.values())),
         "versions": _versions(runs.values()),
     }
-    return _TEMPLATE.read_text(encoding="utf-8").format(
-        table=markdown(["measurement", "figure", "commit"], lines),
-        pairs="".join(_pair(run) for run in runs.values() if run.is_pair),
-        facts=format_facts(facts),
-    )
+    pairs = "".join(_pair(run) for run in runs.values() if run.is_pair)
+    return f"{markdown(['measurement', 'figure', 'commit'], lines)}{pairs}\n{format_facts(facts)}"
 
 
 def _versions(runs: Iterable[BenchRun]) -> str:

@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from bench.placements import report, sheets
+from bench import pages
+from bench.placements import report, sheets, tables
 from bench.placements.lab import NOTHING, Lab, Setup
 from bench.results import BenchResult
 
@@ -16,7 +17,10 @@ PUBLISHED = sheets.read(report._DATA)
 def run(tmp_path, monkeypatch):
     """Runs the command on a copy of the data; the row `real` yields one result."""
     monkeypatch.setattr(report, "_DATA", shutil.copy(report._DATA, tmp_path / "data.json"))
-    monkeypatch.setattr(report, "_PAGE", tmp_path / "page.md")
+    for name, parts in (("_PAGE", tables.brief(PUBLISHED)), ("_DETAILS", tables.detailed(PUBLISHED))):
+        copy = tmp_path / f"{name}.md"
+        copy.write_text(pages.fill(getattr(report, name).read_text(), dict.fromkeys(parts, "not written")))
+        monkeypatch.setattr(report, name, copy)
     monkeypatch.setattr(report, "time_model_build", lambda: 1.0)
     monkeypatch.setattr(report, "machine_facts", lambda: {"machine": "another machine"})
 
@@ -37,8 +41,13 @@ def real(sheet):
     return [row for row in sheet.rows if row.row == "real"]
 
 
+def pages_are_current():
+    parts_by_page = {report._PAGE: tables.brief(PUBLISHED), report._DETAILS: tables.detailed(PUBLISHED)}
+    return all(page.read_text() == pages.fill(page.read_text(), parts) for page, parts in parts_by_page.items())
+
+
 def test_published_page_is_generated_from_the_data_file():
-    assert report._PAGE.read_text() == report.page(PUBLISHED), 'run make bench ROW="placements --page"'
+    assert pages_are_current(), 'run make bench ROW="placements --page"'
 
 
 @pytest.mark.slow
@@ -48,7 +57,7 @@ def test_other_rows_keep_their_figures_date_and_machine(run):
     assert [row for row in sheet.rows if row.row != "real"] == [row for row in PUBLISHED.rows if row.row != "real"]
     assert all(old in PUBLISHED.runs for old in sheet.runs[:-1])
     assert [(row.seen, row.date) for row in real(sheet)] == [("new figure", sheet.runs[-1]["date"])]
-    assert "; another machine;" in report._PAGE.read_text()
+    assert "; another machine;" in report._DETAILS.read_text()
 
 
 @pytest.mark.slow
@@ -71,17 +80,17 @@ def test_rows_that_a_run_leaves_out_are_kept(run, flags, skipped):
 def test_an_invalid_plan_is_published_as_no_gain():
     answers = [{**one, "status": "invalid: capacity"} for one in PUBLISHED.answers]
 
-    assert "| 1,000 nodes | 10 s, price 6 | 3 | 0 of " in report.page(replace(PUBLISHED, answers=answers))
+    assert "| 1,000 nodes | 10 s, price 6 | 3 | 0 of " in tables.detailed(replace(PUBLISHED, answers=answers))["sizes"]
 
 
 def test_quick_run_writes_nothing(run):
     assert run("real", "--quick") == PUBLISHED
-    assert not report._PAGE.exists()
+    assert "not written" in report._PAGE.read_text()
 
 
 def test_page_can_be_written_without_measuring(run):
     assert run("real", "--page") == PUBLISHED
-    assert report._PAGE.read_text() == report.page(PUBLISHED)
+    assert pages_are_current()
 
 
 def test_first_run_creates_the_data_file(run):

@@ -1,4 +1,4 @@
-"""Run the solver benchmarks, and update their data file and documentation page."""
+"""Run the solver benchmarks, and update their data file and the pages that show it."""
 
 import argparse
 import time
@@ -8,16 +8,16 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Final
 
-from bench import commits, results
+from bench import commits, pages, results
 from bench.placements import sheets, tables
 from bench.placements.lab import Lab, Scale
 from bench.placements.rows import consolidation, large, limits, machinery, prices, real, room, safety, small
 from bench.placements.rows.machinery import time_model_build
 from bench.results import BenchResult, machine_facts
 
-_PAGE: Final = Path(__file__).parents[3] / "docs" / "benchmarks-placements.md"
-_DATA: Final = _PAGE.with_suffix(".json")
-_TEMPLATE: Final = Path(__file__).with_name("page.md")
+_PAGE: Final = pages.FOLDER / "papers.md"
+_DETAILS: Final = Path(__file__).with_name("README.md")
+_DATA: Final = pages.FOLDER / "benchmarks-placements.json"
 
 
 def _prices(lab: Lab) -> Iterator[BenchResult]:
@@ -45,13 +45,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     how = parser.add_mutually_exclusive_group()
     how.add_argument("--short", action="store_true", help="run Algorithm 8 on only two seeds (12 min instead of 25)")
     how.add_argument("--quick", action="store_true", help="run each configuration on one seed (about 4 min)")
-    how.add_argument("--page", action="store_true", help="only rewrite the page from the data file")
+    how.add_argument("--page", action="store_true", help="only rewrite the pages from the data file")
     parser.add_argument("--write", action="store_true", help="update the data file and page after a quick run too")
     given = parser.parse_args(arguments)
     if unknown := set(given.rows) - set(ROWS):
         parser.error(f"unknown benchmark {', '.join(sorted(unknown))}: expected one of {', '.join(ROWS)}")
     if given.page:
-        _write_page()
+        _write_pages()
         return 0
     began, before = time.monotonic(), results.load_average()
     scale = Scale.QUICK if given.quick else Scale.SHORT if given.short else Scale.FULL
@@ -69,18 +69,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
         answers = [(setup, outcome) for (name, _, setup), outcome in lab.outcomes.items() if name != "mixed"]
         measured = sheets.of_run(facts, found, answers)
         sheets.write(_DATA, sheets.merge(sheets.read(_DATA), measured, complete=not (given.quick or lab.skipped)))
-        _write_page()
+        _write_pages()
     return 0
 
 
-def page(sheet: sheets.Sheet) -> str:
-    """Return the whole page."""
-    return _TEMPLATE.read_text(encoding="utf-8").format(**tables.by_name(sheet))
-
-
-def _write_page() -> None:
-    _PAGE.write_text(page(sheets.read(_DATA)), encoding="utf-8")
-    print(f"written to {_PAGE}")
+def _write_pages() -> None:
+    sheet = sheets.read(_DATA)
+    pages.update(_PAGE, tables.brief(sheet))
+    pages.update(_DETAILS, tables.detailed(sheet))
+    print(f"written to {_PAGE} and {_DETAILS}")
 
 
 def _told(row: str, lab: Lab) -> Iterator[BenchResult]:

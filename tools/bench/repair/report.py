@@ -2,15 +2,13 @@
 
 import argparse
 import math
-import re
 import time
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Final
 
-from bench import commits, metering, peer, policies, results, setup
+from bench import commits, metering, pages, peer, policies, results, setup
 from bench.repair import cluster
 from bench.repair.layout import PODS_PER_NODE, Workload, draw_layout
 from controlplane import build
@@ -19,8 +17,7 @@ from controlplane.observer import Observer
 from controlplane.processes import Command, Program
 from launching.services import DIRECT, Launch
 
-PAGE: Final = Path(__file__).parents[3] / "docs" / "comparison.md"
-TABLE: Final = re.compile(r"(?<=<!-- make bench ROW=repair -->\n).*?(?=\n<!-- end -->)", re.DOTALL)
+PAGE: Final = pages.FOLDER / "speed.md"
 _NODES: Final = 60  # 200 overload two cores, and the times are then those of the control plane
 _FEWEST_NODES: Final = 20
 _CHURN_MINUTES: Final = 10.0
@@ -64,12 +61,12 @@ class Repair:
     def cells(self) -> dict[str, str]:
         """Return the figures by their labels in the table."""
         return {
-            "pods mended": f"{self.mended} of {self.misplaced}",
+            "pods fixed": f"{self.mended} of {self.misplaced}",
             "evictions": str(self.evictions),
-            "evictions in vain": str(max(0, self.evictions - self.mended)),
-            "seconds in which a workload had no Ready pod": f"{self.unserved_seconds:.0f}",
-            "time to mend two thirds": f"{self.seconds_for_most:.0f} s",
-            "time to repair": f"{self.seconds:.0f} s",
+            "evictions that did not help": str(max(0, self.evictions - self.mended)),
+            "downtime, s": f"{self.unserved_seconds:.0f}",
+            "time to fix two thirds": f"{self.seconds_for_most:.0f} s",
+            "time to fix all": f"{self.seconds:.0f} s",
             "evictions during churn": str(self.churn_evictions),
             "CPU time in all": f"{self.processor_seconds:.0f} s",
             "peak memory": f"{self.peak_bytes / _MIB:.0f} MiB",
@@ -103,7 +100,7 @@ def main(arguments: Sequence[str]) -> int:
     table = results.markdown([size, *columns], rows)
     print(table + results.format_facts(results.machine_facts() | {"load average": results.load_average()}))
     if (given.nodes, given.churn) == (_NODES, _CHURN_MINUTES):
-        PAGE.write_text(TABLE.sub(f"\n{table}", PAGE.read_text(encoding="utf-8")), encoding="utf-8")
+        pages.update(PAGE, {"repair": table})
         print(f"written to {PAGE}")
     return 0
 

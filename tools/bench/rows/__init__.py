@@ -1,1 +1,1 @@
-"""The rows of `docs/benchmarks.md`. Rows that share a set-up share a module."""
+"""The rows of `docs/measurements/benchmarks.json`. Rows that share a set-up share a module."""

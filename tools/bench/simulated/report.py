@@ -1,4 +1,4 @@
-"""Measure the simulator's speed, compare it with a real control plane, and write `results.md` beside this file."""
+"""Measure the simulator's speed, compare it with a real control plane, and update `results.md` in this folder."""
 
 import argparse
 import csv
@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Final
 
-from bench import commits, results
+from bench import commits, pages, results
 from bench.results import machine_facts
 from bench.simulated import speed
 from bench.simulated.playing import SchedulingLog, TraceComparison, play
@@ -15,11 +15,8 @@ from bench.simulated.traces import all_traces
 from controlplane import build, configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 
-_TEMPLATE: Final = Path(__file__).with_name("page.md")
 _DETAILS: Final = Path(__file__).with_name("comparison.csv")
 _PAGE: Final = Path(__file__).with_name("results.md")
-
-_SPEEDS: Final = "<!-- speeds -->"  # delimits the speed table
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -28,18 +25,16 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--seed", type=int, default=0, help="random seed for the simulated scheduler's tie-breaks")
     parser.add_argument("--speed", action="store_true", help="only measure speed; needs no control plane")
     given = parser.parse_args(arguments)
-    speeds = _speeds()
+    pages.update(_PAGE, {"speeds": _speeds()})
     if given.speed:
-        _PAGE.write_text(_with_speeds(_PAGE.read_text(), speeds))
         return 0
     with ControlPlane(
         build.ensure(), ControlPlaneOptions(controllers=False, scheduler=configs.without_extender())
     ) as plane:
         pairs = [play(plane, trace, given.seed) for trace in all_traces()]
     _write_details(pairs)
-    text = page(pairs, commits.describe_commit(), speeds)
-    print(text)
-    _PAGE.write_text(text)
+    print(table(pairs))
+    pages.update(_PAGE, parts(pairs, commits.describe_commit()))
     print(f"written to {_PAGE}")
     return 0
 
@@ -57,17 +52,10 @@ def _speeds() -> str:
     return f"{speed.table(costs, targets=False)}\n{results.format_facts(facts | machine_facts())}"
 
 
-def _with_speeds(text: str, speeds: str) -> str:
-    before, _, after = text.split(_SPEEDS)
-    return _SPEEDS.join((before, f"\n\n{speeds.strip()}\n\n", after))
-
-
-def page(pairs: Iterable[TraceComparison], when: str, speeds: str = "") -> str:
-    """Return the whole page."""
-    pairs = tuple(pairs)
-    told = "\n".join(f"* **{pair.trace.name}**: {pair.trace.about}." for pair in pairs)
-    text = _with_speeds(_TEMPLATE.read_text(), speeds)
-    return text.replace("{table}", table(pairs)).replace("{traces}", told).replace("{when}", when)
+def parts(pairs: Sequence[TraceComparison], commit: str) -> dict[str, str]:
+    """Return the generated parts of the comparison by the names of their markers."""
+    traces = "".join(f"* **{pair.trace.name}**: {pair.trace.about}.\n" for pair in pairs)
+    return {"commit": commit, "traces": traces, "agreement": table(pairs)}
 
 
 def table(pairs: Iterable[TraceComparison]) -> str:
