@@ -50,7 +50,10 @@ class _NoInstallation(click.ClickException):
 
 @click.command(epilog=examples('bayplan pause --reason "database migration"'))
 @click.option(
-    "--reason", default="", help="Reason for the pause, shown by `explain`, `doctor` and the DeschedulerReport."
+    "--reason",
+    default="",
+    help="Reason for the pause, which `explain` and `doctor` show. It is stored in the Lease's annotation "
+    "`bayplan.dev/pause-reason`.",
 )
 @_wait_option
 @kubeconfig_option
