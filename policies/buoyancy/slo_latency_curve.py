@@ -6,11 +6,6 @@ line. docs/design/load.md explains the method.
 A service that is far within its objective at 25% use starts with a limit of 70%. A service that misses alike on busy
 and quiet nodes has no limit, and moves nothing. One that is about at its objective everywhere tolerates the busiest
 node that it was seen on.
-
-Load is shown to matter once the service has met its objective on quiet nodes, and is clearly slower on nodes that are
-at least 8 points busier. Single samples must differ by a factor of 2. After about a quarter of an hour on each side,
-1.5 is enough. These factors rule out noise of 15% that lasts five minutes. The samples may be of different replicas, so
-a primary that is slow by its role can be mistaken for a victim of its node.
 """
 
 import math

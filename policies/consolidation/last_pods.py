@@ -1,4 +1,8 @@
-"""Decides which of the pods that Bayplan never evicts may be left to the autoscaler's drain of a closed node."""
+"""Decides which of the pods that Bayplan never evicts may be left to the autoscaler's drain of a closed node.
+
+An answer of `plan solve --consolidate` may list both nodes of a zone's two replicas. Once one of those nodes is closed,
+the other stays.
+"""
 
 from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple

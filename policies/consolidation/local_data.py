@@ -1,4 +1,7 @@
-"""Finds the nodes whose disks hold data that would be lost with them, whether or not a pod uses it at the moment."""
+"""Finds the nodes whose disks hold data that would be lost with them, whether or not a pod uses it at the moment.
+
+A CronJob's host paths are seen only while one of its Jobs exists.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator

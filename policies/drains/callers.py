@@ -1,4 +1,8 @@
-"""Tells which callers of the Eviction API a refusal would harm, by their names and by what they have done."""
+"""Tells which callers of the Eviction API a refusal would harm, by their names and by what they have done.
+
+`kubectl drain` is taken for a tool that does not retry if it has both `--grace-period` and a `--pod-selector` that
+leads to just one held pod. A tool that skips pods, or is stopped within 10 s, can be misjudged in the same way.
+"""
 
 import json
 from collections.abc import Iterable, Sequence

@@ -1,6 +1,8 @@
 """Tells who drains a node, and how long that drainer can wait.
 
 An admission review names only the user, and a cloud may use one name for several drainers. So the node is asked too.
+
+A drain that joins another caller's hold gets only the rest of `drains.deadline`.
 """
 
 import math

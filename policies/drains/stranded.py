@@ -1,6 +1,9 @@
 """Finds a workload that a drain strands: it is down until the node returns, and every hold there puts that off.
 
 A new node may take longer to come than the old one to return, so none is waited for.
+
+Holds can be dropped for nothing: if `--pod-selector` skips the workload, if an upgrade or a taint retires the node, or
+while the workload's last pod is terminating.
 """
 
 from collections.abc import Iterable

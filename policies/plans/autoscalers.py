@@ -1,4 +1,8 @@
-"""Decides which waiting pods are left to a node autoscaler, so that nobody pays for both moves and a node."""
+"""Decides which waiting pods are left to a node autoscaler, so that nobody pays for both moves and a node.
+
+Without the rights to read Events, the status ConfigMap, NodePools and NodeClaims, plans wait the whole
+`plan.waitForAutoscaler` where an autoscaler's pods are visible, and do not notice a managed Cluster Autoscaler.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final

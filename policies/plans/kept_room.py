@@ -1,4 +1,8 @@
-"""Decides when pods may be moved to make the spare room that `plan.keepRoom` asks for."""
+"""Decides when pods may be moved to make the spare room that `plan.keepRoom` asks for.
+
+Such a plan moves no Job and no bare pod. It also leaves a workload's pods for a day on a node to which Bayplan has
+moved one of them.
+"""
 
 from collections.abc import Container, Iterable
 from typing import Final

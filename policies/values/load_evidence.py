@@ -1,6 +1,9 @@
 """Tells whether a service's samples show that a busy node slows it down.
 
 Latency is noisy, so a slower sample on a busier node proves little. The rise must be larger than noise can make it.
+
+The samples may be of different replicas, so a primary that is slow by its role can be mistaken for a victim of its
+node.
 """
 
 import math

@@ -1,6 +1,12 @@
 """A `SignalReader` for the kubelets' Summary API: usage and pressure, with a history kept in memory.
 
 The values mean what the queries of the preset `recommended` mean. The history starts at the first call.
+
+It begins anew when objectives are turned on or off, or when `signals`, `slos`, `objectives.histograms` or
+`buoyancy.descheduleAfter` change.
+
+The kubelets do not report throttled periods. So a `sensitive` pod with a CPU limit counts as missing its objective only
+while it uses under 75% of that limit, and throttled bursts below that are taken for contention.
 """
 
 import logging

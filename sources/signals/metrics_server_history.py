@@ -1,6 +1,10 @@
 """A `SignalReader` that gives metrics-server's samples the meaning of the queries of the preset `recommended`.
 
 Pressure is estimated from use. Policies on earlier presets are read by `metrics_server.py`.
+
+Memory is the machine's working set as a share of allocatable, less what belongs to no pod (up to the system's
+reservation). So it is lower than in `kubectl top`. A pod that comes and goes between two reads is never seen. The
+history survives any change of the policy, but begins anew if the clock is set back by more than `staleAfter`.
 """
 
 import math

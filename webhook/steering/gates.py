@@ -8,6 +8,8 @@ failed to lift a gate, sets no further one.
 KEP-5278 does not promise that a scheduler heeds such a nomination. If it does not, the preference still applies.
 Autoscalers buy no node for a nominated pod, so the nomination is cleared if kube-scheduler finds no node and preempts
 nothing.
+
+If no replica lifts a gate, the descheduler's next cycle does, and so do `bayplan give-back` and uninstalling.
 """
 
 import logging

@@ -2,6 +2,9 @@
 
 They need neither signals nor the extender. Unless the extender will send the replacement to its destination, a pod
 therefore moves only if every node that kube-scheduler could choose ends the violation and causes no other.
+
+Two spread constraints can rule out every node until many pods leave at once. Nothing moves then, because the
+replacements could stay Pending.
 """
 
 from collections.abc import Callable, Iterator, Mapping

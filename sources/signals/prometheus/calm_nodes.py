@@ -1,6 +1,10 @@
-"""A Prometheus reader that asks for all nodes only once in `signals.calmStep` (docs/large-clusters.md).
+"""A Prometheus reader that asks for all nodes only once in `signals.calmStep` (docs/setup/large-clusters.md).
 
 In the steps between two such surveys it asks the screens, and runs the policy's queries for the watched nodes alone.
+
+A node is watched from a load of 70%, and if it is new, lacks a series, takes part in a move or has a pod that misses
+its objective. CPU use that rises without pressure is therefore noticed up to 45 s later, but the wait before a move
+counts from when it began. If too many nodes are watched, or the kernel lacks PSI, all are read at every step.
 """
 
 import math

@@ -3,6 +3,8 @@
 cAdvisor has a row for all of a node's pods, one for each pod, and one for each container; a scrape may drop any kind.
 A survey finds the kubelets on which some pod needs its containers' rows. Every read also looks for kubelets that lack
 the rows it relies on, and asks the whole expression for those.
+
+If a scrape begins to drop some pods' own rows, the sums can lack those pods for up to ten minutes.
 """
 
 import re

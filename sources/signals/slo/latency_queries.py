@@ -1,4 +1,8 @@
-"""Writes the PromQL for objectives in one line. Of an annotation, only the percentile gets here, as a number."""
+"""Writes the PromQL for objectives in one line. Of an annotation, only the percentile gets here, as a number.
+
+A pod's latency is measured over 1, 2.5 or 5 minutes. The range is the shortest that spans two scrapes, and has so many
+requests that two slow ones cannot make the pod miss: 20 for p50, 50 for p95 and 250 for p99.
+"""
 
 import json
 from collections.abc import Callable, Iterable, Iterator
