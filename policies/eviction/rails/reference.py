@@ -31,7 +31,7 @@ A candidate also needs a destination, and is checked again on fresh state just b
 destination, changed requests, or `eviction.coolDown.max` to pass |
 | `bystander` | evicting the pod, even with others evictable within an hour, would remove less than \
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
-| `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) \
+| `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/load.md) \
 by less than the cost of a move |
 | `unknown-load` | the nodes' signals were lost under five minutes ago, or a query that the move needs has failed |
 | `resolved` | other moves already solve the problem |
@@ -50,10 +50,10 @@ destinations, and only the node limit caps victims per node. These rails are add
 | `failed-plan` | a plan that moved this workload off this node failed after validation, within \
 `plan.eviction.coolDown` |
 | `other-size` | the replacement could take the place of a pending sibling of another size |
-| `placeholder` | the pod is a [placeholder](../design/buoyancy.md#4d-placeholders), or needs a placeholder's room \
+| `placeholder` | the pod is a [placeholder](../design/moves.md#placeholder-pods), or needs a placeholder's room \
 but may not preempt |
 | `shared-volume` | another pod uses the same single-node volume |
-| `no-headroom` | the target would lack [headroom](../design/verdict.md#headroom) with the pod's own load |
+| `no-headroom` | the target would lack [headroom](../design/moves.md#choosing-a-destination) with the pod's own load |
 
 Plans skip these pending pods; `bayplan plan solve` lists them:
 
