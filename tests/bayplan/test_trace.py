@@ -11,7 +11,7 @@ from simulator.traces.files import generate_trace, read_trace
 from simulator.traces.generator import Shape
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/reference/traces.md").read_text()
+PAGE = (ROOT / "docs/reference/formats.md").read_text().partition("## Traces")[2].partition("\n## ")[0]
 EXAMPLE = PAGE.partition("```json\n")[2].partition("```")[0]
 
 

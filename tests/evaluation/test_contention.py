@@ -66,7 +66,7 @@ def test_a_run_gives_the_committed_figures(experiment, variant):
     figures = as_stored(runs.measure(committed.run))
 
     expected = {name: value and pytest.approx(value, rel=1e-4) for name, value in committed.figures.items()}
-    assert figures == expected, "decisions have changed: see docs/evaluation/runs.md"
+    assert figures == expected, "decisions have changed: see tools/evaluation/README.md"
 
 
 def test_coarse_steps_give_the_figures_of_fine_ones_on_one_node():

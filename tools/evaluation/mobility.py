@@ -1,6 +1,6 @@
 """Count the pods of saved clusters and rendered charts that may move, for `python -m evaluation.mobility`.
 
-`mobility-sources.md` names the input and says how to lay it out. docs/scratch-space.md has the figures.
+`mobility-sources.md` names the input and says how to lay it out. docs/measurements/results.md has the figures.
 """
 
 import os

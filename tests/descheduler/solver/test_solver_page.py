@@ -1,4 +1,4 @@
-"""docs/reference/solver.md: its examples can be read, and it names every field, rule and outcome there is."""
+"""The solver in docs/reference/formats.md: its examples can be read, and it names every field, rule and outcome."""
 
 import dataclasses
 import re
@@ -12,7 +12,9 @@ from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import HostPortConflict, PodAffinity, PodAntiAffinity
 from descheduler.solver.solution import Options
 
-PAGE = (Path(__file__).parents[3] / "docs" / "reference" / "solver.md").read_text()
+PAGE = (
+    (Path(__file__).parents[3] / "docs" / "reference" / "formats.md").read_text().partition("## An external solver")[2]
+)
 REQUEST, ANSWER = re.findall(r"```json\n(.*?)```", PAGE, flags=re.DOTALL)
 NAMED = set(re.findall(r"`([a-z_]+)`", PAGE)) | set(re.findall(r'"([a-z_]+)":', REQUEST))
 VALUES = (

@@ -230,7 +230,7 @@ def test_all_errors_come_at_once_with_line_and_path(tmp_path):
 
 
 def test_the_documented_example_is_valid_and_has_every_field(tmp_path):
-    page = (Path(__file__).parents[3] / "docs" / "replay.md").read_text()
+    page = (Path(__file__).parents[3] / "docs" / "reference" / "formats.md").read_text().partition("## Scenarios")[2]
     example, schema = page.split("```yaml")[1].split("```")[0], ScenarioSpec.model_json_schema()
     (file := tmp_path / "s.yaml").write_text(example)
     keys = {key for part in (schema, *schema["$defs"].values()) for key in part["properties"]}

@@ -1,1 +1,1 @@
-"""Do services meet their objectives on recorded load? See docs/evaluation/objectives.md."""
+"""Do services meet their objectives on recorded load? See docs/measurements/methods.md."""
