@@ -1,6 +1,5 @@
 """README.md has the repository's real versions, commands and settings, and the figures of the pages that it links."""
 
-import json
 import re
 from pathlib import Path
 
@@ -89,7 +88,7 @@ def test_schedulers_lines_are_those_that_are_shipped_and_that_assess_prints():
 
 
 def test_each_line_of_the_policy_changes_the_preset():
-    _, *lines = map(str.strip, readme_yaml("policy:").splitlines())
+    lines = re.findall(r"(?m)^  (.*)", readme_yaml("policy:"))
     preset = "preset: recommended-v2"
 
     hashes = {load(f"{preset}\n{line}", file="policy.yaml").hash for line in ("", *lines)}
@@ -152,8 +151,9 @@ def test_outages_in_random_drains_are_those_that_were_measured(page):
 
 @pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
 def test_cost_of_the_extender_is_that_of_the_file_that_assess_prints(page):
-    results = json.loads((ROOT / "docs/benchmarks.json").read_text())["bind"]["results"]
-    cpu, rate = (float(result["ratio"]) for result in results if "own scheduler with Bayplan" in result["what"])
+    measured = linked_section("docs/measurements/speed.md", "what-the-extender-costs")
+    row = re.search(r"\| your own kube-scheduler \| ([\d.]+) .*?\| ([\d.]+) ", measured)
+    cpu, rate = map(float, row.groups())
 
     assert f"{cpu:.1f} times the CPU time, and binds pods at {rate:.0%} of the rate" in (ROOT / page).read_text()
 

@@ -1,7 +1,8 @@
 """A reader installs Bayplan as the README says, and gets all that it promises within the manual's times.
 
-The cluster has every trouble from the start, each in a pool of its own. Once Bayplan is installed, nothing is
-back-dated, restarted or labelled. Prometheus has one sample a minute, as with its community chart.
+In that walk, the cluster has every trouble from the start, each in a pool of its own. Once Bayplan is installed,
+nothing is back-dated, restarted or labelled. Prometheus has one sample a minute, as with its community chart.
+A shorter walk follows docs/install.md, which shows the output of the same commands.
 """
 
 import contextlib
@@ -18,10 +19,11 @@ from controlplane.waiting import wait_until
 from tests.e2e.drain_trials import gaps_in
 from tests.e2e.hosting.cluster import CONTROL, INTERNAL, SHOP, empty_cluster
 from tests.e2e.hosting.installation import Installation
-from tests.e2e.hosting.troubles import RESERVED, Workload, place
+from tests.e2e.hosting.troubles import RESERVED, Workload, bring_about, jobs_cluster, place
 from tests.e2e.hosting.usage import SERVICE
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
+from tests.samples import ValuesEdit, samples_in, steps_in
 from tests.scenarios.combinations import manual
 
 pytestmark = [pytest.mark.long_installation, pytest.mark.alone, pytest.mark.timeout(2700)]
@@ -153,6 +155,43 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     with subtests.test("no workload was ever without a Ready pod"):
         assert reader.gaps() == {}
     assert [line for line in reader.installation.warnings() if "state: paused" not in line] == []
+
+
+def test_pages_show_the_real_output_of_an_installation_and_its_first_move(binaries, tmp_path):
+    with jobs_cluster(binaries) as cluster:
+        bring_about(cluster, guide.RELIEVE)
+        installation = Installation(cluster, guide.Checkout(tmp_path, cluster.plane))
+
+        follow(installation, guide.section("3."))
+        _, written = (tmp_path / "values.yaml").read_text().split("\n", 1)  # the first line has a checksum
+        assert written.replace(guide.REGISTRY, "registry.example/team") in guide.section("3.")
+        for heading in ("4.", "5.", "6.", "7."):
+            follow(installation, guide.section(heading))
+        (events,) = samples_in(guide.read("docs/how-it-works.md"))
+        wait_for_sample(installation, events)
+        follow(installation, guide.section("Change a setting"))
+        installation.wait_for_policy()
+
+
+def follow(installation, section):
+    """Make a section's edits, and run its commands. Each must print what the page shows."""
+    for step in steps_in(section):
+        if isinstance(step, ValuesEdit):
+            installation.checkout.edit_values(step.text)
+        elif step.command.startswith("helm upgrade"):
+            assert step.matches(installation.upgrade(step.command)), step
+        elif step.command == STATUS or " get " in step.command:
+            wait_for_sample(installation, step)
+        else:
+            assert step.matches(installation.checkout.run(step.command)), step
+
+
+def wait_for_sample(installation, sample):
+    def is_shown():
+        _, printed = installation.checkout.attempt(sample.command)
+        return sample.matches(printed)
+
+    wait_until(is_shown, sample.command, timeout=TO_OBSERVE, interval=5, seen=installation.log_tails)
 
 
 class Reader:
