@@ -1,4 +1,4 @@
-"""The installation guide names files, commands and metrics that exist."""
+"""The installation guide names files, commands, events and metrics that exist."""
 
 import re
 import subprocess
@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from bayplan.cli import COMMANDS
+from descheduler.reporting import decisions
 from descheduler.reporting.metrics import Metrics
 from extender.service import ExtenderService
 from policies.model.loading import load, load_preset
@@ -27,6 +28,15 @@ def test_every_layout_is_described() -> None:
 @pytest.mark.parametrize("path", sorted(set(re.findall(r"deploy/[\w./+-]*\w", GUIDE))))
 def test_named_file_exists(path: str) -> None:
     assert (ROOT / path).exists() or list(ROOT.glob(path))
+
+
+def test_event_reasons_are_ours() -> None:
+    known = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values()}
+
+    named = set(re.findall(r"reason=(\w+)", GUIDE + guide.read("docs/operate/watch-and-stop.md")))
+
+    assert named
+    assert named <= known
 
 
 @pytest.mark.parametrize("command", sorted(set(re.findall(r"bayplan (\w+) (?:run|check|preset)", GUIDE))))

@@ -271,7 +271,8 @@ class TestBase(TwoReplicas):
 
         forward = guide.command(guide.OLDER_OVERLAYS, "port-forward")
         with site.checkout.terminal(forward, http_ok("http://127.0.0.1:9090/-/ready")):
-            _, queue = map(site.run, guide.commands(guide.OLDER_OVERLAYS))
+            site.run(guide.command(guide.OLDER_OVERLAYS, "> desk.yaml"))
+            queue = site.run(guide.command(guide.OLDER_OVERLAYS, "--policy desk.yaml"))
 
         assert "encoder-" in site.run(*guide.commands("6."))
         assert "encoder-" in site.run(f"kubectl -n {NAMESPACE} get evictionrecords -o wide")
