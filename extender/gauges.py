@@ -62,7 +62,9 @@ class Gauges(Collector):
 
     def _standby_state(self) -> Iterator[Metric]:
         yield GaugeMetricFamily(
-            "bayplan_extender_standby", "1 while no one needs this replica's scores.", value=self._standby()
+            "bayplan_extender_standby",
+            "1 while no scheduler needs this replica's scores. It then exports no metrics of nodes or objectives.",
+            value=self._standby(),
         )
 
     def _unless_on_standby(self, group: Callable[[], Iterable[Metric]]) -> Iterable[Metric]:
@@ -82,7 +84,9 @@ class Gauges(Collector):
         )
 
     def _policy(self) -> Iterator[Metric]:
-        changes = CounterMetricFamily("bayplan_extender_policies", "Policy changes by result.", labels=["result"])
+        changes = CounterMetricFamily(
+            "bayplan_extender_policies", "Changes of the policy: taken or rejected.", labels=["result"]
+        )
         changes.add_metric(["taken"], self._policy_file.reloaded)
         changes.add_metric(["rejected"], self._policy_file.rejected)
         yield changes
@@ -96,12 +100,12 @@ class Gauges(Collector):
     def _signals(self) -> Iterator[Metric]:
         states = GaugeMetricFamily(
             "bayplan_extender_signal_nodes",
-            "Number of nodes by resource and freshness of its signal.",
+            "Nodes by the state of a resource's metric: fresh, stale, missing or nan.",
             labels=["resource", "state"],
         )
         ages = GaugeMetricFamily(
             "bayplan_extender_signal_age_seconds",
-            "Age of the oldest signal value that is not yet stale.",
+            "Age of the oldest sample that is not yet stale.",
             labels=["resource"],
         )
         history = self._memory.scores.current_history(now=self._clock.now())
@@ -126,7 +130,9 @@ class Gauges(Collector):
         memory = self._memory
         ratings = self._memory.scores.ratings
         nodes = GaugeMetricFamily(
-            "bayplan_extender_nodes", "Number of nodes by how complete their signals are.", labels=["confidence"]
+            "bayplan_extender_nodes",
+            "Nodes by how completely they are measured: full, partial or unknown.",
+            labels=["confidence"],
         )
         nodes.add_metric(["full"], len(ratings.scores))
         nodes.add_metric(["partial"], len(ratings.capped))
@@ -136,11 +142,11 @@ class Gauges(Collector):
             "bayplan_extender_left_out_nodes", "Nodes left out of scoring.", value=len(ratings.left_out)
         )
         yield GaugeMetricFamily(
-            "bayplan_extender_refusable_nodes", "Nodes with a buoyancy below the threshold.", value=len(ratings.below)
+            "bayplan_extender_refusable_nodes", "Nodes that the filter treats as overloaded.", value=len(ratings.below)
         )
         assumed = GaugeMetricFamily(
             "bayplan_extender_assumed_load",
-            "Highest estimated, not yet measured load on any node, as a contention score.",
+            "The highest load that is expected, but not yet measured, from any node's new pods.",
             labels=["resource"],
         )
         for resource, most in memory.scores.largest_loads().items():
@@ -152,7 +158,7 @@ class Gauges(Collector):
         yield GaugeMetricFamily("bayplan_extender_pods", "Bound pods in the cache.", value=len(memory.cache))
         yield GaugeMetricFamily(
             "bayplan_extender_sleeping_pods",
-            "Pods waiting because the filter refused every node.",
+            "Pending pods for which Bayplan filtered out every node.",
             value=len(memory.waiting_pods.sleepers()),
         )
 
@@ -164,13 +170,15 @@ class Gauges(Collector):
         standings = self._memory.scores.least_buoyant(MOST_NODES)
         buoyancy = GaugeMetricFamily(
             "bayplan_extender_node_buoyancy",
-            "Buoyancy of a node, as used by filter and by prioritize.",
+            "A node's spare capacity as the verbs filter and prioritize use it. It is negative above 100% load.",
             labels=["node", "verb"],
         )
-        headroom = GaugeMetricFamily("bayplan_extender_node_headroom", "Headroom of a node.", labels=["node"])
+        headroom = GaugeMetricFamily("bayplan_extender_node_headroom", "1 minus a node's load.", labels=["node"])
         score = GaugeMetricFamily("bayplan_extender_node_score", "Prioritize score of a node.", labels=["node"])
         contention = GaugeMetricFamily(
-            "bayplan_extender_node_contention", "Contention score of a node's resource.", labels=["node", "resource"]
+            "bayplan_extender_node_contention",
+            "The load of a node's resource, including that expected from new pods. 1 is saturated.",
+            labels=["node", "resource"],
         )
         ratings = self._memory.scores.ratings
         for standing in standings:
@@ -184,7 +192,9 @@ class Gauges(Collector):
 
     def _objectives(self) -> Iterator[Metric]:
         slack = GaugeMetricFamily(
-            "bayplan_extender_slo_slack", "Lowest average slack among an SLO's pods.", labels=["slo"]
+            "bayplan_extender_slo_slack",
+            "The margin by which an SLO's worst pod meets it. It is negative if the pod misses it.",
+            labels=["slo"],
         )
         compliance = GaugeMetricFamily(
             "bayplan_extender_slo_compliance",
@@ -240,7 +250,7 @@ class Gauges(Collector):
 
     def _pinned_nodes(self) -> Iterator[Metric]:
         index = self._memory.pins.index
-        text = "Pinned nodes that are preferred for pods that can never move."
+        text = "Nodes that cannot be emptied anyway, and are preferred for pods that can never move."
         count = None if index is None else len(index.weights)
         yield GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
 
@@ -265,14 +275,17 @@ class Gauges(Collector):
         records = Counter((r.rule, r.state.value, r.verification.landing.value) for r in self._memory.ledger.all())
         evictions = GaugeMetricFamily(
             "bayplan_eviction_records",
-            "Eviction records by rule, state and landing.",
+            "EvictionRecords by rule, state and outcome (landing).",
             labels=["rule", "state", "landing"],
         )
         for labels, count in sorted(records.items()):
             evictions.add_metric(labels, count)
         yield evictions
         totals = CounterMetricFamily(
-            "bayplan_descheduler", "Running totals of the descheduler's report.", labels=["what", "of", "result"]
+            "bayplan_descheduler",
+            "The descheduler's counters, which also cover CronJob runs. For example, what=refusals and of=pdb "
+            "counts the moves that PDBs blocked.",
+            labels=["what", "of", "result"],
         )
         for name, count in sorted(self._memory.reports.totals.items()):
             what, of, result = (*name.split("/"), "", "")[:3]

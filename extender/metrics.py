@@ -35,31 +35,48 @@ class RequestMetrics:
         self._reported: dict[str, float] = {}
         self.seconds = Histogram(
             "bayplan_extender_request_seconds",
-            "Time from reading a complete request to its reply, by verb.",
+            "Time from reading a request to its reply, by verb: filter, prioritize or preempt.",
             ["verb"],
             buckets=_BUCKETS,
             registry=self.registry,
         )
         self.faults = self._counter(
-            "faults", "Calls that got a fallback reply, by verb and kind of error.", "verb", "kind"
+            "faults",
+            "Calls that got a fallback reply, by kind: malformed, unreadable-pod, internal or too-large.",
+            "verb",
+            "kind",
         )
         self.failed_open = self._counter(
             "failed_open", "Filter and prioritize calls that failed open because of an error.", "verb"
         )
-        self.refused = self._counter("refused_nodes", "Nodes refused by the filter, by reason.", "reason")
-        self.emptied = self._counter("emptied_lists", "Filter calls in which no node passed because of low buoyancy.")
-        self.preemptions = self._counter("preemptions", "Preempt calls by outcome.", "outcome")
+        self.refused = self._counter("refused_nodes", "Nodes that were filtered out, by reason.", "reason")
+        self.emptied = self._counter(
+            "emptied_lists", "Filter calls in which no node passed, at least partly because of overload."
+        )
+        self.preemptions = self._counter(
+            "preemptions", "Preempt calls by outcome: passed, vetoed or exempt.", "outcome"
+        )
         self.whole_nodes = self._counter(
             "whole_object_requests",
             "Calls that sent full objects instead of names because nodeCacheCapable is not enabled.",
             "verb",
         )
         self.immovable = self._counter(
-            "immovable_pods", "Prioritize calls for pods that can never move, by whether a pinned node won.", "result"
+            "immovable_pods",
+            "Prioritize calls for pods that can never move, by result: gathered or no-pinned-node.",
+            "result",
         )
-        self.packed = self._counter("packed_pods", "Prioritize calls while pods are packed, by result.", "result")
-        self.nominations = self._counter("nominations", "Nominations of pods outside a sample, by result.", "result")
-        self.wakes = self._counter("wakes", "Attempts to make kube-scheduler retry waiting pods, by result.", "result")
+        self.packed = self._counter(
+            "packed_pods", "Prioritize calls under plan.consolidation.pack, by result: packed or by-load.", "result"
+        )
+        self.nominations = self._counter(
+            "nominations",
+            "Nominations of nodes outside kube-scheduler's sample: nominated, cleared or failed.",
+            "result",
+        )
+        self.wakes = self._counter(
+            "wakes", "Attempts to make kube-scheduler retry Pending pods: woken or failed.", "result"
+        )
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
         return Counter(f"bayplan_extender_{name}_total", text, labels, registry=self.registry)

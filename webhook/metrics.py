@@ -23,7 +23,10 @@ class WebhookMetrics:
             "bayplan_webhook_review_seconds", "Time to answer a review.", ("path",), buckets=_BUCKETS, registry=registry
         )
         self.failures = Counter(
-            "bayplan_webhook_failed_reviews", "Requests allowed without a review.", ("path", "cause"), registry=registry
+            "bayplan_webhook_failed_reviews",
+            "Requests that were allowed without a review, by cause: malformed or error.",
+            ("path", "cause"),
+            registry=registry,
         )
 
 

@@ -14,6 +14,7 @@ from typing import Final
 
 from descheduler.consolidation import patches
 from descheduler.moves.rereading import ControlsReader
+from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, about_node
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
@@ -195,7 +196,11 @@ class ClosedNodeController:
         self._see(closed)
         deps.metrics.handovers.labels("closed").inc()
         work = f"; emptying it takes {format_count(moves, 'move')}" if moves else ""
-        self._tell(node, "NodeClosed", f"closed until {format_time(until)}, so that an autoscaler can remove it{work}")
+        self._tell(
+            node,
+            event_reasons.NODE_CLOSED,
+            f"closed until {format_time(until)}, so that an autoscaler can remove it{work}",
+        )
         return True
 
     def give_up(self, name: str, why: str) -> None:
@@ -341,7 +346,9 @@ class ClosedNodeController:
             self._see(node)
             self._own.pop(name, None)
             deps.metrics.openings.labels(opening.cause).inc()
-            self._tell(node, "NodeOpened", f"opened again: {opening.message}", warning=opening.cause in _WARNINGS)
+            self._tell(
+                node, event_reasons.NODE_OPENED, f"opened again: {opening.message}", warning=opening.cause in _WARNINGS
+            )
 
     def _count_pods(self) -> Counter[str]:
         """Count the pods that have yet to leave each closed node, terminating ones included."""
@@ -361,7 +368,7 @@ class ClosedNodeController:
             if node.name not in self._emptied_at:
                 deps.metrics.handovers.labels("emptied").inc()
                 state = "empty but for any pods that are left to a drain" if self.last_pods else "empty"
-                self._tell(node, "NodeEmptied", f"{state}, and waits for an autoscaler to remove it")
+                self._tell(node, event_reasons.NODE_EMPTIED, f"{state}, and waits for an autoscaler to remove it")
         self._emptied_at = {node.name: self._emptied_at.get(node.name, now) for node in empty}
         closed = tuple(
             ClosedNode(name=node.name, deadline=closed_until(node) or now, pods=pods[node.name]) for node in own

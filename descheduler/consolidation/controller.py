@@ -40,7 +40,15 @@ from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.plans.consolidation.emptying")
 WAITING: Final = "consolidation-waits"
+"""Consolidation waits before it empties another node.
+
+What to do: Run `bayplan status` to see what it waits for.
+"""
 NODE_CLOSED: Final = "node-closed"
+"""Bayplan has tainted a node for removal instead of making a plan.
+
+What to do: No action is needed.
+"""
 SINGLE_RUN: Final = "a single run closes no node, because it could not open it again in time; run a Deployment"
 NO_RIGHT: Final = "the descheduler may not taint nodes: install the component consolidation"
 

@@ -62,6 +62,10 @@ from sources.signals.reader import HistoryScope, Inventory, TraceScope
 _UNTRACED: Final = "skipped because recent pod usage could not be read; the load may come from departed pods"
 
 SEVERAL_CLUSTERS: Final = "several-clusters"
+"""Prometheus mixes a node or pod with one of the same name in another cluster.
+
+What to do: Add the label from the message to `signals.prometheus.selector`.
+"""
 Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
 _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 

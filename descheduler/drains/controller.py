@@ -14,6 +14,7 @@ from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.moves.surge.undo import reattach
+from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
@@ -276,7 +277,7 @@ class DrainController:
             del self._undoes_at[hold.pod_uid]
         elif obstacle := self._reattach(hold):
             message = f"the pod stays detached: {obstacle}"
-            if self._deps.events.tell([about_pod(_pod_of(hold), reason="UndoWaiting", message=message)]):
+            if self._deps.events.tell([about_pod(_pod_of(hold), reason=event_reasons.UNDO_WAITING, message=message)]):
                 _LOG.warning("%s: %s", hold, message)
 
     def _reattach(self, hold: EvictionHold) -> str:

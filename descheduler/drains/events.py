@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
+from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, Notice, about_pod, about_workload
 from policies.drains import stranded
 from policies.values.cluster import Cluster
@@ -19,8 +20,6 @@ _WRITE_FOR: Final = 0.2  # seconds at a time
 _SLOW: Final = 1.5  # seconds; after a turn that long, Events rest and leave the thread to the holds
 _REST: Final = 30.0
 _LEFT: Final = frozenset({HoldPhase.EVICTED, HoldPhase.DONE})
-_DRAINED: Final = "Drained"
-_GAP: Final = "DrainGap"
 _DRAINERS: Final = {
     Drainer.KUBECTL: "kubectl drain",
     Drainer.KARPENTER: "Karpenter",
@@ -47,14 +46,16 @@ class HoldEvents:
         workload = cluster.workloads.get(hold.workload) if hold.workload else None
         for reason, message in _describe_step(before, hold):
             pods = [Pod(namespace=hold.namespace, name=hold.pod, uid=hold.pod_uid)]
-            if reason == _DRAINED and (new := cluster.pods.get(hold.replacement_uid or "")):
+            if reason == event_reasons.DRAINED and (new := cluster.pods.get(hold.replacement_uid or "")):
                 pods.append(new)
             notices = [about_pod(pod, reason=reason, message=message, key=hold.pod_uid) for pod in pods]
             if workload is not None:
                 notices += [
                     about_workload(workload.ref, workload.uid, reason=reason, message=message, key=hold.pod_uid)
                 ]
-            self._queue += (replace(notice, type="Warning") if reason == _GAP else notice for notice in notices)
+            self._queue += (
+                replace(notice, type="Warning") if reason == event_reasons.DRAIN_GAP else notice for notice in notices
+            )
 
     def write_some(self) -> None:
         """Write the oldest Events. One that fails is not tried again."""
@@ -76,13 +77,19 @@ def _describe_step(before: EvictionHold, hold: EvictionHold) -> Iterator[tuple[s
     why = _DISCREET.get(hold.cause, hold.message)
     if hold.holding and (is_new or not before.holding):
         longest = format_duration(round(hold.deadline - hold.requested_at))
-        yield "DrainHeld", f"{asks}; Bayplan holds that until a replacement is Ready, for at most {longest}"
+        yield (
+            event_reasons.DRAIN_HELD,
+            f"{asks}; Bayplan holds that until a replacement is Ready, for at most {longest}",
+        )
     if hold.cause and not before.cause and not hold.observed and not hold.ended and hold.phase not in _LEFT:
-        yield "DrainReleased", f"{asks}; Bayplan does not wait for a replacement: {why}"
+        yield event_reasons.DRAIN_RELEASED, f"{asks}; Bayplan does not wait for a replacement: {why}"
     if hold.phase in _LEFT and before.phase not in _LEFT:
         new = f"; the replacement {hold.replacement} takes its place" if hold.replacement else ""
-        yield _DRAINED, f"{hold} left {hold.node} at the request of {who}: {why}{new}"
+        yield event_reasons.DRAINED, f"{hold} left {hold.node} at the request of {who}: {why}{new}"
     if hold.phase is HoldPhase.DONE and hold.gap:
-        yield _GAP, f"{hold.workload} had no Ready pod for {format_duration(hold.gap)} after {hold} left {hold.node}"
+        yield (
+            event_reasons.DRAIN_GAP,
+            f"{hold.workload} had no Ready pod for {format_duration(hold.gap)} after {hold} left {hold.node}",
+        )
     if hold.phase is HoldPhase.CANCELLED and not hold.observed:
-        yield "DrainCancelled", f"{hold} stays on {hold.node}: {who} has stopped asking to evict it"
+        yield event_reasons.DRAIN_CANCELLED, f"{hold} stays on {hold.node}: {who} has stopped asking to evict it"

@@ -182,6 +182,7 @@ def _dated(record: EvictionRecord, now: float) -> EvictionRecord:
 
 
 PERIOD_LABEL: Final = "bayplan.dev/period"
+"""A label that groups EvictionRecords by ten minutes, so that old ones can be listed less often."""
 _PERIOD: Final = 600.0
 _GOOD_FOR: Final = 60.0  # seconds for which a record that was edited or deleted by hand may go unnoticed
 _FEWEST_RECORDS: Final = 100  # a smaller ledger is listed as quickly as a part of it

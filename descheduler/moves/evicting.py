@@ -47,10 +47,26 @@ _ACKNOWLEDGED_WITHIN: Final = 2.0  # seconds; as long as a replica takes to retr
 _POLL_SECONDS: Final = 0.1
 
 LEASE: Final = "lease"
+"""This descheduler is no longer the leader.
+
+What to do: Wait for the new leader to decide again.
+"""
 LEDGER: Final = "ledger"
 STOPPING: Final = "stopping"
+"""The descheduler is shutting down.
+
+What to do: Wait for its successor to decide again.
+"""
 STALE: Final = "stale-decision"
+"""The decision is older than `signals.staleAfter`.
+
+What to do: Wait for the next cycle. If this keeps ending plans, shorten `plan.timeLimit`.
+"""
 POLICY: Final = "policy-changed"
+"""The policy changed after the decision.
+
+What to do: Wait for the next cycle.
+"""
 PLAN_ACTIVE: Final = state_machine.PLAN_ACTIVE
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 

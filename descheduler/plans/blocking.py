@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Final
 
+from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution import installation
 from descheduler.plans.execution.guard import AbortWatcher, BlockingSolveStop, PlanGuard
@@ -105,7 +106,7 @@ class BlockingRun:
         try:
             filled = self._deps.store.fill(replace(plan, revision=1, phase=PlanPhase.INSTALLING))
         except api.ApiError as error:
-            stop_reason = StopReason(word="plan", reason=f"the plan could not be written: {error}")
+            stop_reason = StopReason(word=end_reasons.PLAN, reason=f"the plan could not be written: {error}")
             return self._abort_empty_plan(empty_plan, stop_reason)
         return self.execute(filled, computed)
 

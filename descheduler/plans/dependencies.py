@@ -48,12 +48,21 @@ class PlanMetrics:
         def counter(name: str, words: str, *labels: str) -> Counter:
             return Counter(f"bayplan_descheduler_{name}", words, labels, registry=registry)
 
-        self.plans = counter("plans", "Plans by trigger and outcome.", "trigger", "outcome")
+        self.plans = counter(
+            "plans", "Plans by trigger and outcome: Completed, TimedOut, Aborted or observed.", "trigger", "outcome"
+        )
         self.ends = counter("plan_ends", "Plans that did not complete, by reason.", "reason")
         self.repairs = counter("plan_repairs", "Plans that were revised after the cluster changed.")
-        self.solves = counter("plan_solves", "Solver runs, by solver and proof status.", "solver", "proof")
+        self.solves = counter(
+            "plan_solves",
+            "Solver runs by result: improved-proven, improved, nothing-better or nothing-found.",
+            "solver",
+            "proof",
+        )
         self.rejected = counter("plan_rejected", "Solutions that failed the independent check.", "solver")
-        self.disruptions = counter("plan_disruptions", "Pods evicted for plans, by action.", "action")
+        self.disruptions = counter(
+            "plan_disruptions", "Pods evicted for plans, by action: move, or evict (without a new node).", "action"
+        )
         self.skipped = counter("plan_skips", "Planning attempts that produced no plan, by reason.", "reason")
         self.in_force = Gauge(
             "bayplan_descheduler_plan_in_force", "1 while this process has an active plan.", registry=registry

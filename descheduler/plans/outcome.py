@@ -5,8 +5,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.store import closed
+from descheduler.reporting import event_reasons
 from descheduler.reporting.events import Notice, about_pod
 from policies.plans.observed import describe_unlisted
 from policies.plans.progress import Progress
@@ -18,15 +20,23 @@ _LOG: Final = logging.getLogger("descheduler.planning.journal")
 _TELLING_LOG: Final = logging.getLogger("descheduler.planning.telling")
 
 ABORT_REQUESTED: Final = "abort-requested"
+"""Somebody ran `bayplan plan abort`, or set `spec.abort`.
+
+What to do: Expect no new plan for five minutes.
+"""
 OVERTAKEN: Final = "overtaken"
+"""The cluster changed under the plan, which is normal after a rollout or the loss of a node.
+
+What to do: If pods that bypass the extender keep taking the reserved capacity, narrow `scope`.
+"""
 
 _CLOSE_TRIES: Final = 2  # if all fail, the status is written before the next plan
 _AGAIN: Final = 0.5
 
 _REASONS: Final = {
-    PlanPhase.COMPLETED: "PlanCompleted",
-    PlanPhase.TIMED_OUT: "PlanTimedOut",
-    PlanPhase.ABORTED: "PlanAborted",
+    PlanPhase.COMPLETED: event_reasons.PLAN_COMPLETED,
+    PlanPhase.TIMED_OUT: event_reasons.PLAN_TIMED_OUT,
+    PlanPhase.ABORTED: event_reasons.PLAN_ABORTED,
 }
 
 
@@ -82,7 +92,9 @@ class ExecutionResult:
         return self.end.overtaken and not self.evicted
 
 
-FAILED = PlanEnd(phase=PlanPhase.ABORTED, word="failed", reason="the descheduler failed while executing the plan")
+FAILED = PlanEnd(
+    phase=PlanPhase.ABORTED, word=end_reasons.FAILED, reason="the descheduler failed while executing the plan"
+)
 
 
 def aborted(stop_reason: StopReason) -> PlanEnd:
@@ -174,9 +186,11 @@ def start_events(plan: Plan, namespace: str, *, unlisted: Sequence[str] = ()) ->
     evicts = sum(entry.action is PlanAction.EVICT for entry in plan.entries)
     words = f"{verb}{grown}place {plan.seats}, move {moves}, evict {evicts} pods (trigger {plan.cause})"
     more = f"; {describe_unlisted(unlisted)}" if unlisted else ""
-    yield _about_plan(plan, namespace, "PlanObserved" if plan.observing else "PlanInstalled", words + more)
+    plan_reason = event_reasons.PLAN_OBSERVED if plan.observing else event_reasons.PLAN_INSTALLED
+    pod_reason = event_reasons.WOULD_PLAN if plan.observing else event_reasons.PLANNED
+    yield _about_plan(plan, namespace, plan_reason, words + more)
     for entry in plan.entries:
-        yield _about_pod(entry, plan, "WouldPlan" if plan.observing else "Planned", _describe_entry(entry, plan) + more)
+        yield _about_pod(entry, plan, pod_reason, _describe_entry(entry, plan) + more)
 
 
 def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
@@ -191,8 +205,8 @@ def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: s
     news += [
         (entry, f"{entry} is no longer in plan {after.name}") for entry in before.entries if entry.uid not in planned
     ]
-    notices = [_about_plan(after, deps.namespace, "PlanRepaired", words)]
-    notices += [_about_pod(entry, after, "PlanRepaired", text) for entry, text in news]
+    notices = [_about_plan(after, deps.namespace, event_reasons.PLAN_REPAIRED, words)]
+    notices += [_about_pod(entry, after, event_reasons.PLAN_REPAIRED, text) for entry, text in news]
     deps.events.tell(replace(notice, key=after.version) for notice in notices)
 
 
@@ -207,7 +221,7 @@ def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) ->
             text = f"plan {plan.name} no longer reserves room on {entry.target}: {words}"
             yield _about_pod(entry, plan, _REASONS[plan.phase], text)
         elif entry.uid in gone:
-            yield _about_pod(entry, plan, "Evicted", _describe_entry(entry, plan))
+            yield _about_pod(entry, plan, event_reasons.EVICTED, _describe_entry(entry, plan))
 
 
 def no_plan_events(pods: Iterable[Pod], why: str, *, key: str = "") -> Iterator[Notice]:
@@ -215,7 +229,7 @@ def no_plan_events(pods: Iterable[Pod], why: str, *, key: str = "") -> Iterator[
     for pod in pods:
         what = "places it" if pod.node is None else "finds another node for it"
         what = what if pod.deferred is None else "makes room for its resize"
-        yield about_pod(pod, reason="NoPlan", message=f"no plan {what}: {why}", key=key)
+        yield about_pod(pod, reason=event_reasons.NO_PLAN, message=f"no plan {what}: {why}", key=key)
 
 
 def _describe_entry(entry: PlanEntry, plan: Plan) -> str:

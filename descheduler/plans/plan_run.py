@@ -19,7 +19,7 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Final
 
-from descheduler.plans import outcome
+from descheduler.plans import end_reasons, outcome
 from descheduler.plans.blocking import BlockingRun
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution import installation
@@ -191,7 +191,7 @@ class PlanRun:
         detail = f"the plan could not be created: {error}"
         ended = closed(plan, PlanPhase.ABORTED, detail, at=self.deps.reader.now())
         # `word` is the `reason` label under which the metrics count the plan.
-        final_status = UnwrittenResult(plan=ended, word="unconfirmed")
+        final_status = UnwrittenResult(plan=ended, word=end_reasons.UNCONFIRMED)
         self.memory.recovery.queue_status_write(final_status, for_=SETTLES_AFTER)
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from descheduler.plans import outcome
+from descheduler.plans import end_reasons, outcome
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution.keeper_jobs import end_abandoned_keepers
 from descheduler.plans.store import closed
@@ -154,7 +154,7 @@ class PlanRecovery:
         if ended is not wanted:
             return ended
         if owed is None or not owed.counted:
-            word = "taken-over" if owed is None else owed.word
+            word = end_reasons.TAKEN_OVER if owed is None else owed.word
             self.deps.metrics.ended(ended, outcome=str(ended.phase), word=word)
         # The event writer skips events that were already written when the plan ended.
         self.deps.events.tell(outcome.end_events(ended, self.deps.namespace))

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import EvictionAttempt
-from descheduler.reporting import events
+from descheduler.reporting import event_reasons, events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
 from policies.eviction.rails.limits import LIMITS
@@ -41,12 +41,15 @@ _LOG: Final = logging.getLogger("descheduler.telling")
 
 API: Final = "eviction-api"
 _LANDING_REASONS: Final = {
-    Landing.MOVED: "EvictionMoved",
-    Landing.RETURNED: "EvictionReturned",
-    Landing.SCALED_DOWN: "EvictionScaledDown",
-    Landing.TIMED_OUT: "EvictionTimedOut",
+    Landing.MOVED: event_reasons.EVICTION_MOVED,
+    Landing.RETURNED: event_reasons.EVICTION_RETURNED,
+    Landing.SCALED_DOWN: event_reasons.EVICTION_SCALED_DOWN,
+    Landing.TIMED_OUT: event_reasons.EVICTION_TIMED_OUT,
 }
-_VERDICT_REASONS: Final = {Verdict.HELPED: "EvictionHelped", Verdict.IN_VAIN: "EvictionInVain"}
+_VERDICT_REASONS: Final = {
+    Verdict.HELPED: event_reasons.EVICTION_HELPED,
+    Verdict.IN_VAIN: event_reasons.EVICTION_IN_VAIN,
+}
 
 
 class DecisionKind(StrEnum):
@@ -239,13 +242,12 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
 
 
 _EVENT_REASONS: Final = {
-    DecisionKind.EVICTED: "Evicted",
-    DecisionKind.OBSERVED: "WouldEvict",
-    DecisionKind.SURGING: "SurgeStarted",
-    DecisionKind.UNKNOWN: "EvictionUnknown",
-    DecisionKind.REFUSED: "EvictionRefused",
+    DecisionKind.EVICTED: event_reasons.EVICTED,
+    DecisionKind.OBSERVED: event_reasons.WOULD_EVICT,
+    DecisionKind.SURGING: event_reasons.SURGE_STARTED,
+    DecisionKind.UNKNOWN: event_reasons.EVICTION_UNKNOWN,
+    DecisionKind.REFUSED: event_reasons.EVICTION_REFUSED,
 }
-_UNDONE: Final = "SurgeUndone"
 _VERBS: Final = {
     DecisionKind.EVICTED: "evicted",
     DecisionKind.OBSERVED: "would be evicted",
@@ -288,7 +290,7 @@ def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
         return
     for name, goal in seen.goals.items():
         if goal.pods and (problem := goal.problem or seen.unmeasured.get(name)):
-            reason = "ObjectiveIgnored" if goal.problem else "ObjectiveNotMeasured"
+            reason = event_reasons.OBJECTIVE_IGNORED if goal.problem else event_reasons.OBJECTIVE_NOT_MEASURED
             message = problem if goal.goal is None else f"the objective '{goal.goal}' has no effect: {problem}"
             pod = next(iter(goal.pods.values()))
             key = f"{goal.goal}/{goal.problem}"
@@ -330,7 +332,9 @@ def _eviction_events(
 def _sufferer_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) -> Iterator[Notice]:
     if line.kind is DecisionKind.UNKNOWN:  # the eviction was denied or not answered
         return
-    reason = "WouldMoveNeighbour" if line.kind is DecisionKind.OBSERVED else "MovingNeighbour"
+    reason = (
+        event_reasons.WOULD_MOVE_NEIGHBOUR if line.kind is DecisionKind.OBSERVED else event_reasons.MOVING_NEIGHBOUR
+    )
     for ref in map(cluster.workload_of.get, line.sufferers):
         yield from _to_workload(ref, cluster.workloads, reason, _why(line, policy_hash), str(line.pod))
 
@@ -353,7 +357,7 @@ def describe_surge(record: EvictionRecord) -> str:
 
 
 def _surge_events(record: EvictionRecord, workloads: Mapping[WorkloadRef, Workload]) -> Iterator[Notice]:
-    reason = "Evicted" if record.counts else _UNDONE
+    reason = event_reasons.EVICTED if record.counts else event_reasons.SURGE_UNDONE
     message = describe_surge(record)
     pod = Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid)
     yield events.about_pod(pod, reason=reason, message=message)

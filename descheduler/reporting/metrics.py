@@ -44,66 +44,133 @@ class Metrics:
         def counter(name: str, words: str, *labels: str) -> Counter:
             return Counter(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
 
-        self.cycles = counter("cycles", "Cycles by result.", "result")
-        self.decisions = counter("decisions", "Proposals by rule and decision.", "rule", "decision")
-        self.refusals = counter("refusals", "Candidates and proposals refused, by rail.", "rail", "rule")
-        self.evictions = counter("evictions", "Eviction requests, by the API's response.", "rule", "answer", "mode")
-        self.outcomes = counter(
-            "outcomes", "Accepted evictions, by what happened to the replacement pod.", "rule", "outcome"
+        self.cycles = counter(
+            "cycles", "Cycles by result: done, failed (a crash) or standby (another replica leads).", "result"
         )
-        self.landings = counter("landings", "Replacements, by whether their node was checked for them.", "rule", "on")
-        self.verdicts = counter("verdicts", "Moves for load, by whether they helped.", "rule", "verdict")
+        self.decisions = counter(
+            "decisions",
+            "Proposed moves by decision: evicted, surging, observed, unknown or refused.",
+            "rule",
+            "decision",
+        )
+        self.refusals = counter(
+            "refusals",
+            "Blocked moves, counted again in every cycle. The label rail is the safety check or other reason.",
+            "rail",
+            "rule",
+        )
+        self.evictions = counter(
+            "evictions",
+            "Eviction requests, by the API server's answer. The mode is observe or enforce.",
+            "rule",
+            "answer",
+            "mode",
+        )
+        self.outcomes = counter(
+            "outcomes",
+            "Accepted evictions, by what became of the replacement: Moved, Returned, ScaledDown or TimedOut.",
+            "rule",
+            "outcome",
+        )
+        self.landings = counter(
+            "landings",
+            "Replacements, by their node: destination (chosen), alternative (checked) or other.",
+            "rule",
+            "on",
+        )
+        self.verdicts = counter("verdicts", "Moves for load, by result: Helped, InVain or Unknown.", "rule", "verdict")
         self.overload_removed = counter(
             "overload_removed_seconds", "Node-seconds of overload that moves removed.", "rule", "resource"
         )
         self.overload_added = counter(
             "overload_added_seconds", "Node-seconds of overload that moves added.", "rule", "resource"
         )
-        self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
-        self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
-        self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
-        self.ended_holds = counter("ended_holds", "Held evictions, by drainer and outcome.", "drainer", "outcome")
-        self.drain_gaps = counter("drain_gap_seconds", "Time without a Ready pod after such evictions.", "outcome")
-        self.handovers = counter("consolidation_nodes", "Nodes that were closed, emptied and removed.", "step")
-        self.openings = counter("consolidation_openings", "Closed nodes that were opened again, by cause.", "cause")
-        self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
+        self.workload_evictions = counter(
+            "workload_evictions",
+            "Evictions by workload. Workloads beyond the first 1,000 are counted as other.",
+            "namespace",
+            "workload",
+        )
+        self.surges = counter(
+            "surges",
+            "Moves that started the replacement first. The outcome is done, or why the move was rolled back.",
+            "rule",
+            "outcome",
+        )
+        self.strays = counter("stray_pods", "Detached pods that were re-attached because no move was tracking them.")
+        self.ended_holds = counter(
+            "ended_holds",
+            "Delayed evictions that have ended. The outcome is replaced, cancelled, or why the eviction passed early.",
+            "drainer",
+            "outcome",
+        )
+        self.drain_gaps = counter(
+            "drain_gap_seconds",
+            "Downtime after a drain's evictions, by the same outcomes as the ended holds.",
+            "outcome",
+        )
+        self.handovers = counter(
+            "consolidation_nodes", "Nodes by step of their removal: closed (tainted), emptied or removed.", "step"
+        )
+        self.openings = counter("consolidation_openings", "Nodes whose taint was removed again, by cause.", "cause")
+        self.errors = counter(
+            "errors", "Inputs that could not be read. The step is list/KIND, signal/QUERY or signals.", "step"
+        )
         self.events_failed = counter("events_failed", "Events that could not be written.")
 
     def _gauges(self) -> None:
         def gauge(name: str, words: str, *labels: str) -> Gauge:
             return Gauge(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
 
-        self.leader = gauge("leader", "1 while this process holds the Lease.")
+        self.leader = gauge("leader", "1 while this replica is the leader.")
         self.enforcing = gauge("enforcing", "1 while the policy is in enforce mode and not paused.")
-        self.state = gauge("state", "1 for the descheduler's state, 0 for the others.", "state")
-        self.evictable = gauge("candidates_evictable", "Candidates of the last cycle that passed every rail.")
-        self.candidates = gauge("candidates", "Candidates that the rules proposed in the last cycle.")
+        self.state = gauge(
+            "state", "1 for the descheduler's state, 0 for the others. All are 0 on a standby replica.", "state"
+        )
+        self.evictable = gauge("candidates_evictable", "Pods of the last cycle that passed every safety check.")
+        self.candidates = gauge("candidates", "Pods that the rules proposed to move in the last cycle.")
         self.signal_age = gauge("signal_age_seconds", "Age of the latest sample of the stalest node or pod.", "signal")
         self.signal_state = gauge(
-            "signal_objects", "Number of measured objects, by signal and state.", "signal", "state"
+            "signal_objects",
+            "Nodes or pods by the state of their metric: fresh, stale, missing or nan.",
+            "signal",
+            "state",
         )
         self.signal_failed = gauge("signal_failed", "1 for a query that returned no usable data.", "signal")
         self.budget_used = gauge(
             "budget_used",
-            "Highest number of evictions counted against each limit, such as for the busiest node.",
+            "Evictions that count against a rate limit, for the node, namespace or workload with the most.",
             "scope",
             "window",
         )
-        self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
+        self.budget_max = gauge("budget_max", "Evictions that the rate limit allows in its window.", "scope", "window")
         self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
         self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
         self.holds = gauge("holds", "EvictionHolds, by phase.", "phase")
-        self.closed = gauge("consolidation_closed_nodes", "Nodes that are closed, by state.", "state")
-        self.services = gauge("services", "Workloads with an objective, by state.", "state")
+        self.closed = gauge(
+            "consolidation_closed_nodes",
+            "Nodes that are tainted for removal, by state: emptying, empty or overdue.",
+            "state",
+        )
+        self.services = gauge(
+            "services", "Workloads by the state of their objective: met, missed, unmeasured or disabled.", "state"
+        )
         self.suspects = gauge("suspect_nodes", "Nodes on which services miss their objectives at low load.")
-        self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
+        self.records = gauge("records", "EvictionRecords, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
-        self.namespace_stopped = gauge("namespace_stopped", "1 for each namespace whose pods do not start.", "name")
-        self.policy_changes = gauge("policy_changes", "Policy file changes since the process started.", "result")
+        self.namespace_stopped = gauge(
+            "namespace_stopped",
+            "1 for each namespace in which evictions have stopped, because pods do not start.",
+            "name",
+        )
+        self.policy_changes = gauge(
+            "policy_changes", "Changes of the policy since the process started: taken or refused.", "result"
+        )
         self.policy = gauge("policy_info", "Always 1. The label is the content hash of the active policy.", "hash")
         self.cycle_seconds = Histogram(
             "bayplan_descheduler_cycle_seconds",
-            "Duration of a cycle, by step.",
+            "Duration of a cycle's steps: ledger, snapshot, signals, evaluate, verify, decide, act, plans, "
+            "unlisted and tell.",
             ("step",),
             buckets=_CYCLE_BUCKETS,
             registry=self.registry,

@@ -26,7 +26,15 @@ class Proof(StrEnum):
     IMPROVED_PROVEN = "improved-proven"
     IMPROVED = "improved"
     NOTHING_BETTER = "nothing-better"
+    """The solver proved that no allowed set of moves helps.
+
+    What to do: Read the pod's Event `NoPlan` for the setting that prevents a plan, or add nodes.
+    """
     NOTHING_FOUND = "nothing-found"
+    """The solver found no plan within `plan.timeLimit`.
+
+    What to do: Raise that setting, or add nodes.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

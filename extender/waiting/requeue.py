@@ -18,6 +18,7 @@ from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.waking")
 ANNOTATION: Final = "bayplan.dev/woken-at"
+"""On the extender's own pod: changing it makes kube-scheduler retry Pending pods."""
 AT_MOST_EVERY: Final = 1.0
 _LOOK_EVERY: Final = 0.1
 _REMARK_FOR: Final = 600.0  # once the cause is removed, no nomination may follow that would end the remark

@@ -22,6 +22,10 @@ from policies.values.resources import CPU, MEMORY
 # These rails limit what Bayplan itself evicts. They do not say that a move would harm the pod.
 IGNORED_BY_DRAINS: Final = frozenset({pod_rails.CRITICAL, pod_rails.PROTECTED, pod_rails.SCOPE, order.MAX_GRACE})
 NOT_DRAINED: Final = "not-drained"
+"""Under `lastPods: leave`, the autoscaler would not drain this pod, or the drain would cause downtime.
+
+What to do: Follow the message. Usually the workload needs a second replica and a PDB.
+"""
 DEFAULT_THRESHOLD: Final = 0.5  # Cluster Autoscaler's default --scale-down-utilization-threshold
 LONGEST_GRACE: Final = 600.0  # its default --max-graceful-termination-sec
 

@@ -25,7 +25,15 @@ from policies.values.plans import CONSOLIDATION
 from policies.values.pods import DO_NOT_DISRUPT, Owner, Pod
 
 NOMINATED: Final = "nominated"
+"""A pod is about to be scheduled on the node.
+
+What to do: Wait.
+"""
 UNMEASURED: Final = "unmeasured"
+"""A pod has no requests, and its usage is not measured.
+
+What to do: Give it requests.
+"""
 # Nodes are judged as a whole, before their pods, and the pace is checked with each move.
 _ASKED: Final = tuple(rail for rail in order.PLAN_RAILS if rail.duration is not RefusalDuration.PACE)
 _NEVER_WAITED_FOR: Final = frozenset(

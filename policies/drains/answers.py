@@ -4,7 +4,7 @@ import math
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.drains import add_ons, callers, eligibility, stranded
+from policies.drains import add_ons, answer_reasons, callers, eligibility, stranded
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
 from policies.drains.holds import hidden_siblings, why_waiting
 from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
@@ -33,8 +33,12 @@ class Answer:
     quiet: bool = False  # the caller should retry without a word to its user
 
 
-_UNDO_FIRST: Final = Answer("waiting", "the workload's other surges are being undone first; retry", held=True)
-_NO_TIME: Final = Answer("notice", "the node may be switched off soon, and the pod needs that time to shut down")
+_UNDO_FIRST: Final = Answer(
+    answer_reasons.WAITING, "the workload's other surges are being undone first; retry", held=True
+)
+_NO_TIME: Final = Answer(
+    answer_reasons.NOTICE, "the node may be switched off soon, and the pod needs that time to shut down"
+)
 
 
 def answer_eviction(
@@ -48,7 +52,9 @@ def answer_eviction(
     answer = _answer(request, pod, hold, context, surroundings or Surroundings(pod, context))
     if not request.dry_run:
         return answer
-    return Answer("dry-run", f"would be held: {answer.message}" if answer.held else f"would pass: {answer.message}")
+    return Answer(
+        answer_reasons.DRY_RUN, f"would be held: {answer.message}" if answer.held else f"would pass: {answer.message}"
+    )
 
 
 def _answer(
@@ -66,17 +72,17 @@ def _answer(
 
 def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionContext) -> Answer | None:
     if request.opts_out or request.caller.startswith(f"system:serviceaccount:{context.own_namespace}:bayplan-"):
-        return Answer("own", "the eviction is Bayplan's own, or opts out")
+        return Answer(answer_reasons.OWN, "the eviction is Bayplan's own, or opts out")
     if context.cluster.unreadable:
         kind, why = next(iter(context.cluster.unreadable.items()))
-        return Answer("blind", f"{kind} could not be read: {why}")
+        return Answer(answer_reasons.BLIND, f"{kind} could not be read: {why}")
     if pod.detached and pod.ready and (veto := why_never_evicted(pod, context)):
-        return Answer("veto", veto, held=True)  # the PDB counts the replacement, and would let the pod go
+        return Answer(answer_reasons.VETO, veto, held=True)  # the PDB counts the replacement, and would let the pod go
     halt = eligibility.find_drain_halt(context.policy, context.controls)
     if halt is not None and halt.state is not State.OBSERVING:
-        return Answer("halted", halt.message)
+        return Answer(PassCause.HALTED.value, halt.message)
     exempt = callers.why_exempt(request.caller, context.policy.drains)
-    return Answer("exempt", exempt) if exempt else None
+    return Answer(answer_reasons.EXEMPT, exempt) if exempt else None
 
 
 def _note_retry(
@@ -123,14 +129,14 @@ def _find_needless(
     """Let a pod go if it cannot surge, is not being drained, or can be spared."""
     settings = context.policy.drains
     if why := eligibility.why_not_held(pod, context):
-        return Answer("not-held", why)
+        return Answer(answer_reasons.NOT_HELD, why)
     node = surroundings.node()
     add_on = add_ons.is_add_on(pod, context.policy)
     anywhere = not add_on and callers.is_listed(request.caller, settings.held_callers)
     if node is None or not (is_draining(node) or anywhere):
-        return Answer("no-drain", f"node {pod.node} is neither cordoned nor marked for removal")
+        return Answer(answer_reasons.NO_DRAIN, f"node {pod.node} is neither cordoned nor marked for removal")
     if add_on and add_ons.is_drainer(pod, request.caller):
-        return Answer("not-held", "the pod seems to be the drainer's own")
+        return Answer(answer_reasons.NOT_HELD, "the pod seems to be the drainer's own")
     return _spare(pod, context, surroundings)
 
 
@@ -156,16 +162,16 @@ def _answer_first(
     node = surroundings.node()
     if eligibility.is_evictable(pod, context) or (node is not None and not is_draining(node)):
         if last is not None and _never_waits(last):
-            return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
+            return Answer(answer_reasons.NO_RETRIES, f"{request.caller} did not wait for the last replacement")
         if harmful := _find_harm(hold, pod, drainer, context, surroundings):
             return harmful
     if add_ons.preempts_others(pod) and surroundings.is_short_of_room():  # the scheduler would wait for no new node
-        return Answer("no-room", add_ons.NO_FREE_ROOM)
+        return Answer(answer_reasons.NO_ROOM, add_ons.NO_FREE_ROOM)
     why = why_room_stays_short(
         drainer, context.policy.drains, noticed=bool(hold.release_by), is_growing=surroundings.is_growing
     )
     if why and surroundings.is_short_of_room():
-        return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
+        return Answer(answer_reasons.NO_ROOM, f"{SHORT_OF_ROOM}, and {why}")
     return _begin(hold, pod, drainer, context, surroundings)
 
 
@@ -175,11 +181,13 @@ def _begin(
     """Note a new hold. Beside a stranded workload, that only tells the pod's owners why it was not held."""
     if workload := _find_stranded(pod, drainer, context, surroundings):
         note = None if context.observing else replace(hold, stranded=workload)
-        return Answer("stranded", stranded.describe(workload), note=note)
+        return Answer(PassCause.STRANDED.value, stranded.describe(workload), note=note)
     if context.observing:
-        return Answer("observing", eligibility.why_observed(context.policy, pod.namespace), note=hold)
+        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(context.policy, pod.namespace), note=hold)
     advice = callers.advice_for(hold.caller, drainer)
-    return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
+    return Answer(
+        answer_reasons.WAITING, f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold
+    )
 
 
 def _spare(
@@ -190,7 +198,11 @@ def _spare(
         return None
     ready_for = min(context.policy.eviction.ready_for, held_for + 1)  # conditions have whole seconds
     sibling = surroundings.rely_on_sibling(ready_for=ready_for if pod.detached else 0.0)
-    return None if sibling is None else Answer("not-needed", f"{sibling.name} keeps serving on {sibling.node}")
+    return (
+        None
+        if sibling is None
+        else Answer(PassCause.NOT_NEEDED.value, f"{sibling.name} keeps serving on {sibling.node}")
+    )
 
 
 def _release_by(
@@ -219,7 +231,7 @@ def _find_harm(
     if 0 < new.release_by <= context.now:
         return _NO_TIME
     if why := callers.why_impatient(new, drainer, surroundings, context.policy.drains):
-        return Answer("no-retries", why)
+        return Answer(answer_reasons.NO_RETRIES, why)
     return _find_no_room(pod, drainer, context, surroundings)
 
 
@@ -229,7 +241,7 @@ def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, surround
     if not surroundings.has_open_node() and (
         why := why_no_node_comes(pod, drainer, settings, is_growing=surroundings.is_growing)
     ):
-        return Answer("no-room", f"no other node takes pods, and {why}")
+        return Answer(answer_reasons.NO_ROOM, f"no other node takes pods, and {why}")
     return None
 
 
@@ -237,9 +249,9 @@ def _answer_retry(
     request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
     if context.observing:
-        return Answer("observing", eligibility.why_observed(context.policy, pod.namespace))
+        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(context.policy, pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
-        return Answer("not-held", why)
+        return Answer(answer_reasons.NOT_HELD, why)
     own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)
     if context.now >= (by_notice := min(end_by_notice(known_hold, pod, context) for known_hold in (hold, own))):
         return _NO_TIME
@@ -249,13 +261,13 @@ def _answer_retry(
         overdue = left <= -_UNDONE_WITHIN and is_draining(context.cluster.nodes[pod.node or ""])
         return _UNDO_FIRST if hidden and not overdue else released
     if (why := _why_held(pod, hold, context)) is None:
-        return Answer("replaced", "the replacement is Ready")
+        return Answer(answer_reasons.REPLACED, "the replacement is Ready")
     passed = (
         None if hidden or hold.phase is HoldPhase.GIVING_BACK else _give_way(request, pod, hold, context, surroundings)
     )
     message = f"{why}; retry, for at most {format_duration(max(left, 1.0))} more"
     quiet = context.policy.drains.quiet and own.drainer is Drainer.KUBECTL
-    return passed or Answer("waiting", message, held=True, quiet=quiet)
+    return passed or Answer(answer_reasons.WAITING, message, held=True, quiet=quiet)
 
 
 def _as_joined_by(caller: str, hold: EvictionHold) -> EvictionHold:
@@ -265,9 +277,9 @@ def _as_joined_by(caller: str, hold: EvictionHold) -> EvictionHold:
 
 def _release(hold: EvictionHold, left: float) -> Answer | None:
     if left <= 0:
-        return Answer("deadline", "the deadline has passed")
+        return Answer(PassCause.DEADLINE.value, "the deadline has passed")
     passing = hold.phase is HoldPhase.PASSING and hold.cause is not PassCause.HALTED
-    return Answer("not-held", hold.message) if passing else None
+    return Answer(answer_reasons.NOT_HELD, hold.message) if passing else None
 
 
 def _why_held(pod: Pod, hold: EvictionHold, context: EvictionContext) -> str | None:
@@ -283,7 +295,7 @@ def _give_way(
     if not eligibility.is_evictable(pod, context):
         return None
     if hold.stranded:
-        return Answer("stranded", stranded.describe(hold.stranded))
+        return Answer(PassCause.STRANDED.value, stranded.describe(hold.stranded))
     if request.caller == hold.caller:
         scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(
             hold.caller, surroundings, context.policy.drains
@@ -292,7 +304,7 @@ def _give_way(
     else:
         impatient = surroundings.is_known_impatient() and _identify(request, context, surroundings) is Drainer.UNKNOWN
     if impatient:
-        return Answer("no-retries", f"{request.caller} stops at a refusal")
+        return Answer(answer_reasons.NO_RETRIES, f"{request.caller} stops at a refusal")
     new = context.cluster.pods.get(hold.replacement_uid or "")
     spared = _spare(pod, context, surroundings, held_for=context.now - hold.requested_at)
     if spared or (new and new.node) or surroundings.has_open_node():

@@ -23,6 +23,10 @@ from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victi
 from policies.values.formatting import format_share
 
 BYSTANDER: Final = "bystander"
+"""The pod is too small to help, because other pods cause the load.
+
+What to do: Resize the pods that the message names, or let them move.
+"""
 SET_WITHIN: Final = 3600.0  # seconds; arbitrary: a node's load is rarely the same an hour later
 _NAMED: Final = 3
 _REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes

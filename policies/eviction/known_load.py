@@ -21,6 +21,10 @@ from policies.values.signals import NodeStanding
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 UNKNOWN_LOAD: Final = "unknown-load"
+"""A query that the move needs has failed, or the nodes' metrics were lost in the last five minutes.
+
+What to do: Run `bayplan doctor`.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

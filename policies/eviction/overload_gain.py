@@ -31,6 +31,10 @@ if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
 
 NOT_WORTH_MOVING: Final = "not-worth-moving"
+"""The move would gain too little to be worth a restart.
+
+What to do: No action is needed.
+"""
 _MOST_COMPARED: Final = 8  # pods of one node that have a destination; later ones relieve it less
 
 

@@ -25,6 +25,10 @@ from policies.values.signals import Grid
 from policies.values.workload_kinds import traits_of
 
 PLACEHOLDER: Final = "placeholder"
+"""The pod is an overprovisioning placeholder, or needs the capacity of one but may not preempt it.
+
+What to do: In the second case, check the pod's priority and `preemptionPolicy`.
+"""
 IDLE_CORES: Final = 0.01  # arbitrary: more than `sleep` uses, less than a process that polls or serves
 
 

@@ -32,6 +32,10 @@ from policies.values.resources import MEMORY
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 
 NOT_PROPOSED: Final = "not-proposed"
+"""No rule wants to move the pod.
+
+What to do: Run `bayplan explain pod` with `-o wide` to see why.
+"""
 _MAY_LAST, _MAY_LAST_IN_PLANS = (
     tuple(rail for rail in rails if rail.lasts or rail.duration >= RefusalDuration.OPEN_ENDED)
     for rails in (RAILS, PLAN_RAILS)

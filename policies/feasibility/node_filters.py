@@ -73,6 +73,7 @@ def filter_node_usable(_pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNode
 
 
 USABLE = Predicate("node-state", filter_node_usable)
+"""The node is not Ready, is cordoned, or is being removed."""
 
 
 def filter_node_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -111,7 +112,9 @@ def _without_feature(feature: str, occupancy: Occupancy) -> Mask:
 
 
 NODE_FEATURES = Predicate("node-features", _filter_node_features)
+"""The node does not declare a feature that the pod needs."""
 NODE_AFFINITY = Predicate("node-affinity", filter_node_affinity)
+"""The node does not match the pod's `nodeSelector` or required node affinity."""
 
 
 def filter_taints(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -149,6 +152,7 @@ def _integer(text: str) -> int | None:
 
 
 TAINTS = Predicate("taints", filter_taints)
+"""The node has a taint that the pod does not tolerate."""
 
 
 def filter_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -170,6 +174,7 @@ def filter_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 
 RESOURCES = Predicate("resources", filter_resources)
+"""The node has too little free capacity for the pod's requests."""
 
 
 def ignored_resources(cluster: Cluster, scheduler: Scheduler) -> frozenset[str]:
@@ -233,3 +238,4 @@ def host_ports_conflict(mine: HostPort, theirs: HostPort) -> bool:
 
 
 HOST_PORTS = Predicate("host-ports", filter_host_ports)
+"""A host port of the pod is in use."""

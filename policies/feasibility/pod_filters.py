@@ -111,6 +111,7 @@ def _in_use(pod: Pod, claim: Claim, occupancy: Occupancy, everywhere: Mask) -> I
 
 
 VOLUMES = Predicate("volumes", filter_volumes)
+"""The pod's volumes cannot be used on the node."""
 
 
 def filter_csi_drivers(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -141,6 +142,7 @@ def _registered(driver: str, node: Node, cluster: Cluster) -> bool:
 
 
 CSI_DRIVERS = Predicate("csi-drivers", filter_csi_drivers)
+"""The node lacks a CSI driver that the pod needs."""
 
 
 def filter_attach_limits(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -160,6 +162,7 @@ def filter_attach_limits(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNod
 
 
 ATTACH_LIMITS = Predicate("attach-limits", filter_attach_limits)
+"""The node cannot attach more volumes."""
 
 
 def filter_anti_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -183,6 +186,7 @@ def _domains(pod: Pod, others: Iterable[Pod], key: str, occupancy: Occupancy) ->
 
 
 ANTI_AFFINITY = Predicate("anti-affinity", filter_anti_affinity)
+"""A required pod anti-affinity forbids the node."""
 
 
 def filter_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -235,6 +239,7 @@ def _affinity_matches(pod: Pod, occupancy: Occupancy) -> Iterator[Pod]:
 
 
 AFFINITY = Predicate("affinity", filter_affinity)
+"""A required pod affinity is not met on the node."""
 
 
 def filter_spread(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -286,6 +291,7 @@ def eligible_nodes(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy)
 
 
 SPREAD = Predicate("topology-spread", filter_spread)
+"""The pod would break a hard topology spread constraint."""
 
 # The first filter to reject a node gives the reason. Fixed properties come before what pods compete for.
 PREDICATES: Final[tuple[Predicate, ...]] = (

@@ -39,20 +39,80 @@ class Reason(StrEnum):
     """Why a node is refused, by the short name used in metrics and explanations."""
 
     BUOYANCY = "buoyancy"
+    """These nodes are overloaded, counting the load that is expected from pods that have just arrived.
+
+    What to do: Check the other reasons. No autoscaler adds a node for this reason, so add one yourself if needed.
+    """
     STEERING = "steering"
+    """Bayplan has just moved the workload off these nodes. It never filters out the last node for this.
+
+    What to do: Check the other reasons.
+    """
     PLANNED = "planned"
+    """A plan has chosen another node for the pod.
+
+    What to do: Wait for the plan to end.
+    """
     HELD = "held"
+    """Your policy makes new pods wait during a plan.
+
+    What to do: Wait, or set `plan.hold: reservations` and `plan.blocking: false`.
+    """
     RESERVED = "reserved"
+    """A plan has reserved the free capacity of these nodes.
+
+    What to do: Wait, raise the pod's priority, or run `bayplan plan abort`.
+    """
     SHUTS_OUT = "shuts-out"
+    """The pod would keep a planned pod off these nodes.
+
+    What to do: Wait, raise the pod's priority, or run `bayplan plan abort`.
+    """
     KEPT_ROOM = "kept-room"
+    """`plan.keepRoom` keeps this capacity free, but only while the pod fits elsewhere.
+
+    What to do: Check the other reasons.
+    """
     PLACEHOLDERS = "placeholders"
+    """The pod is meant to take the capacity of an overprovisioning placeholder.
+
+    What to do: Wait. This ends within a minute.
+    """
     SURGE = "surge"
+    """On these nodes, the replacement could break the topology spread once the old pod is gone.
+
+    What to do: No action is needed.
+    """
     LEFT_OUT = "left-out"
+    """A replacement avoids unmeasured nodes while another node fits.
+
+    What to do: Check the other reasons.
+    """
     DESTINATION = "destination"
+    """The replacement goes to the node that Bayplan chose. This lasts for one scheduling attempt.
+
+    What to do: No action is needed.
+    """
     AWAITING = "awaiting"
+    """These nodes are kept for the replacement of a pod that is moving.
+
+    What to do: Wait a moment.
+    """
     CONDITION = "condition"
+    """The rule `nodeConditions` moves pods off these nodes. They are filtered out only while another node fits.
+
+    What to do: Check the other reasons.
+    """
     PLATFORM = "platform"
+    """The replacement's image may not run on these nodes.
+
+    What to do: No action is needed.
+    """
     SAMPLE = "sample"
+    """kube-scheduler offered only a sample of the nodes, and a better node lies outside it.
+
+    What to do: Wait a few seconds for the retry.
+    """
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and

@@ -14,6 +14,10 @@ from policies.values.plans import RULE
 from policies.values.pods import Pod
 
 _RAIL: Final = "room-coming"
+"""Terminating pods or a rollout are about to free the capacity that the Pending pod needs.
+
+What to do: Wait.
+"""
 # All arbitrary.
 _SOON: Final = 60.0  # seconds; a plan takes longer
 _STARTS_WITHIN: Final = 300.0

@@ -17,6 +17,10 @@ from policies.values.pods import Pod
 from policies.values.resources import Resources, has_devices, total
 
 RIVAL: Final = "plan-rival"
+"""Another Pending pod would take the freed capacity.
+
+What to do: Set `plan.keeper`, or give your pod a higher priority.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -43,7 +43,15 @@ from policies.values.pods import Constraints, Owner, Phase, Pod
 from policies.values.resources import NOTHING, Resources, total
 
 NO_ROOM: Final = "plan-room"
+"""A destination no longer has enough free capacity.
+
+What to do: Wait for the next plan.
+"""
 NO_NODE: Final = "plan-node"
+"""A destination is gone, too new, or no longer suitable.
+
+What to do: Wait for the next plan.
+"""
 # These three count the pod itself, so they are checked for all pods of a node together.
 _ONE_BY_ONE: Final = tuple(
     predicate for predicate in PREDICATES if predicate not in {RESOURCES, ATTACH_LIMITS, HOST_PORTS}

@@ -33,6 +33,10 @@ from policies.values.workload_kinds import traits_of
 NOBODY: Final = "the pods that the plan makes room for are no longer waiting"
 
 ABSENT: Final = "plan-absent"
+"""A planned pod was deleted and not recreated, or a gang has too few pods left.
+
+What to do: Check the Events of its owner for a quota or a webhook.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -23,7 +23,15 @@ from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.workload_kinds import traits_of
 
 OTHER_TURN: Final = "other-turn"
+"""The pod gets a separate plan, because only some Pending pods go through the extender.
+
+What to do: Wait.
+"""
 _HAS_ROOM: Final = "has-room"
+"""The Pending pod fits on a node without any move.
+
+What to do: Wait for kube-scheduler to retry it.
+"""
 _STUCK_AFTER: Final = 60.0  # seconds after the grace period; arbitrary
 
 

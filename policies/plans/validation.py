@@ -39,9 +39,25 @@ from policies.values.plans import Plan, PlanEntry
 from policies.values.resources import as_declared
 
 DRIFT: Final = "plan-drift"
+"""The planned pods changed faster than Bayplan could revise the plan.
+
+What to do: If this recurs, set `plan.blocking: true`, which makes new pods wait during the search.
+"""
 NO_GAIN: Final = "no-gain"
+"""An eviction is no longer needed, so Bayplan skips that step.
+
+What to do: No action is needed.
+"""
 WORTH: Final = "plan-worth"
+"""The pod that justified the plan is gone.
+
+What to do: No action is needed.
+"""
 DOOMED: Final = "plan-doomed"
+"""A safety check now blocks a later step.
+
+What to do: Look up the check that the message names.
+"""
 PLAN_SIZE: Final = "plan-size"
 UNREADABLE: Final = "unreadable"
 _NEEDED: Final = (cluster.NODES, cluster.PODS)

@@ -49,6 +49,11 @@ from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
+_UNKNOWN_MEMORY: Final = "unknown-memory"
+"""Bayplan could not read the pods' memory usage, so a destination could run out of memory.
+
+What to do: Run `bayplan doctor`.
+"""
 _FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
 _SERVED_WITHIN: Final = 30.0  # seconds from a sample until metrics-server has it
 _FEWEST_FOR_GROWTH: Final = 4  # evaluations that tell growth from a jump
@@ -352,10 +357,10 @@ def check_memory_known(analysis: SignalAnalysis, sources: Iterable[str] | None =
     `sources` are the nodes that a pod would leave; by default, any node.
     """
     if (failure := analysis.pod_memory_failure) is not None:
-        return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
+        return Refusal(_UNKNOWN_MEMORY, f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
     failure = analysis.past_memory_failure
     if failure is not None and (sources is None or not memory_sources(analysis).isdisjoint(sources)):
-        return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.NODE)
+        return Refusal(_UNKNOWN_MEMORY, f"the memory of pods could not be read: {failure}", Scope.NODE)
     return None
 
 

@@ -27,6 +27,11 @@ from policies.values.resources import CPU
 from policies.values.signals import Floats, SignalHistory
 from policies.values.tolerances import MARGIN
 
+_LOAD_ENDED: Final = "load-ended"
+"""The newest samples show that the node's load has ended.
+
+What to do: No action is needed.
+"""
 _AS_DEEP: Final = 0.1  # of a node; dips that differ by less are alike
 _FEWEST_SWINGS: Final = 2  # one earlier dip is no pattern
 
@@ -62,7 +67,7 @@ def check_load_lasts(
         f"(limit {format_share(limit)}); "
         f"its rate of {format_share(analysis.contention.scores_on(node)[resource])} includes load that has ended"
     )
-    return Refusal("load-ended", message, Scope.NODE)
+    return Refusal(_LOAD_ENDED, message, Scope.NODE)
 
 
 def without_ended_load(

@@ -22,6 +22,10 @@ from policies.values.formatting import format_share
 from policies.values.resources import MEMORY
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
+"""The problem had ended when Bayplan checked again, just before the eviction.
+
+What to do: No action is needed.
+"""
 OLDEST_CONFIRMED: Final = 300.0  # seconds; the use of single pods is not read again, so it must not get too old
 
 

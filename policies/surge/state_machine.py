@@ -37,7 +37,15 @@ UNSCHEDULABLE_FOR: Final = 30.0
 _FIRST_STATUS_WITHIN: Final = 5.0  # seconds between a pod's start time and its first conditions; arbitrary
 _STILL_DETACHED: Final = "; the pod stays detached: "
 EVICTION_API: Final = "eviction-api"
+"""The Eviction API rejected the request.
+
+What to do: Look in the message for the PDB, webhook or missing permission.
+"""
 PLAN_ACTIVE: Final = "plan-active"
+"""A running plan has reserved the workload or the nodes.
+
+What to do: Wait for the plan to end.
+"""
 _TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
 
 _Reason: TypeAlias = tuple[Cause, str]

@@ -121,6 +121,7 @@ PLATFORM_LABELS: Final = ("kubernetes.io/arch", "kubernetes.io/os")
 
 # Cluster Autoscaler leaves taints with this prefix out of its templates, so it still grows the node's group.
 CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
+"""The `NoSchedule` taint on a node that Bayplan empties for removal."""
 
 
 def is_closed(node: Node) -> bool:

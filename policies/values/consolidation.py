@@ -11,23 +11,97 @@ class StayReason(StrEnum):
     """Why a node is not emptied. If several reasons hold, the first in this order is reported."""
 
     CONTROL_PLANE = "control-plane"
-    NOT_SELECTED = "not-selected"  # by plan.consolidation.nodeSelector, or left out by the policy's scope
-    UNUSABLE = "unusable"  # not Ready, cordoned or being drained
-    PROTECTED = "protected"  # by an annotation on the node
-    EVENED_OUT = "evened-out"  # a lowNodeUtilization rule covers it
-    DAEMONS = "daemons"  # they alone request more than Cluster Autoscaler's threshold
+    """The node runs the control plane or etcd.
+
+    What to do: Bayplan never empties such a node.
+    """
+    NOT_SELECTED = "not-selected"
+    """The node is outside `plan.consolidation.nodeSelector` or `scope`, or is not one that the autoscaler removes.
+
+    What to do: Widen the selector if the node may go.
+    """
+    UNUSABLE = "unusable"
+    """The node is not Ready, is cordoned, or is being drained.
+
+    What to do: No action is needed.
+    """
+    PROTECTED = "protected"
+    """The node has an opt-out annotation, such as `cluster-autoscaler.kubernetes.io/scale-down-disabled`.
+
+    What to do: Remove it if the node may go.
+    """
+    EVENED_OUT = "evened-out"
+    """A `lowNodeUtilization` rule covers the node, and would fill it again.
+
+    What to do: Use only one of the two for a node pool.
+    """
+    DAEMONS = "daemons"
+    """The node's DaemonSets alone request more than Cluster Autoscaler's threshold for removal.
+
+    What to do: Run Cluster Autoscaler with `--ignore-daemonsets-utilization`.
+    """
     PINNED = "pinned"
-    LOCAL_DATA = "local-data"  # a volume on its disk; it comes before pins that pass
+    """A pod on the node may not move, or fits on no other node. If the message says "for now", this passes by itself.
+
+    What to do: If not, look up the safety check that it names.
+    """
+    LOCAL_DATA = "local-data"
+    """The node's disk holds a volume that a workload needs, even if no pod runs there now.
+
+    What to do: Move the data, or keep the node.
+
+    It is reported before pins that pass by themselves.
+    """
     KEPT_ROOM = "kept-room"
-    NEW = "new"  # it became Ready a moment ago
-    RESTING = "resting"  # its last hand-over failed
-    NEEDED = "needed"  # for a pod that is pending, or on a node that is being drained
-    MARGIN = "margin"  # without it, too little would stay free
-    CONSTRAINT = "constraint"  # such as anti-affinity or topology spread
-    HEADROOM = "headroom"  # the nodes with room for its pods are too busy, or not measured
-    NO_ROOM = "no-room"  # by their requests, its pods do not fit on the remaining nodes
-    NO_PLAN = "no-plan"  # the search found neither a way nor a cause
-    NOT_CHOSEN = "not-chosen"  # the question was about other nodes, or fewer
+    """The node has capacity that `plan.keepRoom` keeps free.
+
+    What to do: Lower the entry's `count` if you need less.
+    """
+    NEW = "new"
+    """The node has only just become Ready.
+
+    What to do: Wait.
+    """
+    RESTING = "resting"
+    """The last attempt to remove the node failed.
+
+    What to do: Read its Event `NodeOpened`. `bayplan give-back` ends the wait.
+    """
+    NEEDED = "needed"
+    """A Pending or drained pod needs the node's capacity, or the capacity that its pods would take.
+
+    What to do: Wait until that pod runs.
+    """
+    MARGIN = "margin"
+    """Without the node, too little would stay free for `plan.consolidation.margin`, a rollout or the recent peak.
+
+    What to do: Lower the margin if you need less reserve.
+    """
+    CONSTRAINT = "constraint"
+    """Moving the node's pods would break an affinity or topology spread, or leave a workload in fewer zones.
+
+    What to do: Loosen the constraint that the message names.
+    """
+    HEADROOM = "headroom"
+    """The nodes that could take the pods are too busy at their peak, or are not measured.
+
+    What to do: Run `bayplan doctor` if metrics are missing.
+    """
+    NO_ROOM = "no-room"
+    """By their requests, the node's pods do not fit on the remaining nodes.
+
+    What to do: Lower requests that are too high.
+    """
+    NO_PLAN = "no-plan"
+    """The search ended before it found a way or a cause.
+
+    What to do: Raise `plan.timeLimit`.
+    """
+    NOT_CHOSEN = "not-chosen"
+    """Other nodes are emptied first.
+
+    What to do: Wait.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

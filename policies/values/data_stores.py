@@ -1,4 +1,4 @@
-"""Recognises well-known data stores by the name of a container image. docs/state.md has the same list."""
+"""Recognises well-known data stores by the name of a container image."""
 
 import re
 from collections.abc import Mapping

@@ -7,7 +7,8 @@ from typing import Final
 from policies.values.cluster import WorkloadRef
 
 HOLDS: Final = "evictionholds"
-HOLD: Final = "bayplan.dev/hold"  # an annotation of an Eviction; with "false", it is never held
+HOLD: Final = "bayplan.dev/hold"
+"""Set this annotation to `"false"` on an Eviction, so that Bayplan does not delay it."""
 PROBE_POD: Final = "bayplan-probe"  # a dry run of its eviction is refused, which proves that the webhook is called
 PROBE_ANSWER: Final = "probe answered"
 NOTE_EVERY: Final = 10.0  # seconds between the writes that show a caller still retrying
@@ -16,6 +17,7 @@ OWN_DURATION: Final = "s0ns"
 # Cluster Autoscaler buys no room for a pod with the first annotation. The second says that Bayplan has set it.
 DAEMON_POD: Final = "cluster-autoscaler.kubernetes.io/daemonset-pod"
 UNCOUNTED: Final = "bayplan.dev/uncounted"
+"""On a detached pod: Bayplan has marked it so that Cluster Autoscaler adds no node for it."""
 
 
 class Drainer(StrEnum):
@@ -32,25 +34,63 @@ class HoldPhase(StrEnum):
     """The phase of a hold. `policies/drains/holds.py` has the transitions."""
 
     WAITING = "Waiting"
+    """The eviction is delayed, and the replacement has not been started yet."""
     SURGING = "Surging"
+    """The replacement is starting."""
     LANDED = "Landed"
-    PASSING = "Passing"  # the eviction is let through without a Ready replacement
+    """The replacement is Ready."""
+    PASSING = "Passing"
+    """The eviction is let through without a Ready replacement."""
     GIVING_BACK = "GivingBack"
-    EVICTED = "Evicted"  # the pod is gone, and its workload has no Ready pod yet
+    """Bayplan is re-attaching the pod to its ReplicaSet."""
+    EVICTED = "Evicted"
+    """The pod is gone, and its workload has no Ready pod yet."""
     DONE = "Done"
+    """The pod is gone, and the hold has ended."""
     CANCELLED = "Cancelled"
+    """The caller stopped asking, and the pod stays."""
 
 
 class PassCause(StrEnum):
     """Why an eviction is let through without a Ready replacement."""
 
     OBSERVING = "observing"
+    """The namespace is only observed.
+
+    What to do: Add it to `enforce` or `drains.enforce`.
+    """
     HALTED = "halted"
+    """Bayplan is paused, or its policy was rejected.
+
+    What to do: Run `bayplan status`.
+    """
     DEADLINE = "deadline"
+    """The replacement was not Ready by the deadline.
+
+    What to do: For a slow start, raise `drains.longDeadline`, or `drains.deadline` for Cluster Autoscaler and unknown
+    callers.
+    """
     CANNOT_SURGE = "cannot-surge"
-    NOT_NEEDED = "not-needed"  # other replicas serve
+    """The replacement could not start first, or fits on no node. Examples are a full ResourceQuota, a program that is
+    Ready only as the leader, and a single replica with a hostPath.
+
+    What to do: Read the message of the pod's EvictionHold.
+    """
+    NOT_NEEDED = "not-needed"
+    """Another Ready replica keeps serving.
+
+    What to do: Set `drains.fullCapacity` if every replica must be replaced first.
+    """
     FAILED = "failed"
-    STRANDED = "stranded"  # another workload is down until the drain ends
+    """The replacement could not be created, could not pull its image, or kept crashing.
+
+    What to do: Check the workload's Events.
+    """
+    STRANDED = "stranded"
+    """Another workload fits only on this node and is down until the drain ends, so Bayplan lets the drain finish.
+
+    What to do: Add capacity before the drain, or give your workload a PDB with `minAvailable: 1`.
+    """
 
 
 class Stake(StrEnum):

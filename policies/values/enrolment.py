@@ -7,8 +7,12 @@ from policies.values.messages import EnrolmentCause, with_cause
 from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
 
 SECOND_SCHEDULER: Final = "bayplan-scheduler"
-ENROLL: Final = "bayplan.dev/enroll"  # "true" on a namespace enrols it, "false" on a pod template opts out
-ENROLLED: Final = "bayplan.dev/enrolled"  # set by admission on the pods that it gives to the second scheduler
+ENROLL: Final = "bayplan.dev/enroll"
+"""Set this label to `"true"` on a namespace to assign its pods to the second scheduler. `"false"` on a pod template
+opts out.
+"""
+ENROLLED: Final = "bayplan.dev/enrolled"
+"""A label on the pods that admission has assigned to the second scheduler."""
 ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as in the admission policy
 
 NOT_LABELLED: Final = with_cause(

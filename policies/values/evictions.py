@@ -324,21 +324,32 @@ class RecordState(StrEnum):
     """The state of an eviction attempt. `Intent`, `Unknown` and `Denied` count as if the pod had been evicted."""
 
     INTENT = "Intent"
+    """The replacement is starting, the request is under way, or the descheduler died before the answer."""
     ACCEPTED = "Accepted"
+    """The API server granted the eviction."""
     REFUSED = "Refused"
-    DENIED = "Denied"  # by an admission webhook, whose operator may restart the pod instead
+    """The pod was not evicted."""
+    DENIED = "Denied"
+    """An admission webhook denied the request. The operator behind it may still restart the pod."""
     UNKNOWN = "Unknown"
+    """The API server did not answer."""
     OBSERVED = "Observed"
+    """Bayplan would have evicted the pod, but only observes its namespace."""
 
 
 class Landing(StrEnum):
     """What became of an evicted pod's replacement, as determined by a later run."""
 
     PENDING = "Pending"
+    """The replacement is missing, or has not been Ready for long enough."""
     MOVED = "Moved"
+    """The replacement is Ready on another node."""
     RETURNED = "Returned"
+    """The replacement came back to the same node."""
     SCALED_DOWN = "ScaledDown"
+    """No replacement was needed."""
     TIMED_OUT = "TimedOut"
+    """The replacement was not Ready in time."""
 
     @property
     def in_words(self) -> str:
@@ -356,8 +367,11 @@ class Verdict(StrEnum):
     """Whether a move for load did better than leaving the pod where it was."""
 
     HELPED = "Helped"
+    """The move did better than leaving the pod where it was."""
     IN_VAIN = "InVain"
+    """The move did not help."""
     UNKNOWN = "Unknown"
+    """The measurements do not show whether the move helped."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -23,18 +23,70 @@ class OpenCause(StrEnum):
     """Why a closed node was opened again."""
 
     NOT_REMOVED = "not-removed"
+    """No autoscaler removed the empty node in time. Bayplan taints no node for 12 hours, and not this one for 48.
+
+    What to do: Check your autoscaler's settings.
+    """
     NOT_EMPTIED = "not-emptied"
+    """The node was not emptied in time. Bayplan taints no node for an hour, and not this one for six.
+
+    What to do: Look for slow replacements, or raise `plan.consolidation.removeWithin`.
+    """
     CANNOT_EMPTY = "cannot-empty"
+    """A pod could not move after all. Bayplan leaves this node alone for six hours.
+
+    What to do: Run `bayplan explain node`.
+    """
     POD_PENDING = "pod-pending"
+    """A Pending pod fits on the node.
+
+    What to do: No action is needed.
+    """
     HOT_NODE = "hot-node"
+    """The node can take a pod that must move for load, memory or latency.
+
+    What to do: No action is needed.
+    """
     PAUSED = "paused"
+    """Bayplan was paused.
+
+    What to do: Run `bayplan resume`.
+    """
     SWITCHED_OFF = "switched-off"
+    """The policy no longer enforces consolidation.
+
+    What to do: No action is needed.
+    """
     POLICY_REJECTED = "policy-rejected"
+    """The newest policy is invalid.
+
+    What to do: Run `bayplan doctor`.
+    """
     BLIND = "blind"
+    """Bayplan lacks data about the cluster.
+
+    What to do: Run `bayplan doctor`.
+    """
     STOPPED = "stopped"
+    """A safety check stopped all evictions.
+
+    What to do: Run `bayplan status`.
+    """
     SHUTDOWN = "shutdown"
+    """The descheduler shut down.
+
+    What to do: No action is needed.
+    """
     ABANDONED = "abandoned"
+    """A new leader found the taint of its predecessor.
+
+    What to do: No action is needed.
+    """
     GIVEN_BACK = "given-back"
+    """Somebody removed the taint, or ran `bayplan give-back`.
+
+    What to do: No action is needed.
+    """
 
 
 # After a failed hand-over: for how many seconds no node is closed, and for how many that node is not. A node group

@@ -17,7 +17,12 @@ RULE: Final = "plan"  # in the eviction records of a plan for pending pods
 RELIEF: Final = "relief"  # the trigger of a relief plan, and the rule in its eviction records
 VIOLATIONS: Final = "violations"  # the trigger of a plan for misplaced pods
 KEEP_ROOM: Final = "keep-room"  # the trigger of a plan for room alone, and the rule in its eviction records
-UNHELD: Final = "unheld"  # the trigger of a plan for pending pods whose room no extender holds
+UNHELD: Final = "unheld"
+"""No extender reserves capacity for this Pending pod, and the plan cannot work without that. As a plan's trigger, the
+word only says that nothing is reserved.
+
+What to do: Change the setting that the message names, or use a layout with the extender.
+"""
 SWAP: Final = "swap"  # the trigger of a plan in which two pods trade places
 CONSOLIDATION: Final = "consolidation"  # the trigger of a plan that empties nodes, and the rule in its records
 BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds
@@ -27,12 +32,19 @@ class PlanPhase(StrEnum):
     """The phase of a plan; the last three are terminal."""
 
     COMPUTING = "Computing"
+    """With `plan.blocking`, new pods wait while the solver runs."""
     INSTALLING = "Installing"
+    """The extender's replicas acknowledge the plan, and Bayplan checks it once more."""
     EVICTING = "Evicting"
+    """Bayplan evicts the pods, and checks again before each one."""
     REALISING = "Realising"
+    """The plan waits for its pods to be scheduled on their nodes."""
     COMPLETED = "Completed"
+    """Every planned pod has its node or is no longer wanted, or the plan was only observed."""
     TIMED_OUT = "TimedOut"
+    """A planned pod was not scheduled in time."""
     ABORTED = "Aborted"
+    """The plan ended early, and its reservations are released."""
 
     @property
     def ended(self) -> bool:

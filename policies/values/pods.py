@@ -14,11 +14,17 @@ from policies.values.volumes import Attachment
 from policies.values.workload_kinds import namesake_of
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
+"""Set this annotation to `"true"` on a pod, workload or node to keep Bayplan from moving its pods."""
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
+"""Set this annotation to `"true"` on a workload or pod to let a StatefulSet, a data store, a busy worker or a pod
+behind a gateway move.
+"""
 CHECKPOINTS: Final = "bayplan.dev/checkpoints"
+"""Set this annotation to `"true"` on a Job that can resume, so that it may move for a Pending pod."""
 INDEX_FAILURES: Final = "batch.kubernetes.io/job-index-failure-count"
 KEEPER_PREFIX: Final = "bayplan-keeper-"  # of the Jobs that hold a plan's room; their fence names it too
 LATENCY: Final = "bayplan.dev/latency"
+"""Set this annotation on a workload to give it a latency objective: `"p99 <= 250ms"` or `sensitive`."""
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
 PREFER_NO_EVICTION: Final = "descheduler.alpha.kubernetes.io/prefer-no-eviction"
@@ -42,9 +48,13 @@ VETOES: Final = (
 REVISION: Final = "deployment.kubernetes.io/revision"
 # On the nodes that consolidation has closed or opened again; see `closed_nodes.py`.
 CLOSED_BY: Final = "bayplan.dev/closed-by"
+"""On a node that is tainted for removal: the installation that tainted it."""
 CLOSED_UNTIL: Final = "bayplan.dev/closed-until"
+"""On a node that is tainted for removal: when Bayplan removes the taint again."""
 OPENED_AT: Final = "bayplan.dev/opened-at"
+"""On a node: when Bayplan removed its taint."""
 OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
+"""On a node: why Bayplan removed its taint."""
 HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
 OWNERS_ANNOTATIONS: Final = (*VETOES, SURGE, MOVE_FOR_LOAD, LATENCY, CHECKPOINTS)  # see docs/application-teams.md
 RELEVANT_ANNOTATIONS: Final = frozenset(

@@ -15,9 +15,27 @@ class ServiceState(StrEnum):
     """A service's state, the most pressing first."""
 
     MISSED = "missed"
+    """At least one replica misses the objective.
+
+    What to do: Run `bayplan explain workload` to see what Bayplan does about it.
+    """
     DISABLED = "disabled"
+    """Bayplan cannot use the objective (Event `ObjectiveIgnored`). For example, it cannot be parsed, or its namespace
+    is not in `objectives.namespaces`.
+
+    What to do: Correct what the message names.
+    """
     UNMEASURED = "unmeasured"
+    """No replica has a usable measurement (Event `ObjectiveNotMeasured`). The histogram may be missing or stale, the
+    requests too few, the series shared with another pod, or the objective may lie between two bucket bounds.
+
+    What to do: Run `bayplan doctor`, which names the histograms that it finds.
+    """
     MET = "met"
+    """Every measured replica meets the objective.
+
+    What to do: No action is needed.
+    """
 
 
 def state_of(service: Service) -> ServiceState:

@@ -7,6 +7,11 @@ from typing import Final
 
 # Shown in place of the state of a report that is no longer written.
 STALE: Final = "stale"
+"""The descheduler has missed three runs, and has not reported for at least 10 minutes. `bayplan status` prints
+`not-running` sooner if it can see that no descheduler runs.
+
+What to do: Check the descheduler's pods, and run `bayplan doctor`.
+"""
 # Part of a state's cause while a replica of the extender still has an earlier list `enforce`.
 WAITS_FOR_REPLICA: Final = "so moves there and all plans wait"
 
@@ -15,13 +20,46 @@ class State(StrEnum):
     """What the descheduler is doing. If several states apply, the first one listed is shown."""
 
     PAUSED = "paused"
+    """Somebody ran `bayplan pause` or set `eviction.paused`.
+
+    What to do: Run `bayplan resume`, or remove the setting.
+    """
     POLICY_REJECTED = "policy-rejected"
+    """The newest policy is invalid or unreadable. Bayplan evicts nothing, and the extender keeps the previous policy.
+
+    What to do: Run `bayplan doctor` to see the error.
+    """
     NO_RIGHT_TO_EVICT = "no-right-to-evict"
+    """Bayplan lacks the permission to evict in a namespace of `enforce`.
+
+    What to do: Change `enforce` with `helm upgrade`, which also grants the permission.
+    """
     BLIND = "blind"
+    """Bayplan lacks data, because a list or query fails, too little is measured, or a cycle crashed. Moves that need
+    the data wait. Until the first samples arrive, `bayplan status` prints `starting` instead.
+
+    What to do: Run `bayplan doctor` if this lasts.
+    """
     STOPPED = "stopped"
+    """A safety check, such as `no-extender` or `pods-not-starting`, blocks all evictions.
+
+    What to do: Look up the check that `bayplan status` names.
+    """
     RESTING = "resting"
+    """A rule is backing off, because its last moves did not help. Other rules still act.
+
+    What to do: Read the last moves in `bayplan status`.
+    """
     OBSERVING = "observing"
+    """Bayplan is healthy, but only records what it would do (a dry run).
+
+    What to do: List namespaces in `enforce` to let it act.
+    """
     ACTING = "acting"
+    """Bayplan is healthy, and moves pods in the namespaces of `enforce`.
+
+    What to do: No action is needed.
+    """
 
     @property
     def healthy(self) -> bool:

@@ -4,13 +4,18 @@ import math
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-STEERED_TO: Final = "bayplan.dev/steered-to"  # an annotation that names the checked node
-REPLACES: Final = "bayplan.dev/replaces"  # this and the next are for the pod's owners; no decision reads them
+STEERED_TO: Final = "bayplan.dev/steered-to"
+"""On a replacement in the layout `webhook`: the node that Bayplan chose."""
+REPLACES: Final = "bayplan.dev/replaces"
+"""On a replacement in the layout `webhook`: the pod that it replaces. No decision reads it."""
 MOVED_BECAUSE: Final = "bayplan.dev/moved-because"
+"""On a replacement in the layout `webhook`: the reason for the move. No decision reads it."""
 GATE: Final = "bayplan.dev/steering"
+"""A scheduling gate on a replacement, until its node is nominated."""
 CONFIGURATION: Final = "zzz-bayplan-steering"  # the API server calls mutating webhooks in the order of these names
 PROBE_EVENT: Final = "bayplan-steering-probe"
-PROBE_ANSWERED: Final = "bayplan.dev/probe-answered"  # a label
+PROBE_ANSWERED: Final = "bayplan.dev/probe-answered"
+"""A label by which the webhook answers Bayplan's dry run."""
 NOMINATED_WITHIN: Final = 3.0  # seconds; a gated pod that has waited longer goes with its preference alone
 MOST_PREFERRED: Final = 10  # nodes; each is a term that stays in the pod
 _HEAVIEST: Final = 100

@@ -5,12 +5,20 @@ from enum import StrEnum
 from typing import Final
 
 TEMPLATE_HASH: Final = "pod-template-hash"
-DETACHED: Final = "bayplan.dev/detached"  # a label, whose value is the template hash that was taken off
+DETACHED: Final = "bayplan.dev/detached"
+"""A label on a detached pod, with the template hash that Bayplan took off. With the extended admission policy, the
+label is `pod-template-hash.bayplan.dev/detached`, or `rollouts-pod-template-hash.bayplan.dev/detached` for a Rollout.
+"""
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
 LOWEST_COST: Final = -(2**31)
 MOVE: Final = "bayplan.dev/move"
+"""On a detached pod: the move that it belongs to."""
 MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"
-SURGE: Final = "bayplan.dev/surge"  # an annotation by which a workload opts out
+"""On a detached pod: when Bayplan gives the move up."""
+SURGE: Final = "bayplan.dev/surge"
+"""Set this annotation to `"false"` on a workload or pod that must never run twice. `"true"` says that two copies are
+safe.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -31,14 +39,23 @@ class SurgePhase(StrEnum):
     """The phase of a surge."""
 
     RECORDED = "Recorded"
+    """The move is about to begin."""
     DETACHED = "Detached"
+    """The old pod is detached from its ReplicaSet, which starts the replacement."""
     LANDED = "Landed"
+    """The replacement is Ready."""
     EVICTING = "Evicting"
+    """Bayplan is evicting the old pod."""
     GIVING_BACK = "GivingBack"
+    """Bayplan is rolling the move back."""
     DONE = "Done"
+    """The old pod was evicted."""
     UNDONE = "Undone"
-    ABANDONED = "Abandoned"  # the old pod ended by itself
+    """The move was rolled back, and the old pod stays."""
+    ABANDONED = "Abandoned"
+    """The old pod ended by itself."""
     OBSERVED = "Observed"
+    """The move was only observed."""
 
 
 FINAL_PHASES: Final = frozenset({SurgePhase.DONE, SurgePhase.UNDONE, SurgePhase.ABANDONED, SurgePhase.OBSERVED})
@@ -48,17 +65,65 @@ class Cause(StrEnum):
     """Why a surge ended without an eviction."""
 
     NOT_DETACHED = "not-detached"
+    """Bayplan could not detach the pod from its ReplicaSet.
+
+    What to do: Run `bayplan doctor` to check permissions and admission policies.
+    """
     NOT_CREATED = "not-created"
+    """The ReplicaSet created no replacement.
+
+    What to do: Check its Events for a quota or a webhook.
+    """
     UNSCHEDULABLE = "unschedulable"
+    """kube-scheduler found no node for the replacement.
+
+    What to do: Add capacity if this recurs.
+    """
     NOT_READY = "not-ready"
+    """The replacement did not become Ready in time.
+
+    What to do: Check its image, its probes and its log.
+    """
     BAD_NODE = "bad-node"
+    """The replacement was scheduled on an unsuitable node.
+
+    What to do: Run `bayplan doctor` to check the extender or the webhook.
+    """
     LOST_CONSTRAINT = "lost-constraint"
+    """The replacement lacks a hard constraint that admission had added to the old pod.
+
+    What to do: Check the webhook that adds it.
+    """
     REFUSED = "refused"
+    """A safety check or the API server blocked the old pod's eviction.
+
+    What to do: Look up the reason in the message.
+    """
     HALTED = "halted"
+    """Bayplan was paused or stopped.
+
+    What to do: Run `bayplan status`.
+    """
     DRAIN = "drain"
+    """Somebody began to drain the old pod's node.
+
+    What to do: No action is needed.
+    """
     WORKLOAD_CHANGED = "workload-changed"
+    """The workload changed during the move, for example by a rollout.
+
+    What to do: No action is needed.
+    """
     POD_ENDED = "pod-ended"
+    """The old pod ended by itself.
+
+    What to do: No action is needed.
+    """
     PLAN_ENDED = "plan-ended"
+    """The move's plan ended first.
+
+    What to do: Run `bayplan plan show`.
+    """
 
 
 # The workload cannot start pods, wherever they land.

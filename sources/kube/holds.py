@@ -12,7 +12,11 @@ from sources.kube.listing import WatchedKind, by_name
 
 _MERGE: Final = "application/merge-patch+json"
 _SECONDS: Final = 5.0
-_STAKE: Final = "bayplan.dev/at-stake"  # an annotation, which an older CRD does not prune
+_STAKE: Final = "bayplan.dev/at-stake"
+"""On an EvictionHold: whether it prevents downtime (`gap`) or a hanging drain (`hang`).
+
+It is an annotation, because an older CRD would prune a field.
+"""
 
 
 def holds_path(namespace: str, name: str | None = None) -> str:

@@ -14,11 +14,15 @@ from sources.kube.decode.fields import unix_seconds_or_none
 
 PAUSE: Final = "bayplan-pause"
 PAUSE_REASON: Final = "bayplan.dev/pause-reason"
+"""On the Lease `bayplan-pause`: the reason that was given to `bayplan pause`."""
 REPLICA_PREFIX: Final = "bayplan-extender-"
 STEERING_PREFIX: Final = "bayplan-steering-"
 SCHEDULERS: Final = "bayplan.dev/schedulers"
+"""On a replica's Lease: the schedulers that it serves."""
 _ENFORCE: Final = "bayplan.dev/enforce"
+"""On a replica's Lease: the list `enforce` that it has read."""
 RESERVATIONS: Final = "bayplan.dev/reservations"
+"""On an extender's Lease: the moves whose destinations it has reserved."""
 _READ_SECONDS: Final = 2.0
 
 

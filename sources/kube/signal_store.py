@@ -16,6 +16,7 @@ from sources.kube.custom_resources import API_VERSION, slots_path
 
 _LOG: Final = logging.getLogger(__name__)
 _DATA: Final = "bayplan.dev/cached-signals"
+"""On the PlanSlots `signals-*`: metrics that a CronJob run caches for the next. Deleting them costs only queries."""
 _PART: Final = 180 * 1024  # 240 KiB in base64; an object's annotations may have 256
 _MOST_PARTS: Final = 16  # the history of about 19,000 workloads
 _LARGEST: Final = 32 * 2**20  # unpacked

@@ -37,7 +37,8 @@ def _metrics(totals: Totals | None, now: float) -> Iterator[Metric]:
     since = GaugeMetricFamily("bayplan_descheduler_counting_since_timestamp_seconds", "When the daily totals began.")
     figures = GaugeMetricFamily(
         "bayplan_descheduler_report",
-        "A figure of `bayplan report`. It is left out if it is 0, and NaN if it is not known.",
+        "A figure of `bayplan report`, left out if 0 and NaN if unknown. The mode is done or observed, and "
+        "since is today or a number of days, such as 7d.",
         labels=["figure", "mode", "since"],
     )
     if totals is not None:

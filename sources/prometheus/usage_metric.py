@@ -18,7 +18,11 @@ class UsageCollector(Collector):
 
     def collect(self) -> Iterator[Metric]:
         """Yield the totals of this process and its workers."""
-        family = CounterMetricFamily(self._name, "What was asked of Prometheus.", labels=self._labelnames)
+        family = CounterMetricFamily(
+            self._name,
+            "Load on Prometheus: queries sent, series returned, samples read, and queries whose samples are uncounted.",
+            labels=self._labelnames,
+        )
         for what, count in METER.total._asdict().items():
             family.add_metric([what], count)
         yield family

@@ -9,6 +9,7 @@ from typing import Any, Final
 
 from prometheus_client import Counter
 
+from policies.drains import answer_reasons
 from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
 from policies.values.messages import IdleCause, cause_of, with_cause
@@ -41,7 +42,7 @@ class EvictionReviewer:
         self._budget = OwnBudget(self.caches, deps.pod_name)
         self._answers = Counter(
             "bayplan_webhook_evictions",
-            "Evictions, by answer and reason.",
+            "Eviction requests including retries, by answer (held or passed) and reason.",
             ("answer", "reason"),
             registry=deps.registry,
         )
@@ -72,7 +73,7 @@ class EvictionReviewer:
         except (ApiError, MalformedObject) as error:
             with suppress(ReadNeeded):  # the watch may have caught up meanwhile
                 return self._answer(request, may_read=False)
-            return Answer("blind", f"the API could not be read: {error}")
+            return Answer(answer_reasons.BLIND, f"the API could not be read: {error}")
 
     def _respond(self, request: EvictionRequest, answer: Answer) -> Response:
         self._answers.labels("held" if answer.held else "passed", answer.reason).inc()
@@ -85,7 +86,7 @@ class EvictionReviewer:
             "code": HTTPStatus.TOO_MANY_REQUESTS.value,
             "reason": "TooManyRequests",
             # kubectl puts "error when evicting" before it.
-            "message": f"only a delay: {answer.message}" if answer.reason == "waiting" else answer.message,
+            "message": f"only a delay: {answer.message}" if answer.reason == answer_reasons.WAITING else answer.message,
         }
         if answer.quiet:  # client-go then retries ten times within the one call, and under that call's timeout
             status["details"] = {"retryAfterSeconds": _KUBECTL_RETRIES_AFTER}
@@ -115,12 +116,12 @@ class EvictionReviewer:
     def _answer(self, request: EvictionRequest, *, may_read: bool) -> Answer:
         if request.dry_run and request.pod == PROBE_POD:
             state = self.caches.why_idle() or with_cause("evictions are held", IdleCause.NOT_IDLE)
-            return Answer("probe", state, held=True)
+            return Answer(answer_reasons.PROBE, state, held=True)
         pod = self.caches.index.find_pod(request.namespace, request.pod)
         if pod is None or request.uid not in {"", pod.uid}:
-            return Answer("not-held", "the pod is not known")
+            return Answer(answer_reasons.NOT_HELD, "the pod is not known")
         if self._notes.is_lost(pod.uid):
-            return Answer("blind", "its EvictionHold could not be written")
+            return Answer(answer_reasons.BLIND, "its EvictionHold could not be written")
         hold = self._notes.find(pod.uid)
         context = self.caches.context_of(pod, hold)
         pod = context.cluster.pods[pod.uid]

@@ -17,7 +17,8 @@ from sources.kube.leases import leases_path
 from sources.runtime import Clock
 
 LEASE: Final = "bayplan-claims"
-CLAIMS: Final = "bayplan.dev/claims"  # JSON: the name of each claimed record, and when its reservation lapses
+CLAIMS: Final = "bayplan.dev/claims"
+"""On the Lease `bayplan-claims`: the moves that the webhook has assigned to a new pod, and until when."""
 _KEPT_LONGER: Final = 600.0  # seconds; a reservation begins anew when its eviction is accepted
 
 

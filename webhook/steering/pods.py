@@ -43,7 +43,12 @@ class PodReviewer:
         self._claims = Claims(api, deps.namespace, self._clock)
         self._gates = GateController(deps, self._moves)
         self._failed_claims = 0
-        self._answers = Counter("bayplan_webhook_pods", "New pods, by answer.", ("answer",), registry=deps.registry)
+        self._answers = Counter(
+            "bayplan_webhook_pods",
+            "New pods by answer: unchanged, steered, gated or failed.",
+            ("answer",),
+            registry=deps.registry,
+        )
 
     @property
     def failed_writes(self) -> int:

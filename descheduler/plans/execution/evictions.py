@@ -20,6 +20,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
+from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import ReadCluster
 from descheduler.plans.execution.guard import (
     EVICTION_REFUSED,
@@ -129,7 +130,9 @@ class PlanProgressMonitor:
         if self.guard.deps.clock.monotonic() < ends:
             return None
         sampled = self.guard.deps.replicas.sampled(self.guard.plan.version)
-        return PlanEnd(phase=PlanPhase.TIMED_OUT, word="timed-out", reason="; ".join(filter(None, (late, sampled))))
+        return PlanEnd(
+            phase=PlanPhase.TIMED_OUT, word=end_reasons.TIMED_OUT, reason="; ".join(filter(None, (late, sampled)))
+        )
 
     def check(self, progress: Progress) -> StopReason | None:
         """Return why a waiting plan must stop before its deadline, or None."""
@@ -157,7 +160,7 @@ class PlanProgressMonitor:
         if (stop_reason := guard.check_may_wait() or self._abort_watcher.poll()) is not None:
             return stop_reason
         lost = guard.deps.replicas.lost(guard.plan.version)
-        return None if lost is None else StopReason(word="replicas", reason=lost)
+        return None if lost is None else StopReason(word=end_reasons.REPLICAS, reason=lost)
 
 
 class DisruptionRunner:

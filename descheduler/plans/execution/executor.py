@@ -19,6 +19,7 @@ from dataclasses import replace
 from typing import Final, TypeAlias
 
 from descheduler.ledger.store import LedgerUnreadable
+from descheduler.plans import end_reasons
 from descheduler.plans.execution.evictions import DisruptionRunner, PlanProgressMonitor
 from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop, retry_transient
 from descheduler.plans.execution.installation import install
@@ -50,7 +51,7 @@ POLL: Final = 0.25
 APPROVALS_IN_FLIGHT: Final = 1.0
 _PHASE_WRITE_TRIES: Final = 4
 _PHASE_UNWRITTEN: Final = StopReason(
-    word="plan", reason="the plan's status could not be updated, so its evictions would go unreported"
+    word=end_reasons.PLAN, reason="the plan's status could not be updated, so its evictions would go unreported"
 )
 _BOUND: Final = "every wanted pod is bound"
 
@@ -151,7 +152,9 @@ class PlanExecutor:
         try:
             stored = deps.store.fill(repaired)
         except (api.ApiError, MalformedObject) as error:
-            self._end = aborted(StopReason(word="plan", reason=f"the repaired plan could not be written: {error}"))
+            self._end = aborted(
+                StopReason(word=end_reasons.PLAN, reason=f"the repaired plan could not be written: {error}")
+            )
             return False
         report_repair(deps, guard.plan, stored, cause=self._end.reason)
         self._begin_revision(replace(guard, plan=stored))

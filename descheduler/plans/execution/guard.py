@@ -17,6 +17,7 @@ from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, Recordin
 from descheduler.ledger.store import Ledger
 from descheduler.moves import evicting
 from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
+from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop
@@ -46,7 +47,15 @@ _TRANSIENT_PAUSE: Final = 1.0
 _RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pods waiting
 _GONE: Final = "gone"
 EVICTION_REFUSED: Final = "eviction-refused"
+"""The API server rejected an eviction.
+
+What to do: Look in the message for the PDB, webhook or missing permission.
+"""
 YIELDED: Final = "yielded"
+"""The plan made way for a more urgent move or plan.
+
+What to do: No action is needed.
+"""
 _OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE, NO_HEADROOM})
 _TRANSIENT: Final = rails_with(Trait.PLAN_WAITS) | {trimming.ABSENT, validation.DOOMED}
 
@@ -78,11 +87,11 @@ class PlanGuard:
         """Run all checks, after renewing the slot and rereading the replicas' Leases and the plan."""
         if not self.deps.slot.renew():
             return self.check_slot_held() or StopReason(
-                word="slot", reason="the slot could not be renewed", passing=True
+                word=end_reasons.SLOT, reason="the slot could not be renewed", passing=True
             )
         problem = self.deps.replicas.look()
         if problem is not None:
-            return StopReason(word="replicas", reason=problem, passing=True)
+            return StopReason(word=end_reasons.REPLICAS, reason=problem, passing=True)
         return self.check_not_aborted() or self.check_cached()
 
     def check_cached(self) -> StopReason | None:
@@ -93,9 +102,9 @@ class PlanGuard:
         age = self.deps.slot.renewed_for()
         if age >= RENEWED_WITHIN:
             text = f"the slot was renewed {age:.1f} s ago, expected less than {RENEWED_WITHIN:.0f} s"
-            return StopReason(word="slot", reason=text, passing=True)
+            return StopReason(word=end_reasons.SLOT, reason=text, passing=True)
         silent = self.deps.replicas.silent(self.plan.version)
-        return None if silent is None else StopReason(word="replicas", reason=silent)
+        return None if silent is None else StopReason(word=end_reasons.REPLICAS, reason=silent)
 
     def check_process(self) -> StopReason | None:
         """Check for shutdown, a lost lease, a more urgent move, a changed or rejected policy and stale signals."""
@@ -131,7 +140,11 @@ class PlanGuard:
     def check_slot_held(self) -> StopReason | None:
         """Check that the slot, as last seen, still names the plan."""
         slot = self.deps.slot
-        return None if slot.held is not None else StopReason(word="slot", reason=slot.lost or "the slot was freed")
+        return (
+            None
+            if slot.held is not None
+            else StopReason(word=end_reasons.SLOT, reason=slot.lost or "the slot was freed")
+        )
 
     def check_still_active(self) -> StopReason | None:
         """Reread the slot and the plan, and check that the plan is still in force."""
@@ -145,13 +158,13 @@ class PlanGuard:
         except (api.ApiError, MalformedObject) as error:
             return StopReason(word="unreadable", reason=f"the plan cannot be read: {error}", passing=True)
         if seen is None or seen.uid != self.plan.uid:
-            return StopReason(word="plan", reason="the plan was deleted")
+            return StopReason(word=end_reasons.PLAN, reason="the plan was deleted")
         if seen.phase.ended:
-            return StopReason(word="plan", reason=f"another client closed the plan: {seen.phase}")
+            return StopReason(word=end_reasons.PLAN, reason=f"another client closed the plan: {seen.phase}")
         if seen.abort is not None:
             return StopReason(word=ABORT_REQUESTED, reason=f"abort requested: {seen.abort or 'no reason given'}")
         if _decided(seen) != _decided(self.plan):
-            return StopReason(word="plan", reason="another client edited the plan's pods or nodes")
+            return StopReason(word=end_reasons.PLAN, reason="another client edited the plan's pods or nodes")
         return None
 
 
@@ -358,7 +371,9 @@ class PlanEvictions:
         if answer.kind is AnswerKind.DENIED:
             return StopReason(word=EVICTION_REFUSED, reason=f"{step}: {answer}")
         if answer.kind is AnswerKind.UNKNOWN and still_runs(self._deps.api, attempt.victim.candidate.pod) is not False:
-            return StopReason(word="eviction-unknown", reason=f"{step}: the eviction's outcome is unknown: {answer}")
+            return StopReason(
+                word=end_reasons.EVICTION_UNKNOWN, reason=f"{step}: the eviction's outcome is unknown: {answer}"
+            )
         self._done.append(attempt.victim)
         return None
 

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution.guard import AbortWatcher, PlanGuard
 from descheduler.plans.outcome import (
@@ -48,10 +49,10 @@ def take_slot(deps: PlanDependencies, plan: Plan) -> StopReason | None:
         try:
             deps.slot.take(plan)
         except SlotTaken as taken:
-            return StopReason(word="slot", reason=str(taken))
+            return StopReason(word=end_reasons.SLOT, reason=str(taken))
         except api.ApiError as error:
             if not left or deps.pause(_INSTALL_RETRY_SECONDS):
-                return StopReason(word="slot", reason=f"the slot could not be taken: {error}")
+                return StopReason(word=end_reasons.SLOT, reason=f"the slot could not be taken: {error}")
         else:
             break
     return None
@@ -69,5 +70,5 @@ def await_acknowledgement(guard: PlanGuard) -> StopReason | None:
             return stop_reason
         if deps.clock.monotonic() >= ends:
             late = f"not acknowledged within {ACKNOWLEDGED_WITHIN:.0f} s: {lacking}"
-            return StopReason(word="not-acknowledged", reason=late)
+            return StopReason(word=end_reasons.NOT_ACKNOWLEDGED, reason=late)
         deps.pause(_ACKNOWLEDGEMENT_POLL)

@@ -20,6 +20,10 @@ from policies.values.plans import PlanEntry
 from policies.values.surges import Cause, Surge, SurgePhase
 
 SURGE_FAILED: Final = "surge-failed"
+"""A replacement did not start. The steps that did not depend on it were carried out.
+
+What to do: Find out why the named pod did not start.
+"""
 _REPLACED: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 _STEP_EVERY: Final = 2.0  # seconds; each step lists the workload's pods
 

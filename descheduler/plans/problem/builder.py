@@ -57,6 +57,10 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, NOTHING, Resources, devices_in
 
 TOO_LARGE: Final = "too-large"
+"""The Pending pod would fit on no eligible node, even an empty one.
+
+What to do: Lower its requests, or add a larger node.
+"""
 _IN_USE: Final = " in use"
 _NOT_READY: Final = -1e12  # seconds; lower than any age, so that unready pods leave first
 

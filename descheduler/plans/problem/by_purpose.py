@@ -33,10 +33,30 @@ from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan
 from policies.values.pods import Pod
 
 NOTHING_PENDING: Final = "nothing-pending"
+"""No pod needs a plan.
+
+What to do: No action is needed.
+"""
 SAME_STATE: Final = "same-state"
+"""The cluster has not changed since the last search.
+
+What to do: Read that search's result in the pod's Event `NoPlan`.
+"""
 ROOM_KEPT: Final = "room-kept"
+"""All the capacity that `plan.keepRoom` asks for is free.
+
+What to do: No action is needed.
+"""
 NOT_QUIET: Final = "not-quiet"
+"""The nodes have not been quiet for `plan.room.quietFor`.
+
+What to do: Wait.
+"""
 NO_SUITABLE_NODE: Final = "no-suitable-node"
+"""No node could offer the capacity that `plan.keepRoom` asks for.
+
+What to do: Check the entry's requests, selector and tolerations.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -38,6 +38,11 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, Resources, total
 
 GANG: Final = "gang"
+"""Too few pods of the Pending pod's group can be placed, or the group's needs are unknown, as with a PodGroup that has
+a topology.
+
+What to do: Add nodes for the whole group.
+"""
 
 _ALWAYS: Final = (CPU, MEMORY)
 

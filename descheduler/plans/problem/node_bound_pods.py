@@ -22,6 +22,10 @@ from policies.values.pods import Pod
 from policies.values.resources import total
 
 _GROWING: Final = "growing"
+"""The pod waits to be resized in place, so the plan moves its neighbours instead.
+
+What to do: No action is needed.
+"""
 # A new DaemonSet may wait on thousands of nodes, and no plan may move pods on more than a few of them.
 _MOST_TIED: Final = 100
 _TURN: Final = 60.0  # seconds; the trigger asks again that often

@@ -28,13 +28,31 @@ from policies.values.pods import ExpectedPod, Phase, Pod
 from policies.values.volumes import Claim
 
 NOT_PLACED: Final = "not-placed"
+"""Bayplan makes no room for this Pending pod. For example, it is out of scope, gated, nominated, system-critical or of
+negative priority, or its DRA devices cannot be counted.
+
+What to do: Run `bayplan explain pod` for the cause.
+"""
 SHARED_VOLUME: Final = "shared-volume"
+"""Another pod uses the same single-node volume.
+
+What to do: Give each pod its own volume.
+"""
 OTHER_SIZE: Final = "other-size"
+"""The pod's replacement could take the place of a Pending replica of another size.
+
+What to do: Wait for the rollout to end.
+"""
 # A pod that kube-scheduler is placing right now would be bound elsewhere and invalidate its plan. Creation times are
 # whole seconds, so a pod that appears two seconds old is at least one second old.
 _TRIED_WITHIN: Final = 2.0
 
-_NOT_JUDGED: Final = Refusal("not-judged", "its node is not among those that this search tried")
+_NOT_JUDGED_REASON: Final = "not-judged"
+"""This search did not try the pod's node.
+
+What to do: No action is needed.
+"""
+_NOT_JUDGED: Final = Refusal(_NOT_JUDGED_REASON, "its node is not among those that this search tried")
 
 PodsToJudge: TypeAlias = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
 """Given the bound and the pending pods, returns those of the bound ones that are put before the rails."""

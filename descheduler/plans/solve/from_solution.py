@@ -28,6 +28,10 @@ from sources.kube.custom_resources import oversize
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
 PLAN_SIZE: Final = "plan-size"
+"""The plan needs more than `plan.maxDisruptions` evictions, or is too large to store.
+
+What to do: Raise that setting, or add nodes.
+"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -62,14 +62,46 @@ _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
 # Outcomes of an attempt other than a plan's final phase.
 STANDBY: Final = "standby"
+"""This replica is not the leader.
+
+What to do: Look at the leader instead.
+"""
 RESTING: Final = "resting"
+"""Bayplan is backing off, as for five minutes after you abort a plan, or has not measured the nodes yet.
+
+What to do: Wait.
+"""
 CANCELLED: Final = "cancelled"
+"""The search was interrupted.
+
+What to do: Wait for the next one.
+"""
 BUSY: Final = "busy"
+"""The descheduler is evicting other pods.
+
+What to do: Wait.
+"""
 OBSERVED: Final = "observed"
+"""Bayplan only recorded what it would do.
+
+What to do: Add the namespaces to `enforce` to let it act.
+"""
 UNREADABLE: Final = "unreadable"
 REFUSED: Final = "refused"
+"""A check blocked the plan before it began.
+
+What to do: Run `bayplan plan solve --live` to see which.
+"""
 UNWANTED: Final = "unwanted"
+"""This kind of plan is switched off, or an enforced plan can do the same.
+
+What to do: No action is needed.
+"""
 OUTDATED: Final = "outdated"
+"""The measurements of the overloaded nodes are too old.
+
+What to do: Wait for the next cycle.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -22,9 +22,11 @@ def is_paused(policy: Policy, controls: Controls) -> bool:
 
 
 def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted after `bayplan pause`, or while `eviction.paused` is set; evaluation and reporting continue.
+    """Somebody ran `bayplan pause` or set `eviction.paused`, so Bayplan evicts nothing.
 
-    The command applies from the next eviction until `bayplan resume`. The setting takes about a minute to apply.
+    What to do: Run `bayplan resume`, or remove the setting.
+
+    Evaluation and reporting continue. The command applies from the next eviction, and the setting after about a minute.
     """
     if not is_paused(context.policy, context.controls):
         return None
@@ -37,9 +39,11 @@ POLICY_REJECTED: Final = "policy-rejected"
 
 
 def check_policy_rejected(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted while the newest policy is invalid, empty or unreadable: it may contain new protections.
+    """The newest policy is invalid, empty or unreadable, so Bayplan evicts nothing.
 
-    The extender keeps using the last valid policy.
+    What to do: Run `bayplan doctor` to see the error, and correct the policy.
+
+    The rejected policy may contain new protections. The extender keeps using the last valid policy.
     """
     rejection = context.controls.rejection
     if rejection is None:
@@ -59,7 +63,10 @@ _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)
 
 
 def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """An eviction is refused if Bayplan could not list the objects needed to check it.
+    """Bayplan could not list objects that it needs to check the eviction.
+
+    What to do: Run `bayplan doctor`. Check the API server, and Bayplan's permissions for the kind that the message
+    names.
 
     Nodes, pods, PDBs and eviction records are always needed; controllers, volumes and attach limits only for pods that
     have them. Enforcing also needs Bayplan's Leases, which hold the pause.
@@ -98,11 +105,15 @@ LEDGER: Final = "ledger"
 
 
 def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted while there are `eviction.maxRecords` EvictionRecords, which make up the ledger.
+    """Bayplan cannot record the eviction.
 
-    Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block
-    a pod in scope, and with the list `enforce` no observed record blocks a real move. Clean-ups may fill at most half
-    of the ledger.
+    Either there are `eviction.maxRecords` EvictionRecords already, or the record could not be written.
+
+    What to do: Wait for old records to expire. If this lasts, check the API server, or raise `eviction.maxRecords`.
+
+    Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block a pod
+    in scope, and with the list `enforce` no observed record blocks a real move. Clean-ups may fill at most half of the
+    ledger.
     """
     most = context.policy.eviction.max_records
     if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:
@@ -128,9 +139,11 @@ UNUSABLE_NODES: Final = "unusable-nodes"
 
 
 def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted while more than `eviction.maxUnusableNodes` of the nodes are unusable.
+    """The share of unusable nodes is above `eviction.maxUnusableNodes`, so Bayplan evicts nothing.
 
-    Unusable means cordoned, not Ready or being removed. Many such nodes indicate an upgrade or outage.
+    A node is unusable if it is cordoned, not Ready or being removed.
+
+    What to do: Wait until the upgrade or outage is over.
     """
     left_out = len(context.view.left_out)
     nodes = len(context.cluster.nodes) - left_out
@@ -163,11 +176,15 @@ def find_lagging_replica(policy: Policy, controls: Controls, namespace: str | No
 
 
 def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted for load or by a plan unless a live extender replica serves the pod's scheduler.
+    """No running extender serves the pod's scheduler, so nothing would send the new pod to the chosen node.
 
-    Without the extender, kube-scheduler ignores load. A replica serves its `scope.schedulerNames` if it has listed the
-    cluster and renewed its Lease in the last 6 s. Observe mode only warns. `steering.requireExtender: false` disables
-    this rail. With `steering.by: webhook`, it asks for a replica of that webhook, which must also answer a dry run.
+    This blocks plans and moves for load. In the layout `webhook`, the check asks for the Deployment `bayplan-steering`
+    instead.
+
+    What to do: Run `bayplan doctor`. Start the extender or the webhook, and check `scope.schedulerNames`.
+
+    A replica serves its `scope.schedulerNames` if it has listed the cluster and renewed its Lease in the last 6 s. A
+    webhook must also answer a dry run. Observe mode only warns. `steering.requireExtender: false` disables this check.
 
     A new policy reaches each pod at its own time. So all plans, and the moves in a namespace that has just joined
     `enforce`, wait until every live replica has read that list.

@@ -165,11 +165,14 @@ FAILED_REPLACEMENT: Final = "failed-replacement"
 
 
 def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """After a replacement fails, no more of the workload's pods are evicted until it has a new Ready pod.
+    """An earlier replacement in this workload did not become Ready in time, or became unready again.
 
-    A replacement fails if it is not Ready within `eviction.landingTimeout`, or later becomes unready. [A slow
-    start](../surge.md#pods-that-start-slowly) gets more time. The new pod must stay Ready for `eviction.readyFor` (5
-    minutes if it lost readiness before). Waiting, restarting Bayplan or scaling down does not lift this.
+    Only a new Ready pod ends this block. Waiting, scaling down or restarting Bayplan does not.
+
+    What to do: Find out why the workload's new pods fail.
+
+    A replacement has `eviction.landingTimeout`, or longer for a slow start. The new pod must stay Ready for
+    `eviction.readyFor` (5 minutes if it lost readiness before).
 
     A failed surge leaves the old pod running, so it blocks only plain evictions.
     """
@@ -197,18 +200,23 @@ _NAMED: Final = 5
 
 
 def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Evictions stop after replacements failed to start in more than `eviction.maxFailedWorkloads` workloads.
+    """Replacements failed to start in more than `eviction.maxFailedWorkloads` workloads.
 
-    Failures within one namespace stop that namespace. All namespaces stop once a replacement fails in a second one, or
-    most new pods elsewhere are stuck: the cause is then probably shared, such as a registry or webhook.
+    Bayplan stops evicting in their namespace. It stops everywhere if a second namespace is affected, or if most new
+    pods elsewhere are stuck too.
+
+    What to do: Find out why the named workloads' new pods are not Ready. Evictions resume when they recover, or when
+    most new pods start again. In a quiet cluster, restart a healthy Deployment to show that pods start.
+
+    A failure in several namespaces probably has a shared cause, such as a registry or webhook.
 
     Evictions resume when those workloads recover or are deleted, or when more workloads in the stopped namespace or
     cluster have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare pods). If it is quiet, restart any
     healthy Deployment there. A namespace whose stuck pods alone would keep the cluster stopped stays stopped by itself.
 
     A surge whose replacement did not start counts as a failure while its workload is in cool-down. After that, repairs
-    and optional moves may only surge until pods start again. The failed surge of a single replica that [seems to be
-    Ready only as the leader](../surge.md#workloads-that-need-care) only restricts them in that way, for an hour.
+    and optional moves may only surge until pods start again. The failed surge of a single replica that seems to be
+    Ready only as the leader only restricts them in that way, for an hour.
     """
     refusal = _stop_of(candidate.pod.namespace, _outages(recently_unstarted, context), context)
     if refusal or candidate.surge or candidate.pod.detached or not context.urgency(candidate).can_wait:
@@ -396,9 +404,13 @@ FAILED_SURGE: Final = "failed-surge"
 
 
 def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A workload is left alone for `eviction.coolDown` after a surge failed; the time grows with each failure in a row.
+    """The workload's last move was rolled back, so Bayplan waits before it tries again.
 
-    A surge has failed if its replacement did not start or landed on an unsuitable node, or if the eviction was refused.
+    The replacement did not start or was scheduled on an unsuitable node, or the eviction was blocked.
+
+    What to do: Read the workload's Event `SurgeUndone`, and fix the cause.
+
+    The wait is `eviction.coolDown`, and grows with each failure in a row.
 
     If the replacement lacked a hard constraint of its predecessor, pods that have one from admission are neither
     evicted outright nor moved by plans. A rule's next surges wait an hour, a day and then a week. A rollout or a surge

@@ -29,7 +29,9 @@ RECORDED: Final = "recorded"
 
 
 def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A pod is never evicted twice, because the first request may still take effect.
+    """Bayplan has already asked to evict this pod, and that request may still take effect.
+
+    What to do: Wait. `kubectl -n bayplan-system get evictionrecords` shows the request.
 
     Only a refused attempt may be repeated. Observe mode likewise reports each pod only once.
     """
@@ -50,7 +52,13 @@ _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached mu
 
 
 def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A refused eviction is retried with back-off: after one minute, doubling up to `eviction.coolDown.max`.
+    """The API server rejected the last eviction of this pod.
+
+    Bayplan retries after one minute, and doubles the wait each time.
+
+    What to do: Read the answer in `kubectl -n bayplan-system get evictionrecords -o wide`.
+
+    The wait ends at `eviction.coolDown.max`.
 
     An immediate retry would not fix a missing permission or another system's veto. Other pods may be evicted meanwhile.
     """
@@ -71,11 +79,13 @@ IN_FLIGHT: Final = "in-flight"
 
 
 def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A workload's next eviction waits until the last replacement has been Ready for `eviction.readyFor`.
+    """The workload's last replacement has not yet been Ready for `eviction.readyFor`.
 
-    The wait restarts if the replacement flaps, and ends after `eviction.landingTimeout`, or later for [a slow
-    start](../surge.md#pods-that-start-slowly). Plans may have `plan.eviction.victimsPerWorkload` evictions in flight,
-    and [paced moves](../design/moves.md#pace) as many as their Deployment's rolling update allows.
+    What to do: Wait.
+
+    The wait restarts if the replacement flaps, and ends after `eviction.landingTimeout`, or later for a slow start.
+    Plans may have `plan.eviction.victimsPerWorkload` evictions in flight, and paced moves as many as their Deployment's
+    rolling update allows.
     """
     ref = context.ref(candidate)
     others = tuple(in_flight(ref, context))
@@ -132,12 +142,13 @@ STARTING: Final = "starting"
 
 
 def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A workload with starting pods is left alone: it is scaling up, rolling out or recovering.
+    """The workload has pods that are still starting, because it scales up, rolls out or recovers.
+
+    What to do: Wait.
 
     A starting pod is unready and was bound (if unbound, created) less than `eviction.landingTimeout` ago, or is still
-    within [a slow start](../surge.md#pods-that-start-slowly). Older unready pods count only for `ready-floor`. If
-    `plan.eviction.victimsPerWorkload` is above 1, plans ignore unbound pods and are blocked only once that many pods
-    are starting.
+    within a slow start. Older unready pods count only for `ready-floor`. If `plan.eviction.victimsPerWorkload` is above
+    1, plans ignore unbound pods and are blocked only once that many pods are starting.
     """
     starting = starting_siblings(candidate, context)
     if len(starting) < context.per_workload or moves_with_siblings(candidate.pod, context):
@@ -175,11 +186,15 @@ COOL_DOWN: Final = "cool-down"
 
 
 def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """After an eviction, a cool-down protects the workload's other pods on that node.
+    """Bayplan recently evicted another pod of this workload from this node.
+
+    The wait starts at `eviction.coolDown.initial`, and grows with each move that did not help.
+
+    What to do: Wait.
 
     It starts at `eviction.coolDown.initial` and is multiplied by `factor`, up to `max`, for each consecutive move whose
-    replacement came back, found no node or did no better. A helpful move resets it; a restart does not.
-    Paced moves do not wait for each other, unless one of them did not help.
+    replacement came back, found no node or did no better. A helpful move resets it; a restart does not. Paced moves do
+    not wait for each other, unless one of them did not help.
     """
     records = context.view.workload_records(context.ref(candidate))
     together = context.chosen.uids  # one plan's victims don't block each other
@@ -256,7 +271,11 @@ JUST_MOVED: Final = "just-moved"
 
 
 def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A replacement pod is in cool-down too, so a pod that overloads every node is not passed around.
+    """The pod is itself the replacement from a recent move.
+
+    This keeps a pod that overloads every node from being passed around.
+
+    What to do: Wait. If the pod overloads its new node too, raise its requests.
 
     `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`. A paced plan may move a
     pod a second time without that wait.
@@ -291,7 +310,9 @@ BACK_OFF: Final = "back-off"
 
 
 def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """If evicting a crashing or unready pod did not help, its workload's next such eviction waits.
+    """Restarting a crashing or unready pod of this workload did not help, so the next restart waits.
+
+    What to do: Find out why the pod crashes.
 
     The wait is `eviction.coolDown`, and grows with each one in a row.
     """
@@ -334,10 +355,14 @@ _REST: Final = 1800.0  # seconds; arbitrary: with the hour that a verdict takes,
 
 
 def check_resting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A rule rests for 30 minutes once `eviction.restAfter` of its moves in a row were in vain within a day.
+    """The rule's last `eviction.restAfter` moves did not help, so it backs off for 30 minutes.
 
-    It then tries again, and rests again unless that move helps.
-    While only one namespace has replacements that never became Ready, those moves count for that namespace alone.
+    What to do: Read the last moves in `bayplan status` to see why they did not help.
+
+    The moves must be in a row, and within a day.
+
+    It then tries again, and rests again unless that move helps. While only one namespace has replacements that never
+    became Ready, those moves count for that namespace alone.
     """
     return _rest(candidate.rule, context, namespace=candidate.pod.namespace)
 

@@ -64,7 +64,9 @@ PER_CYCLE: Final = "victims-per-node"
 
 
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples.
+    """Bayplan has already chosen `eviction.victimsPerNode` of this node's pods in this cycle.
+
+    What to do: Wait. Bayplan measures the node again before it moves another pod.
 
     This does not delay `evenOut`.
     """
@@ -236,18 +238,23 @@ class Allowance(NamedTuple):
 
 
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
+    """A rate limit for the workload, namespace, node or cluster is used up.
 
-    All limits apply at once, and 0 forbids all evictions. The refusal names the limit and when it allows the next
-    eviction. Counts come from the ledger, so they survive restarts. Begun surges and evictions with an unknown outcome
-    count; observed ones count only while observing.
+    The message names the limit, and says when it allows the next eviction. Moves that are not urgent leave about a
+    fifth of each limit for overloaded nodes.
 
-    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and
-    the moves of consolidation count only against their own limits. So do [paced moves](../design/moves.md#pace), except
-    that a limit which is stricter than the default of its scope binds and counts them too.
+    What to do: Wait. If a limit blocks moves for hours, find the cause of the load before you raise it in
+    `eviction.limits`.
 
-    Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half), so that an
-    overloaded node can still be relieved. [Urgency](../design/moves.md#urgency) decides who gets the last ones.
+    All limits apply at once, and 0 forbids all evictions. Counts come from the EvictionRecords, so they survive
+    restarts. Begun surges and evictions with an unknown outcome count; observed ones count only while observing.
+
+    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and the moves
+    of consolidation count only against their own limits. So do paced moves, except that a limit which is stricter than
+    the default of its scope binds and counts them too.
+
+    Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half). Urgency
+    decides who gets the last ones.
     """
     return _first_exhausted(allowances(candidate, context), candidate, context)
 
@@ -348,13 +355,15 @@ PDB: Final = "pdb"
 
 
 def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """PodDisruptionBudgets are checked before calling the Eviction API, counting all victims of the cycle.
+    """A PodDisruptionBudget (PDB) allows no eviction now.
 
-    The eviction is refused if the PDB's status is unknown, its controller failed (`SyncFailed`), or two PDBs select the
-    pod. An unready pod does not use up the budget if the PDB has enough healthy pods or sets
-    `unhealthyPodEvictionPolicy: AlwaysAllow`.
+    Bayplan also blocks the eviction if two PDBs select the pod, or if the PDB's status is unknown. If the replacement
+    can start first, `minAvailable: 1` does not block a single replica.
 
-    A surge can start when the PDB allows no disruption, because the replacement adds a healthy pod first.
+    What to do: Add a replica, or let the PDB allow one disruption.
+
+    All victims of the cycle count. A PDB whose controller failed (`SyncFailed`) blocks too. An unready pod does not use
+    up the budget if the PDB has enough healthy pods or sets `unhealthyPodEvictionPolicy: AlwaysAllow`.
     """
     budgets = budgets_of(candidate.pod, context)
     # The Eviction API ignores PDBs for a Pending pod.
@@ -402,7 +411,10 @@ WINDOW: Final = "window"
 
 
 def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A rule with `windows` evicts only while one of them is open; at other times its pods stay."""
+    """The rule has maintenance windows, and none of them is open.
+
+    What to do: Wait, or change the rule's `windows`.
+    """
     settings = context.policy.rules.get(candidate.rule)
     if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
         return None

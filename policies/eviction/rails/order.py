@@ -45,6 +45,10 @@ from policies.values.status import State
 MAX_GRACE: Final = "max-grace"
 NEEDS_SURGE: Final = "needs-surge"
 FAILED_PLAN: Final = "failed-plan"
+"""A recent plan for this pod or workload failed, so Bayplan waits before it tries the same again.
+
+What to do: Run `bayplan plan show` to see why it failed.
+"""
 _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter minPodAge
 
 WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
@@ -462,7 +466,12 @@ def refusal_in_turn(
 
 
 def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Refuse a plain eviction if nothing holds the plan's room: a move in vain could not be given back."""
+    """This kind of move must start the replacement first, and the pod does not allow that.
+
+    For example, a plan without the extender moves pods only in this way, so that it can roll a move back.
+
+    What to do: Run `bayplan explain pod` to see why the replacement cannot start first.
+    """
     if candidate.surge or not (context.unheld or context.policy.steers_by_webhook):
         return None
     return Refusal(NEEDS_SURGE, "without the extender, a plan moves pods only by surges")
@@ -477,7 +486,14 @@ def longest_grace(context: EvictionContext) -> tuple[str, float]:
 
 
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
+    """The pod's grace period is too long for a plan to wait for it.
+
+    The longest is `plan.maxGrace`, or `plan.waitForSlowPods` in a plan for a Pending pod.
+
+    What to do: Shorten `terminationGracePeriodSeconds`, or raise the setting that the message names.
+
+    The whole plan would wait for the pod while it holds its reservations.
+    """
     grace = candidate.pod.grace_seconds
     setting, most = longest_grace(context)
     if grace <= most or moves_as_job(candidate.pod, context):

@@ -30,7 +30,10 @@ STATIC: Final = "static"
 
 
 def check_static(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Static pods and their mirrors are never evicted: they can only run on their node."""
+    """The pod is a static pod or its mirror, and can run only on its node.
+
+    What to do: Nothing. Bayplan never evicts static pods.
+    """
     if not candidate.pod.static:
         return None
     return Refusal(STATIC, f"{candidate.pod} is a static pod on {candidate.node}")
@@ -40,7 +43,10 @@ DAEMON_SET: Final = "daemonset"
 
 
 def check_daemon_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """DaemonSet pods are never evicted: they would return to the same node."""
+    """The pod belongs to a DaemonSet, and would return to the same node.
+
+    What to do: Nothing. Bayplan never evicts these pods.
+    """
     if not (traits_of(candidate.pod.owner).per_node or traits_of(context.ref(candidate)).per_node):
         return None
     return Refusal(DAEMON_SET, f"{candidate.pod} belongs to a DaemonSet and would come back to {candidate.node}")
@@ -50,7 +56,10 @@ CRITICAL: Final = "system-critical"
 
 
 def check_critical(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods of priority class system-cluster-critical or system-node-critical (2000000000 or more) are never evicted."""
+    """The pod has the priority of `system-cluster-critical` or `system-node-critical` (2000000000 or more).
+
+    What to do: Nothing. Bayplan never evicts these pods.
+    """
     pod = candidate.pod
     if pod.priority_class in SYSTEM_CRITICAL:
         return Refusal(CRITICAL, f"priority class {pod.priority_class}")
@@ -63,7 +72,11 @@ PROTECTED: Final = "protected-namespace"
 
 
 def check_protected(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods in Bayplan's namespace, Prometheus' namespace or `eviction.protectedNamespaces` are never evicted.
+    """The pod runs in a protected namespace.
+
+    These are Bayplan's own namespace, that of Prometheus, and those in `eviction.protectedNamespaces`.
+
+    What to do: If its pods may move, remove the namespace from that list.
 
     Prometheus' namespace comes from `signals.prometheus.url`, if that names a Service.
     """
@@ -82,7 +95,11 @@ SCOPE: Final = "scope"
 
 
 def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods outside the policy's `scope` (namespace, labels, scheduler name) or their rule's `scope` are left alone.
+    """The pod is outside the `scope` of the policy or of the rule.
+
+    The message says whether its namespace, its labels or its scheduler is the cause.
+
+    What to do: Add the namespace to `enforce`, or widen `scope`.
 
     The scheduler matters only for plans and rules that need the extender. With `scope.enrolment`, the replacement's
     scheduler counts, as long as admission is known to work. With `steering.by: webhook`, such a move also needs the
@@ -109,7 +126,11 @@ BARE: Final = "bare"
 
 
 def check_bare(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods that no known controller would recreate are never evicted, and do not count as replicas.
+    """No known controller would recreate the pod.
+
+    What to do: Run the pod under a Deployment or StatefulSet.
+
+    Such a pod does not count as a replica either.
 
     This includes pods that name a Deployment directly (Flink's TaskManagers), do not match their controller's selector,
     lack a StatefulSet ordinal, or whose controller is deleted or terminating.
@@ -128,7 +149,12 @@ POD_GROUP: Final = "pod-group"
 
 
 def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods are never evicted if their group would fail when it loses a member.
+    """The pod belongs to a group (a gang) that would fail if it lost a member.
+
+    Bayplan recognises native PodGroups, LeaderWorkerSet, JobSet, Kueue, scheduler-plugins, Volcano and Koordinator.
+
+    What to do: Usually nothing. If the message says that the group "may not survive", check that its PodGroup exists
+    and that Bayplan may list it.
 
     LeaderWorkerSet (even with `restartPolicy: None`), JobSet, Kueue, scheduler-plugins, Volcano and Koordinator groups
     are recognised by labels and annotations. A native PodGroup (`spec.schedulingGroup`) protects unless it is readable
@@ -149,11 +175,14 @@ _JOB_KINDS: Final = frozenset(name for name, kind in KINDS.items() if kind.finis
 
 
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Job and CronJob pods are not evicted while they run: their work would be lost.
+    """The pod belongs to a running Job or CronJob, whose work would be lost.
 
-    With `plan.waitForJobs`, one that is annotated `bayplan.dev/checkpoints: "true"` moves for a waiting pod,
-    [if that cannot fail the Job](../checkpoints.md).
-    After they have ended, a rule may remove them if its `scope.ownerKinds.include` names their kind.
+    What to do: Wait for the Job to end. If it keeps checkpoints, annotate it with `bayplan.dev/checkpoints: "true"`, so
+    that it may move for a Pending pod. It still stays if the eviction could fail it: through `backoffLimit`, a
+    `FailJob` rule or `activeDeadlineSeconds`. The message says what to change.
+
+    That takes `plan.waitForJobs`; `checkpoints.py` has the conditions. A rule may remove the pods of a Job that has
+    ended, if its `scope.ownerKinds.include` names their kind.
     """
     settings = context.policy.rules.get(candidate.rule)
     if candidate.action is Action.CLEAN_UP and settings and _JOB_KINDS & {*settings.scope.owner_kinds.include}:
@@ -178,7 +207,10 @@ COMPLETED: Final = "completed"
 
 
 def check_completed(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Succeeded and Failed pods are not moved: they hold no resources."""
+    """The pod has succeeded or failed, so it holds no resources.
+
+    What to do: Nothing.
+    """
     if not candidate.pod.ended:
         return None
     return Refusal(COMPLETED, f"{candidate.pod} has finished: phase {candidate.pod.phase}")
@@ -188,7 +220,10 @@ TERMINATING: Final = "terminating"
 
 
 def check_terminating(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Terminating pods are left alone: they have already been evicted or deleted."""
+    """The pod has already been evicted or deleted.
+
+    What to do: Nothing.
+    """
     if not candidate.pod.terminating:
         return None
     return Refusal(TERMINATING, f"{candidate.pod} is already terminating")
@@ -198,7 +233,10 @@ PENDING: Final = "pending"
 
 
 def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods that are not Running are not moved, even on an unready node: they cause no load."""
+    """The pod is not Running, so it causes no load.
+
+    What to do: Nothing. Run `bayplan explain pod` to see why it is Pending.
+    """
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
     if candidate.pod.phase is not Phase.RUNNING:
@@ -212,22 +250,24 @@ _WITHOUT_PREFERENCE: Final = tuple(key for key in VETO_KEYS if key != PREFER_NO_
 
 
 def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """An annotation on the pod, its workload or (where noted) its node can veto an eviction.
+    """An opt-out annotation on the pod, its workload or its node forbids the eviction.
 
-    | annotation | protects | does not protect |
-    |---|---|---|
-    | `bayplan.dev/no-evict` (also on nodes) | `"true"` | `"false"` |
-    | `karpenter.sh/do-not-disrupt` (also on nodes) | `"true"`; on a pod, a duration (`4h`) from its start | `"false"` |
-    | `karpenter.sh/do-not-evict`, `…/do-not-consolidate` (the latter also on nodes) | `"true"` | `"false"` |
-    | `descheduler.alpha.kubernetes.io/prefer-no-eviction` | `"true"` | `"false"` |
-    | `descheduler.alpha.kubernetes.io/evict` | `"false"` | `"true"` |
-    | `cluster-autoscaler.kubernetes.io/safe-to-evict` | `"false"` | `"true"` |
-    | `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes` | | volume names, separated by commas |
+    * `bayplan.dev/no-evict: "true"`, also on a node.
+    * `karpenter.sh/do-not-disrupt: "true"`, also on a node. On a pod, a duration such as `4h` counts from its start.
+    * `karpenter.sh/do-not-evict: "true"`.
+    * `karpenter.sh/do-not-consolidate: "true"`, also on a node.
+    * `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`.
+    * `descheduler.alpha.kubernetes.io/prefer-no-eviction: "true"`.
+    * `descheduler.alpha.kubernetes.io/evict: "false"`.
 
-    Any other value protects, including an empty one or `"False"`. `eviction.deschedulerAnnotations` can weaken
-    `prefer-no-eviction`, and let `evict` lift `local-storage`, `claims` and `ready-floor`.
-    Cluster Autoscaler's two annotations can lift only [`local-storage`](#local-storage). Workloads other
-    than Deployments, StatefulSets and ReplicaSets are not read; annotate their pod template.
+    A value that Bayplan cannot read, such as `"False"` or an empty one, also protects the pod. Bayplan reads the
+    annotations of Deployments, StatefulSets and ReplicaSets. For other workloads, annotate the pod template.
+
+    What to do: Ask whoever set the annotation whether it can be removed.
+
+    A `safe-to-evict-local-volumes` that is no list of volume names protects too. `eviction.deschedulerAnnotations` can
+    weaken `prefer-no-eviction`, and let `evict` override `local-storage`, `claims` and `ready-floor`. Cluster
+    Autoscaler's two annotations can override only `local-storage`.
     """
     return next(find_vetoes(candidate, context), None)
 
@@ -301,7 +341,10 @@ DETACHED: Final = "detached"
 
 
 def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """A pod detached by a surge is left alone: the surge will evict it or return it to its ReplicaSet."""
+    """Bayplan is already moving the pod, and has detached it from its ReplicaSet.
+
+    What to do: Wait. Bayplan evicts the pod once its replacement is Ready, or re-attaches it.
+    """
     if candidate.pod.detached is None:
         return None
     return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")

@@ -13,10 +13,16 @@ DATA_STORE: Final = "data-store"
 
 
 def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """The only replica of a [well-known data store](../state.md#data-stores) is moved only to repair it.
+    """The pod is the only replica of a well-known data store, such as Redis.
 
-    It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. The
-    annotation `bayplan.dev/move-for-load: "true"` on the workload or its pod opts in; the pod's takes precedence.
+    Bayplan moves it only to fix broken placement.
+
+    Bayplan reads only the image's name, so a client that uses the image `postgres` counts too.
+
+    What to do: If it may restart, as a cache may, annotate it with `bayplan.dev/move-for-load: "true"`.
+
+    It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. An
+    annotation on the pod takes precedence over the workload's.
     """
     pod = candidate.pod
     if not pod.data_store or pod.phase is Phase.PENDING:  # a store that has not started holds nothing yet

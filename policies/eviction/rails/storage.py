@@ -17,18 +17,17 @@ LOCAL_STORAGE: Final = "local-storage"
 
 
 def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods that would lose data are not evicted.
+    """The pod would lose data in a local volume.
 
-    This covers emptyDir, hostPath and generic ephemeral volumes, inline CSI volumes without `readOnly: true` (secrets
-    usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
-    all such volumes are marked as disposable in one of these ways:
+    That is an emptyDir, a hostPath, an ephemeral or writable inline CSI volume, or a PVC that the pod owns or that is
+    being deleted. A Deployment's emptyDirs do not count, unless its pod shows a sign of state.
 
-    * `eviction.likeRollingUpdate`, for the emptyDirs of a Deployment without a [sign of state](../state.md).
-    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those `injected` by admission, those
-      up to `maxSizeLimit`, or those `matching` by mount path, volume name and owner kind.
-    * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
-      emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
-    * `eviction.evictPodsWithHostPaths`.
+    What to do: If the data may be lost, name the volumes in a pod annotation:
+    `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`. Or list all their mount paths,
+    including those of sidecars and init containers, in `eviction.discardEmptyDirs.matching.add`.
+
+    `safe-to-evict: "true"` allows all of a pod's emptyDirs and hostPaths to be lost. The other settings that do so are
+    `eviction.likeRollingUpdate`, the rest of `eviction.discardEmptyDirs`, and `eviction.evictPodsWithHostPaths`.
     """
     pod = candidate.pod
     released = context.policy.eviction.descheduler_annotations.release(pod.annotations)
@@ -86,10 +85,12 @@ CLAIMS: Final = "claims"
 
 
 def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """With `eviction.evictPodsWithClaims: false`, no pod that uses a PersistentVolumeClaim is evicted.
+    """The pod uses a PersistentVolumeClaim (PVC), and your policy protects such pods.
 
-    `eviction.protectedStorageClasses` does the same for some classes. Otherwise the pod's volumes must be attachable at
-    the destination, given zone, node affinity, access mode and CSINode attach limit.
+    What to do: Set `eviction.evictPodsWithClaims: true`, or remove the class from `eviction.protectedStorageClasses`.
+
+    Otherwise the pod's volumes must be attachable at the destination, given zone, node affinity, access mode and
+    CSINode attach limit.
     """
     pod = candidate.pod
     eviction = context.policy.eviction
@@ -110,11 +111,12 @@ STATEFUL_SET: Final = "stateful-set"
 
 
 def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load, an SLO or consolidation.
+    """The pod belongs to a StatefulSet that has not opted in to moves for load, latency or consolidation.
 
-    The annotation `bayplan.dev/move-for-load: "true"` on the StatefulSet or its pod opts in; the pod's takes
-    precedence. Plans for pending or misplaced pods, or for `plan.keepRoom`, need no annotation; they take
-    `eviction.moveCost` into account instead.
+    What to do: Annotate the StatefulSet with `bayplan.dev/move-for-load: "true"`.
+
+    This takes `eviction.statefulSetsForLoad: opt-in`. An annotation on the pod takes precedence. Plans for pending or
+    misplaced pods, or for `plan.keepRoom`, need no annotation; they take `eviction.moveCost` into account instead.
     """
     pod = candidate.pod
     if context.policy.eviction.stateful_sets_for_load == "always" or not is_stateful(pod):
@@ -130,7 +132,9 @@ NODE_BOUND_VOLUME: Final = "node-bound-volume"
 
 
 def check_node_bound_volume(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods with a node-bound volume, or an unbound or unknown claim, are never evicted.
+    """The pod has a volume that exists on only one node, or a PVC that is unbound or unknown.
+
+    What to do: Nothing, unless the workload can use network storage.
 
     A volume is node-bound if it is `local` or `hostPath`, or its node affinity names one host or matches at most one
     node. Zones and regions do not count.
@@ -172,10 +176,15 @@ DEVICE_CLAIMS: Final = "device-claims"
 
 
 def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods with DRA devices move only to make room for a waiting pod, and only if their devices can be counted.
+    """The pod has devices from Dynamic Resource Allocation (DRA).
 
-    That takes `devices` in `plan.alsoFor`. This covers ResourceClaims and extended resources served by DRA, but not
-    those of device plugins.
+    Bayplan moves such a pod only to make room for a Pending pod, and only if it can count the devices. GPUs from a
+    device plugin are not affected.
+
+    What to do: Check that `plan.alsoFor` has `devices`. `bayplan doctor` names what cannot be counted, such as a shared
+    ResourceClaim, `firstAvailable`, or a device that several pods can share.
+
+    This covers ResourceClaims and extended resources that DRA serves.
     """
     pod = candidate.pod
     policy = _context.policy

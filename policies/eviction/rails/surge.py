@@ -20,7 +20,9 @@ NO_SURGE: Final = "no-surge"
 
 
 def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A surge is not started if something now [prevents it](../surge.md#when-a-pod-cannot-surge).
+    """Bayplan wanted to start the replacement first, but something now prevents that.
+
+    What to do: Look the message up under "Why a replacement cannot start first".
 
     This applies only to changes between the decision and the start. A pod already known to be unable to surge is judged
     as a plain eviction, and `ready-floor` and `pdb` then say why no surge was possible.

@@ -36,26 +36,111 @@ class Copies(Flag):
 
     NONE = 0
     UNREAD = auto()
+    """Bayplan could not read the workload.
+
+    What to do: Run `bayplan doctor`.
+    """
     SCALED_TO_ZERO = auto()
+    """The workload is scaled to zero.
+
+    What to do: No action is needed.
+    """
     OPTED_OUT = auto()
+    """The workload or pod has the annotation `bayplan.dev/surge: "false"`.
+
+    What to do: Remove it if two copies may run.
+    """
     STRATEGY = auto()
+    """The workload has the strategy `Recreate` or `maxSurge: 0`, or is a Rollout that is not a plain canary.
+
+    What to do: Change the strategy if two copies may run.
+    """
     PAUSED = auto()
+    """The Deployment is paused.
+
+    What to do: Resume it.
+    """
     NO_HASH = auto()
+    """The pod lacks the label `pod-template-hash`, so its ReplicaSet is not known.
+
+    What to do: Restart the Deployment.
+    """
     NO_TEMPLATE = auto()
+    """Bayplan could not read the pod's ReplicaSet.
+
+    What to do: Run `bayplan doctor`.
+    """
     NO_PROBE = auto()
+    """The pod has no readiness probe, and shows a sign of state.
+
+    What to do: Add a probe, or annotate it with `bayplan.dev/surge: "true"`.
+    """
     GROUPS_AND_DISKS = auto()
+    """The pod belongs to a pod group, or has a volume that only one node can use (ReadWriteOnce).
+
+    What to do: Run enough replicas for a plain eviction.
+    """
     BUDGETS_CHANGE = auto()
+    """A PDB selects on `pod-template-hash`.
+
+    What to do: Select on the workload's own labels instead.
+    """
     NEVER_EVICTED = auto()
+    """Several PDBs select the pod, or its PDB has `maxUnavailable: 0` or `minAvailable: 100%`.
+
+    What to do: Use one PDB that allows an eviction.
+    """
     BUDGET_SHORT = auto()
+    """The PDB has fewer healthy pods than it requires.
+
+    What to do: Fix the unhealthy pods.
+    """
     LEADER_ONLY = auto()
+    """An earlier replacement ran but was never Ready, so the program seems to be Ready only as the leader.
+
+    What to do: If so, annotate it with `bayplan.dev/surge: "false"`.
+    """
     WAITED_IN_VAIN = auto()
+    """An earlier replacement used up the extra time for a slow start. Bayplan retries after an hour, a day, and then
+    weekly.
+
+    What to do: Fix the start. A rollout ends the wait.
+    """
     TOO_SLOW_FOR_PLAN = auto()
+    """The pod took longer than `eviction.landingTimeout` to start, which is too long for most plans.
+
+    What to do: Raise that setting if plans may wait.
+    """
     GROWN = auto()
+    """The workload gained a replica during its last move, probably from a HorizontalPodAutoscaler (HPA) on memory.
+
+    What to do: If you scaled it yourself, annotate it with `bayplan.dev/surge: "true"`.
+    """
     SECOND_WRITER = auto()
+    """The pod is a single replica that can write to a shared volume.
+
+    What to do: If two copies may write, annotate it with `bayplan.dev/surge: "true"`.
+    """
     DATA_STORE = auto()
+    """The pod is the only replica of a data store, so two copies would split the writes.
+
+    What to do: If that is harmless, annotate it with `bayplan.dev/surge: "true"`.
+    """
     GATEWAY_MISSES_ONE = auto()
+    """A gateway would stop sending requests to the workload.
+
+    What to do: If that is acceptable, annotate it with `bayplan.dev/surge: "true"`.
+    """
     GATEWAY_MISSES_ALL = auto()
+    """In a drain, a gateway could see no ready replica, because several are replaced at once.
+
+    What to do: If that is acceptable, annotate the workload with `bayplan.dev/surge: "true"`.
+    """
     BUSY = auto()
+    """The workload is rolling out, is not fully available, or has another pod that is moving.
+
+    What to do: Wait.
+    """
 
 
 def check_copies(candidate: Candidate, context: EvictionContext, *, waived: Copies) -> SurgeObstacle | None:

@@ -12,12 +12,18 @@ WORK_IN_PROGRESS: Final = "work-in-progress"
 
 
 def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A pod with [a sign of work in progress](../state.md#work-in-progress) stays until it is measured to be idle.
+    """The pod looks like a queue worker or build agent, and has not been measured to be idle.
+
+    Bayplan still moves it to fix broken placement, and restarts it if it is stuck.
+
+    An unmeasured worker never counts as idle, and neither does a named worker with a GPU. A busy worker stays even if
+    its node runs short of memory.
+
+    What to do: Wait until it is idle. If its tasks are safe to retry, annotate it with
+    `bayplan.dev/move-for-load: "true"`.
 
     It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. A surge
-    does not help, because it ends the old pod too. Rules that fix a broken constraint or restart a stuck pod still
-    apply. The annotation `bayplan.dev/move-for-load: "true"` on the workload or its pod opts in; the pod's takes
-    precedence.
+    does not help, because it ends the old pod too. An annotation on the pod takes precedence over the workload's.
     """
     work = describe_work_at_risk(candidate, context)
     if work is None or is_repair(candidate, context):

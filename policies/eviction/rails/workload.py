@@ -23,7 +23,9 @@ SOURCE_NODE: Final = "source-node"
 
 
 def check_source_node(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods stay on nodes that are not Ready, draining, being removed or in `scope.excludeNodes`.
+    """The pod's node is not Ready, is being drained or removed, or is in `scope.excludeNodes`.
+
+    What to do: Wait for the node to recover or go, or narrow `scope.excludeNodes`.
 
     A cordon, a deletion, or a Cluster Autoscaler or Karpenter taint marks a drain.
     """
@@ -36,11 +38,14 @@ ROLLOUT: Final = "rollout"
 
 
 def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Workloads that are rolling out, scaling or in an unknown state are left alone.
+    """The workload is rolling out or scaling, or Bayplan does not know its kind.
 
-    Custom owners (such as an OpenKruise CloneSet) are known only if listed in `eviction.scalableOwners`. They are
-    stable when their `scale` subresource shows the desired replicas and their pods share one
+    What to do: Wait for the rollout. For a custom kind, such as a CloneSet, add it to `eviction.scalableOwners`.
+
+    A custom owner is stable when its `scale` subresource shows the desired replicas, and its pods share one
     `controller-revision-hash`.
+
+    A kind that shares its name with a built-in one, such as OpenKruise's StatefulSet, cannot be listed.
     """
     workload = context.workload(candidate)
     if workload is None:
@@ -66,9 +71,11 @@ _REVISION_LABEL: Final = "controller-revision-hash"
 
 
 def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A StatefulSet pod is left alone if it would come back with another revision.
+    """The StatefulSet would recreate the pod with another revision.
 
     This happens with `OnDelete`, a partition or an ongoing rollback.
+
+    What to do: Finish the StatefulSet's update.
     """
     workload = context.workload(candidate)
     if workload is None or not traits_of(workload.ref).ordered:
@@ -86,9 +93,13 @@ STATEFUL_SET_ORDER: Final = "stateful-set-order"
 
 
 def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """StatefulSet pods are evicted one at a time, starting with the candidate that has the highest ordinal.
+    """Another pod of the StatefulSet must go first, or is missing, terminating or not Ready.
 
-    All other pods of the set must exist, be Ready and not be terminating. A protected candidate blocks lower ordinals.
+    Bayplan evicts one pod at a time, starting with the highest ordinal that should move.
+
+    What to do: Wait, or run `bayplan explain pod` for the other pod.
+
+    A protected candidate blocks lower ordinals.
     """
     workload = context.workload(candidate)
     if workload is None or not traits_of(workload.ref).ordered:
@@ -118,11 +129,14 @@ READY_FLOOR: Final = "ready-floor"
 
 
 def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """An eviction must leave `eviction.minReadyReplicas` Ready replicas, excluding terminating pods and victims.
+    """The eviction would leave fewer than `eviction.minReadyReplicas` Ready replicas.
 
-    The default of 2 protects single replicas and pairs.
-    A surge always passes, because it does not reduce the number of Ready replicas. Nor does evicting an unready pod,
-    which passes unless it would be moved for load or by a plan.
+    This check passes if the replacement starts first, so the message also says why it cannot.
+
+    What to do: Fix that cause, run more replicas, or lower `eviction.minReadyReplicas`.
+
+    Terminating pods and victims do not count as Ready. Evicting an unready pod does not reduce the number, so it
+    passes, unless the pod would be moved for load or by a plan.
     """
     if not candidate.pod.ready and context.policy.serves_every_scheduler(candidate.rule):
         return None
@@ -148,10 +162,14 @@ MIN_AGE: Final = "min-age"
 
 
 def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods that last became Ready less than `eviction.minPodAge` ago are left alone.
+    """The pod became Ready less than `eviction.minPodAge` ago.
 
-    Warm-up usage is not representative, and acting on it can cause eviction loops. To be restarted, an unready pod
-    must have been on its node for that long.
+    Its usage during warm-up is not representative.
+
+    What to do: Wait, or lower `eviction.minPodAge`.
+
+    Acting on that usage can cause eviction loops. To be restarted, an unready pod must have been on its node for that
+    long.
     """
     pod = candidate.pod
     least = context.policy.eviction.min_pod_age
@@ -174,10 +192,14 @@ TEMPLATE: Final = "template"
 
 
 def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods are left alone if their controller's template sets `nodeName`, or creates pods outside `scope`.
+    """The pod template sets `nodeName`, or creates pods outside `scope`.
 
-    Bayplan could not steer such a replacement. When `scope.podSelector` is matched, a label that the template lacks
-    counts only if all of the workload's pods have it.
+    Bayplan could not send such a replacement to another node.
+
+    What to do: Remove `nodeName` from the template, or bring the template into `scope`.
+
+    When `scope.podSelector` is matched, a label that the template lacks counts only if all of the workload's pods have
+    it.
     """
     pod = candidate.pod
     scope = context.policy.scope
@@ -215,9 +237,13 @@ def wait_of(rule: str, policy: Policy) -> float:
 
 
 def check_just_misplaced(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A pod moves for its placement only after every cycle has found it misplaced for `eviction.misplacedFor`.
+    """The pod has been misplaced for less than `eviction.misplacedFor`.
 
     Labels and taints come and go while a node's agents restart.
+
+    What to do: Wait.
+
+    Every cycle in that time must have found it misplaced.
     """
     if context.sightings is None or not (wait := wait_of(candidate.rule, context.policy)):
         return None
@@ -232,10 +258,15 @@ GATEWAY: Final = "gateway"
 
 
 def check_gateway(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A Ready pod stays if [a gateway](../surge.md#gateways) would take its workload for down until it is replaced.
+    """A gateway, such as Sablier or Knative, would consider the workload down while the pod is replaced.
 
-    That happens after a surge and an eviction alike. The annotation `bayplan.dev/move-for-load: "true"` on the workload
-    or its pod opts in. In a policy without surges, `ready-floor` alone decides about a single replica.
+    What to do: If that is acceptable, annotate the workload with `bayplan.dev/move-for-load: "true"`.
+
+    That happens after a surge and an eviction alike. In a policy without surges, `ready-floor` alone decides about a
+    single replica.
+
+    Sablier can address a workload without its label, which Bayplan then misses. Several replicas under Sablier's
+    `ready-on-first-replica` can safely opt in.
     """
     workload = context.workload(candidate)
     if workload is None or not workload.gateway or not candidate.pod.ready:

@@ -26,10 +26,31 @@ from policies.values.evictions import Action, Candidate, PlacementGain, Refusal,
 from policies.values.signals import Floats
 
 RESOLVED: Final = "resolved"
+"""Other moves already solve the problem.
+
+What to do: No action is needed.
+"""
 NO_DESTINATION: Final = "no-destination"
+"""kube-scheduler would place the pod on no other node. The message counts the nodes by reason.
+
+What to do: Add nodes, loosen the pod's constraints, or lower its requests.
+"""
 NO_USEFUL_MOVE: Final = "no-useful-move"
+"""No measured node that fits the pod has enough spare capacity to improve matters.
+
+What to do: Add nodes, or loosen the pod's constraints.
+"""
 NO_HEADROOM: Final = "no-headroom"
+"""With this pod, the destination would be overloaded, or too busy for a service on it.
+
+What to do: Wait for the next attempt, or add nodes.
+"""
 UNSAFE_LANDING: Final = "unsafe-landing"
+"""kube-scheduler could choose a node on which the move would fail or do harm.
+
+What to do: Use a layout with the extender or the webhook. If you have the webhook, look for a preference of the pod
+that outweighs Bayplan's.
+"""
 NO_SUITABLE_NODE: Final = frozenset({NO_DESTINATION, NO_USEFUL_MOVE, UNSAFE_LANDING})
 
 

@@ -14,6 +14,7 @@ import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import Final
 
 import numpy as np
 
@@ -54,7 +55,11 @@ from policies.values.formatting import format_share
 from policies.values.resources import CPU
 from policies.values.signals import NodeStanding
 
-GONE = "gone"
+GONE: Final = "gone"
+"""The pod no longer exists.
+
+What to do: No action is needed.
+"""
 _ONLY_PLATFORM = Intent(ignores=~Nodes.OTHER_PLATFORM)
 
 

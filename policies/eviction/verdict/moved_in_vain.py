@@ -10,6 +10,11 @@ from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusa
 from policies.values.formatting import format_duration, format_share
 
 MOVED_IN_VAIN: Final = "moved-in-vain"
+"""An earlier move of this workload did not help. Bayplan retries when there is a better node, the requests change, or
+`eviction.coolDown.max` has passed.
+
+What to do: Check what draws the pod to its node.
+"""
 MIN_HEADROOM_GAIN: Final = 0.1  # arbitrary: several times the noise in a quiet node's headroom
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 

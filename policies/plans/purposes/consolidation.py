@@ -18,6 +18,10 @@ from policies.values.handover import is_being_removed, is_deletion_candidate
 from policies.values.plans import CONSOLIDATION, Plan, PlanEntry
 
 CONSOLIDATION_GAIN: Final = "consolidation-gain"
+"""The moves would no longer empty the node.
+
+What to do: No action is needed.
+"""
 _LONGEST_PERIOD: Final = 60.0  # seconds; arbitrary: quiet times and windows expire without any event
 
 

@@ -17,8 +17,20 @@ from policies.values.plans import KEEP_ROOM, Plan, PlanAction
 from policies.values.pods import Pod
 
 PENDING_FIRST: Final = "pending-first"
+"""A plan for `plan.keepRoom` made way for a Pending pod.
+
+What to do: No action is needed.
+"""
 ROOM_GAIN: Final = "room-gain"
+"""The moves would no longer add capacity for `plan.keepRoom`.
+
+What to do: No action is needed.
+"""
 ROOM_LIMITS: Final = "room-limits"
+"""The moves that `plan.room` allows are used up.
+
+What to do: Wait, or raise its limits.
+"""
 _LONGEST_PERIOD: Final = 60.0  # seconds; arbitrary: minimum ages and windows expire without any event
 
 

@@ -23,6 +23,10 @@ from policies.values.plans import SWAP, Plan, PlanEntry
 from policies.values.pods import Pod
 
 SWAP_GAIN: Final = "swap-gain"
+"""Swapping the two pods would no longer help.
+
+What to do: No action is needed.
+"""
 
 
 class SwapPods(PlanPurpose):

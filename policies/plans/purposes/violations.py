@@ -20,6 +20,10 @@ from policies.values.plans import VIOLATIONS, Plan, PlanAction, PlanEntry
 from policies.values.pods import Pod
 
 VIOLATION_GAIN: Final = "violation-gain"
+"""The moves would no longer fix the broken placement.
+
+What to do: No action is needed.
+"""
 
 
 @dataclass(frozen=True, slots=True)

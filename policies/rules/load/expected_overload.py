@@ -21,6 +21,10 @@ from policies.values.evictions import Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 
 CLUSTER_OVERLOADED: Final = "cluster-overloaded"
+"""The cluster as a whole is overloaded, so no move can help.
+
+What to do: Add nodes.
+"""
 
 
 def build(settings: ExpectedOverloadRule) -> Rule:

@@ -35,7 +35,16 @@ from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 
 LEAK: Final = "memory-leak"
+"""The pod leaks memory, and would do the same on another node.
+
+What to do: Give it a memory limit.
+"""
 PAGE_CACHE: Final = "page-cache"
+"""The node's shortage of memory is, or may be, only page cache. With metrics-server, Bayplan infers that when the usage
+returns after a move.
+
+What to do: Give the large pod a memory limit, which also bounds its cache.
+"""
 _NOTABLE_RISE: Final = 0.001
 _REFILLS_WITHIN: Final = 86_400.0  # seconds for which a move in vain stops the next
 _SAME_LEVEL: Final = 0.01  # of a node's score; arbitrary, and small so that a doubt ends in a move

@@ -44,10 +44,32 @@ from policies.values.formatting import format_count, format_duration, format_sha
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 
+_FRESH_SAMPLES: Final = "fresh-samples"
+"""No sample shows the effect of the node's last eviction yet.
+
+What to do: Wait.
+"""
+_STILL_TERMINATING: Final = "still-terminating"
+"""An evicted pod is still running, so other pods with a long grace period stay.
+
+What to do: Wait for the named pod.
+"""
 NAME: Final = BUOYANCY
 NO_CANDIDATE: Final = "no-candidate"
+"""No pod that could help has a fresh measurement of the node's busiest resource.
+
+What to do: Run `bayplan doctor`.
+"""
 NO_HISTORY: Final = "no-history"
+"""There are too few samples to tell whether the problem lasts. That is normal after a start without Prometheus.
+
+What to do: Wait a few minutes.
+"""
 THIN_COVERAGE: Final = "coverage"
+"""The share of fully measured nodes is below `signals.minCoverage`.
+
+What to do: Run `bayplan policy check --live` to see which metrics are missing.
+"""
 # The most pressure that we expect to vanish with each unit of use. High pressure on a node that is barely busy comes
 # from CPU limits or bursts, and a small eviction would not end it. The number is arbitrary.
 _STEEPEST_PRESSURE: Final = 1.5
@@ -252,7 +274,7 @@ def without_slow_followers(analysis: SignalAnalysis, proposal: Proposal, resourc
         f"{record.namespace}/{record.pod} was evicted but may run for another {format_duration(seconds_left)}; "
         f"until it has gone, no pod with a grace period above {format_duration(patience)} follows it"
     )
-    yield replace(proposal, candidates=(), overload=None, refusal=Refusal("still-terminating", message, Scope.NODE))
+    yield replace(proposal, candidates=(), overload=None, refusal=Refusal(_STILL_TERMINATING, message, Scope.NODE))
 
 
 def _note_backups(candidates: list[Candidate], overload: Overload) -> list[Candidate]:
@@ -352,7 +374,7 @@ def _check_fresh_sample(analysis: SignalAnalysis, node: str, resource: str) -> R
         return None
     lag = "of unknown age" if sampled is None else f"{format_duration(evicted - sampled)} older than the last eviction"
     message = f"the newest {resource} sample of {node} is {lag}; waiting for a newer one"
-    return Refusal("fresh-samples", message, Scope.NODE)
+    return Refusal(_FRESH_SAMPLES, message, Scope.NODE)
 
 
 def _check_throttling(analysis: SignalAnalysis, node: str) -> Refusal | None:

@@ -30,6 +30,10 @@ from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Traces
 
 OWN_LIMIT: Final = "own-limit"
+"""A pod is, or may be, throttled at its own CPU limit, which a move would not change.
+
+What to do: Raise the named pod's CPU limit.
+"""
 _REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
 NEAR_LIMIT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
 _LIMIT_PER_THREAD: Final = 100  # millicores; allows for bursts of ten times the limit

@@ -42,8 +42,17 @@ from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share, format_slack
 from policies.values.pods import Pod
 
+_UNKNOWN_HEADROOM: Final = "unknown-headroom"
+"""The node's load is unknown, so Bayplan cannot tell what a move would gain.
+
+What to do: Run `bayplan doctor`.
+"""
 NAME: Final = SOFT_SLO
 NOT_PLACEMENT: Final = "not-a-placement-problem"
+"""A move would not fix the missed objective. For example, most replicas miss it, or the node is not busy.
+
+What to do: Check the application's last release, its database and the network.
+"""
 MOST_NAMED: Final = 3
 FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is already half
 
@@ -229,7 +238,7 @@ def _not_placement(roomy: Sequence[Candidate], headroom: Mapping[str, float | No
 def _unknown_headroom(unknown: Sequence[Candidate]) -> Refusal:
     where = _listed(f"{candidate.pod} on {candidate.node}" for candidate in unknown)
     message = f"the node's load is not known: {where}; cannot tell whether a move would help"
-    return Refusal("unknown-headroom", message, Scope.POD)
+    return Refusal(_UNKNOWN_HEADROOM, message, Scope.POD)
 
 
 def _listed(texts: Iterable[str]) -> str:

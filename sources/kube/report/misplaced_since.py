@@ -11,6 +11,7 @@ from policies.values.sightings import Sightings
 from sources.kube.decode.fields import unix_seconds_or_none
 
 MISPLACED_SINCE: Final = "bayplan.dev/misplaced-since"
+"""On the DeschedulerReport: since when pods have been misplaced."""
 MOST_STORED: Final = 10_000  # of 11 to 22 bytes each; an object's annotations may have 256 KiB
 _GROUP: Final = re.compile(r"(\d{1,12}):([0-9a-f,]+)", re.ASCII)
 

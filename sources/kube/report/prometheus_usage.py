@@ -6,6 +6,7 @@ from typing import Any, Final
 from sources.prometheus.usage import QueryUsage
 
 RUN_USAGE: Final = "bayplan.dev/prometheus-usage"
+"""On the DeschedulerReport: what CronJob runs asked of Prometheus."""
 _MOST_RUNS: Final = 16  # half an hour on the shipped schedule
 
 

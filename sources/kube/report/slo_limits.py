@@ -15,6 +15,7 @@ import orjson
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
 
 TOLERANCES: Final = "bayplan.dev/tolerances"
+"""On the DeschedulerReport: the load that each service tolerates."""
 _MOST_BYTES: Final = 128 * 1024  # an object's annotations may have 256 KiB
 _MOST_UNPACKED: Final = 16 * 2**20
 _UNREADABLE: Final = (ValueError, TypeError, KeyError, AttributeError, zlib.error)

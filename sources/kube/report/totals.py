@@ -14,6 +14,7 @@ from policies.values.totals import Account, Figure, Mark, Row, Totals, day_of
 from sources.kube.report.followed_moves import decode_followed, encode_followed
 
 DAILY_TOTALS: Final = "bayplan.dev/daily-totals"
+"""On the DeschedulerReport: the daily totals behind `bayplan report`."""
 _LARGEST: Final = 4 * 2**20  # unpacked
 _LAST_DAY: Final = 100_000  # in the year 2243
 _FIGURES: Final = {figure.value: figure for figure in Figure}

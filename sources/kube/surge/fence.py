@@ -5,6 +5,8 @@ from typing import Any, Final
 
 from sources.kube.api import Forbidden, KubeApi, NotFound, may
 
+_KIND: Final = "bayplan.dev/fence"
+"""On the admission policy `bayplan-surge`: `extended`, if it is the extended one."""
 FENCE: Final = "bayplan-surge"
 REACH: Final = "bayplan-reach"
 _GROUP: Final = "admissionregistration.k8s.io"
@@ -16,7 +18,7 @@ _SECONDS: Final = 5.0
 
 def is_extended(fence: Mapping[str, Any] | None) -> bool:
     """Return whether a ValidatingAdmissionPolicy says that it is the extended fence."""
-    return fence is not None and (fence["metadata"].get("annotations") or {}).get("bayplan.dev/fence") == "extended"
+    return fence is not None and (fence["metadata"].get("annotations") or {}).get(_KIND) == "extended"
 
 
 def has_extended_fence(api: KubeApi) -> bool:
