@@ -1,5 +1,9 @@
 # Kubernetes' roles for a scheduler are wider than its work. A refusal here would keep pods Pending, so for the scheduler's own
 # pods this lists what is forbidden, and a later kube-scheduler may write more. Binding passes: admission does not see its pod.
+#
+# Allows only a scheduler's changes to a pod's status, which exclude its phase, addresses, containers and readiness. On
+# pods of `default-scheduler`, it allows only marking a preemption and clearing a nomination. A marked pod may be
+# deleted, unless it is `system-node-critical`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -70,6 +74,9 @@ spec:
   validationActions: [Deny]
 ---
 # Labels and annotations are free until a volume is bound, so that no mutating webhook that adds one keeps a pod Pending.
+#
+# Allows only binding a free volume, labelling and annotating an unbound PVC, changing a ResourceClaim's finalizers,
+# labels and annotations, and creating or deleting the ResourceClaims of extended resources.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -116,6 +123,8 @@ spec:
   validationActions: [Deny]
 ---
 # What bayplan-leases does not look at.
+#
+# Allows only Leases of the second scheduler itself, and never that of the default scheduler.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,4 +1,6 @@
 # A second kube-scheduler, with the extender as a sidecar on loopback. Both share the pod's ServiceAccount.
+#
+# This account runs the second kube-scheduler and its extender. Treat its token as a control-plane credential.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

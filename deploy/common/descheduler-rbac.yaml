@@ -1,4 +1,8 @@
 # What the descheduler may do: read what its rails look at; evict; write its records, report, Lease and events.
+#
+# Installed always.
+#
+# This account runs the descheduler, which decides on moves and carries them out.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -10,39 +14,50 @@ kind: ClusterRole
 metadata:
   name: bayplan-descheduler
 rules:
+# To see what runs where, and whether a pod's volumes can follow it.
 - apiGroups: [""]
   resources: [nodes, pods, namespaces, persistentvolumes, persistentvolumeclaims]
   verbs: [list, watch]
+# To see whether a workload can spare a pod, and would recreate it.
 - apiGroups: [apps]
   resources: [deployments, replicasets, statefulsets, daemonsets]
   verbs: [list, watch]
+# To see whether a Job may be interrupted.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [list, watch]
+# To respect PodDisruptionBudgets.
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list, watch]
+# To see where a volume can be attached.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses, csinodes, csidrivers, volumeattachments]
   verbs: [list, watch]
+# To see whether a group survives losing a pod.
 - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io]
   resources: [podgroups]
-  verbs: [list, watch]  # if installed; without this permission, no member of a PodGroup is evicted
+  verbs: [list, watch]
+# To see which extended resources DRA serves.
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses]
-  verbs: [list, watch]  # which extended resources DRA serves
+  verbs: [list, watch]
+# To read load from metrics-server. The chart grants this only for that source.
 - apiGroups: [metrics.k8s.io]
   resources: [nodes, pods]
-  verbs: [list]  # only with signals.source metrics-server
+  verbs: [list]
+# To check a pod again just before it is evicted.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get]  # re-read the pod just before evicting it
+  verbs: [get]
+# To move pods. The chart grants this only in the namespaces of `enforce`.
 - apiGroups: [""]
   resources: [pods/eviction]
-  verbs: [create]  # the only way in which Bayplan ends a running pod
+  verbs: [create]
+# To tell a workload's owners what happened, and to test admission.
 - apiGroups: [""]
   resources: [events]
-  verbs: [create, get, patch]  # in the namespace of the pod or workload; get and patch update repeat counts
+  verbs: [create, get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -52,30 +67,39 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-
 subjects:
 - {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}
 ---
+# Only RBAC limits what `bayplan-descheduler` writes to `evictionrecords`, `placementplans`, `planslots`,
+# `deschedulerreports`, `enrolments` and `evictionholds`. They are its own state, in its own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: bayplan-descheduler
   namespace: bayplan-system
 rules:
+# To record each eviction, and to delete expired records.
 - apiGroups: [bayplan.dev]
   resources: [evictionrecords]
-  verbs: [get, list, watch, create, patch, delete]  # delete: once the longest window and cool-down are over
+  verbs: [get, list, watch, create, patch, delete]
+# To report its state.
 - apiGroups: [bayplan.dev]
   resources: [deschedulerreports]
   verbs: [get, create, update]
+# To store plans, and to delete old ones.
 - apiGroups: [bayplan.dev]
   resources: [placementplans]
-  verbs: [get, list, create, patch, delete]  # delete: all but the last 20
+  verbs: [get, list, create, patch, delete]
+# To name the active plan, and to cache metrics between CronJob runs.
 - apiGroups: [bayplan.dev]
   resources: [planslots]
   verbs: [get, create, update]
+# To see the pause, and which replicas are running.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [list]  # the extender's replicas, and which plan each obeys
+  verbs: [list]
+# To create its Lease, since RBAC cannot limit a create to a name.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [create]  # a create cannot be limited to a name
+  verbs: [create]
+# For leader election.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [bayplan-descheduler]

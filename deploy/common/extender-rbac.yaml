@@ -1,4 +1,8 @@
 # What the extender may do: read nodes, pods and Bayplan's own objects; renew its Lease; annotate its own pod.
+#
+# Installed in the layouts with the extender.
+#
+# This account runs the extender and the web UI.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -10,15 +14,18 @@ kind: ClusterRole
 metadata:
   name: bayplan-extender
 rules:
+# To keep its view of the cluster.
 - apiGroups: [""]
   resources: [nodes, pods]
   verbs: [list, watch]
+# To read the pod that `/explain` is asked about.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get]  # /explain reads the pod that it is asked about
+  verbs: [get]
+# To read load from metrics-server. The chart grants this only for that source.
 - apiGroups: [metrics.k8s.io]
   resources: [nodes, pods]
-  verbs: [list]  # only with signals.source metrics-server
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -34,19 +41,23 @@ metadata:
   name: bayplan-extender
   namespace: bayplan-system
 rules:
+# To follow the moves and plans.
 - apiGroups: [bayplan.dev]
   resources: [evictionrecords, deschedulerreports, placementplans, planslots]
   verbs: [list, watch]
+# To see whether a descheduler is running.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [bayplan-descheduler]
-  verbs: [list, watch]  # to see whether a descheduler is running that could compute a plan
+  verbs: [list, watch]
+# For its heartbeat, a Lease that is named after its pod.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [create, patch, delete]  # its own, bayplan-extender-<pod>; fenced by leases-fence.yaml
+  verbs: [create, patch, delete]
+# To annotate its own pod, which makes kube-scheduler retry Pending pods.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [patch]  # an annotation on its own pod wakes the pods that it refused; fenced by extender-fence.yaml
+  verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

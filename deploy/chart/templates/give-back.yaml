@@ -2,16 +2,15 @@
 Gives detached pods back, lifts gates and opens closed nodes when the release is uninstalled, or upgraded to do without the component.
 A hook runs afterwards, when the descheduler has lost the right, so it brings its own account, rights and fences.
 */ -}}
-{{- /* Cluster-wide, because the scope may have been wider when a pod was detached. */ -}}
-{{- $pods := dict "rules" (list (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get" "list" "patch"))) -}}
-{{- $records := dict "rules" (list (dict "apiGroups" (list "bayplan.dev") "resources" (list "evictionrecords") "verbs" (list "list" "patch"))) -}}
+{{- $rules := .Files.Get "hook-rules.yaml" | fromYaml -}}
+{{- $pods := dict "rules" (list $rules.cluster.pods) -}}
+{{- $records := dict "rules" (list $rules.ownNamespace.records) -}}
 {{- $_ := set $records "namespaces" (list .Release.Namespace) -}}
-{{- $nodes := dict "rules" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "list" "patch"))) -}}
+{{- $nodes := dict "rules" (list $rules.cluster.nodes) -}}
 {{- $surge := dict "component" "surge" "name" "bayplan-give-back" "args" (list "give-back") "grants" (list $pods $records) -}}
 {{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}
 {{- /* It has another account, because the basic fence may be back in force, and would deny its patches. */ -}}
-{{- $sets := dict "apiGroups" (list "apps") "resources" (list "replicasets") "verbs" (list "list") -}}
-{{- $more := dict "rules" (list (merge (dict "verbs" (list "get" "list" "patch" "delete")) (first $pods.rules)) $sets) -}}
+{{- $more := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.replicaSets) -}}
 {{- $extended := dict "component" "surge-extended" "name" "bayplan-reattach" "args" $surge.args "grants" (list $more (deepCopy $records)) -}}
 {{- $_ := set $extended "enabled" (eq (include "bayplan.extendedFence" .) "true") -}}
 {{- $consolidation := dict "component" "consolidation" "name" "bayplan-open-nodes" "args" (list "give-back" "--only=nodes") "grants" (list $nodes) -}}

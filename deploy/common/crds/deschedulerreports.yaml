@@ -29,7 +29,7 @@ spec:
     schema:
       openAPIV3Schema:
         type: object
-        description: The descheduler's last run and its totals; there is one, named descheduler.
+        description: The descheduler's state, last cycle, last plan and running totals. There is one, named descheduler.
         properties:
           apiVersion: {type: string}
           kind: {type: string}
@@ -71,7 +71,7 @@ spec:
                   policyHash: {type: string, description: Hash of the policy that was used.}
                   summary: {type: string, description: Summary of the run.}
                   candidates: {type: integer, description: The pods that rules proposed.}
-                  evictable: {type: integer, description: Those of them that passed every rail.}
+                  evictable: {type: integer, description: Those of them that passed every safety check.}
                   interval: {type: number, description: Seconds between runs. A CronJob leaves it out.}
                   overloadWait: {type: number, description: Seconds that an overload must last before a pod moves.}
                   overloads:
@@ -100,14 +100,14 @@ spec:
                         workload: {type: string, description: The pod's workload.}
                         destination: {type: string, description: The node expected to take the replacement.}
                         reason: {type: string, description: The measurements behind the decision.}
-                        rail: {type: string, description: The rail that refused.}
-                        message: {type: string, description: Why the rail refused.}
+                        rail: {type: string, description: The safety check or other reason that blocked the move.}
+                        message: {type: string, description: Why the move was blocked.}
                         patchCause: {type: string, description: "owners-refused, out-of-reach or patch-failed, if a dry run of detaching the pod failed."}
                         until: {type: string, format: date-time, description: When the rate limit that refused allows the next eviction.}
                         answer: {type: string, description: The Eviction API's response.}
                   refusals: &counts
                     type: object
-                    description: Refusals of the run by rail.
+                    description: Blocked moves of the run by reason.
                     additionalProperties: {type: integer}
                   rules:
                     <<: *counts
@@ -174,7 +174,7 @@ spec:
                       type: object
                       properties:
                         name: {type: string, description: The node.}
-                        reason: {type: string, description: The rail or other reason.}
+                        reason: {type: string, description: The safety check or other reason.}
                         message: {type: string, description: The reason in words.}
                         pod: {type: string, description: "A pod that pins the node, namespace/name."}
                   stayingByReason:

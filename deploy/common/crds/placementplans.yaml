@@ -20,8 +20,8 @@ spec:
     # No status subresource, as for records: there is one writer, and a plan must never be seen without its phase.
     additionalPrinterColumns:
     - {name: Phase, type: string, jsonPath: .status.phase, description: The plan's phase}
-    - {name: Placed, type: string, jsonPath: .status.placed, description: Pending pods bound of those planned}
-    - {name: Moved, type: string, jsonPath: .status.moved, description: Moved pods bound of those planned}
+    - {name: Placed, type: string, jsonPath: .status.placed, description: "Pending pods that are scheduled, of those planned"}
+    - {name: Moved, type: string, jsonPath: .status.moved, description: "Moved pods that are scheduled, of those planned"}
     - {name: Evicted, type: string, jsonPath: .status.evicted, description: Pods evicted without a new node}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: When the plan was created}
     - {name: Reason, type: string, jsonPath: .status.reason, description: "Why it ended, or what it waits for"}
@@ -30,7 +30,7 @@ spec:
     schema:
       openAPIV3Schema:
         type: object
-        description: A placement plan and its progress.
+        description: Several moves that are chosen together, and their progress. Bayplan keeps the last 20 finished plans.
         required: [spec]
         properties:
           apiVersion: {type: string}

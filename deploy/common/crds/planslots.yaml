@@ -19,13 +19,13 @@ spec:
     storage: true
     additionalPrinterColumns:
     - {name: Plan, type: string, jsonPath: .spec.plan, description: The active plan}
-    - {name: Revision, type: integer, jsonPath: .spec.revision, description: "0 holds pods back, 1 places them"}
+    - {name: Revision, type: integer, jsonPath: .spec.revision, description: "0 while the plan is computed, then 1 or more"}
     - {name: Holder, type: string, jsonPath: .spec.holder, description: The descheduler that carries it out}
     - {name: Renewal, type: integer, jsonPath: .spec.renewal, description: How often it was renewed}
     schema:
       openAPIV3Schema:
         type: object
-        description: Names the one plan that the extender obeys; it expires after 10 s without a renewal.
+        description: The PlanSlot named active says which plan the extender follows. It expires after 10 s without a renewal.
         required: [spec]
         properties:
           apiVersion: {type: string}

@@ -1,9 +1,12 @@
 # Cluster-wide, because a claim in any namespace takes devices.
+#
+# Installed if `plan.alsoFor` has `devices`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-devices
 rules:
+# To count DRA devices. Bayplan discards the drivers' parameters in claims.
 - apiGroups: [resource.k8s.io]
   resources: [resourceslices, resourceclaims, resourceclaimtemplates, devicetaintrules]
   verbs: [list, watch]

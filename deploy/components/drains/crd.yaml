@@ -22,7 +22,7 @@ spec:
     - {name: Pod, type: string, jsonPath: .spec.pod.name, description: The pod's name}
     - {name: Node, type: string, jsonPath: .spec.node, description: The node that is drained}
     - {name: Phase, type: string, jsonPath: .status.phase, description: How far the hold has come}
-    - {name: Gap, type: number, jsonPath: .status.gapSeconds, description: Seconds without a Ready pod}
+    - {name: Gap, type: number, jsonPath: .status.gapSeconds, description: Downtime in seconds}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: When the pod was first held}
     - {name: Message, type: string, jsonPath: .status.message, description: What it waits for or why it ended}
     - {name: Caller, type: string, priority: 1, jsonPath: .spec.caller, description: Who asked for the eviction}
@@ -30,7 +30,9 @@ spec:
     schema:
       openAPIV3Schema:
         type: object
-        description: Somebody's eviction of one pod, named by the pod's UID. Times are Unix seconds, or 0.
+        description: >-
+          An eviction that Bayplan delays during a drain, named by the pod's UID. The newest 1,000 that have ended are kept
+          for eight days. Times are Unix seconds, or 0.
         required: [spec]
         properties:
           apiVersion: {type: string}

@@ -1,10 +1,13 @@
 # The extender's page shows the held evictions. In the layout base, the extender runs as bayplan-scheduler.
+#
+# Installed with `drains.enabled`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: bayplan-drains-page
   namespace: bayplan-system
 rules:
+# To show delayed evictions in the web UI.
 - apiGroups: [bayplan.dev]
   resources: [evictionholds]
   verbs: [list, watch]

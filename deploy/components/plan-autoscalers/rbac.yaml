@@ -1,13 +1,17 @@
 # Whether an autoscaler runs, and whether a node is on its way.
+#
+# Installed with `plan.waitForAutoscaler`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-plan-autoscalers
 rules:
+# To see whether Cluster Autoscaler is adding a node.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [cluster-autoscaler-status]
   verbs: [get]
+# To see whether Karpenter is adding a node.
 - apiGroups: [karpenter.sh]
   resources: [nodepools, nodeclaims]
   verbs: [list]
@@ -26,6 +30,7 @@ kind: ClusterRole
 metadata:
   name: bayplan-plan-autoscaler-events
 rules:
+# To read what an autoscaler says about a Pending pod.
 - apiGroups: [""]
   resources: [events]
   verbs: [list]

@@ -1,4 +1,6 @@
-# A write to pods/status can change a pod's labels and conditions too. This admits only the nomination of a pod that has no node.
+# A write to pods/status can change a pod's labels and conditions too.
+#
+# Allows only a change of `nominatedNodeName`, on a pod that has no node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,12 +1,16 @@
 # A Scale holds replica counts and a selector; the owners themselves stay unreadable.
+#
+# Installed with `eviction.scalableOwners`. The chart grants this for the kinds that you list there.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-scalable-owners
 rules:
+# To read the replica counts of OpenKruise CloneSets.
 - apiGroups: [apps.kruise.io]
   resources: [clonesets/scale]
   verbs: [get]
+# To read the replica counts of CloudNativePG Clusters.
 - apiGroups: [postgresql.cnpg.io]
   resources: [clusters/scale]
   verbs: [get]

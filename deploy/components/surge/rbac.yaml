@@ -1,17 +1,21 @@
+# Installed with `surge.enabled`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-surge
 rules:
+# To detach a pod from its ReplicaSet, and to re-attach it. Re-attaching must also work outside `enforce`.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [patch]  # fenced by fence.yaml; needed while observing too, to give pods back
+  verbs: [patch]
+# To see whether a detached pod keeps its traffic, and whether the quota allows one more pod.
 - apiGroups: [""]
   resources: [services, resourcequotas]
-  verbs: [list]  # would a detached pod lose traffic; is there quota for one pod more
+  verbs: [list]
+# To see whether a detached pod keeps its protection.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
-  verbs: [list]  # would it lose protection
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

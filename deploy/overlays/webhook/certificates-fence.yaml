@@ -1,5 +1,7 @@
-# Whoever may patch a mutating webhook's configuration could rewrite any object in the cluster. This admits only a new caBundle.
+# Whoever may patch a mutating webhook's configuration could rewrite any object in the cluster.
 # In the webhook's Secret it admits only a certificate: an annotation could have a controller copy other Secrets there.
+#
+# Allows only a new `caBundle`, and a certificate in the webhook's Secret.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,10 +1,13 @@
 # The webhook keeps its own certificate in one Secret, and its CA in one configuration. With --tls-dir it needs neither.
+#
+# Installed in the layout `webhook`, unless you set `steering.certManager`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: bayplan-steering-certificates
   namespace: bayplan-system
 rules:
+# To keep its certificate.
 - apiGroups: [""]
   resources: [secrets]
   resourceNames: [bayplan-steering-tls]
@@ -24,6 +27,7 @@ kind: ClusterRole
 metadata:
   name: bayplan-steering-certificates
 rules:
+# To publish its CA.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations]
   resourceNames: [zzz-bayplan-steering]

@@ -1,4 +1,6 @@
 # RBAC cannot limit a right to a prefix of names. This keeps the webhook from ending a pause, or taking a leader's Lease.
+#
+# Allows only the heartbeat of the caller's pod, and the Lease `bayplan-claims`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,4 +1,6 @@
-# The webhook reads the open moves and claims them. It has no right to any workload's pod.
+# Installed in the layout `webhook`.
+#
+# This account runs the mutating webhook that sends a new pod to the chosen node.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -11,15 +13,18 @@ metadata:
   name: bayplan-steering
   namespace: bayplan-system
 rules:
+# To see the moves that are under way.
 - apiGroups: [bayplan.dev]
   resources: [evictionrecords]
   verbs: [list, watch]
+# For its heartbeat, and to assign each move to one new pod.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [get, create, patch, delete]  # its heartbeat and the claims; fenced by leases-fence.yaml
+  verbs: [get, create, patch, delete]
+# To read its own pod, which owns its heartbeat.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get]  # its own, which owns its heartbeat
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

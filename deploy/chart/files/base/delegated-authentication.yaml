@@ -1,4 +1,6 @@
 # Lets kube-scheduler authenticate requests for its metrics. It lives in kube-system, so it has its own kustomization.
+#
+# Installed in the layout `base`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,4 +1,7 @@
 # Alerts and people believe Events. This keeps Bayplan from writing in another's name, and from rewriting another's Event.
+#
+# Allows only Events in the service's own name, and the dry runs that test admission. The second scheduler may sign its
+# scheduling Events with any profile's name except `default-scheduler`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,4 +1,7 @@
-# Whoever may patch a pod can change its image, and so gain its rights. This admits one annotation on the extender's own pod.
+# Whoever may patch a pod can change its image, and so gain its rights.
+#
+# Allows only the annotation `bayplan.dev/woken-at` on the extender's own pod. A token that names no pod may set it on
+# any pod of the account.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

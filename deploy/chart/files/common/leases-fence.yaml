@@ -1,5 +1,8 @@
 # RBAC cannot limit a create to a name, nor any right to a prefix. This keeps each service from beginning or ending a pause,
 # taking another's leadership, and feigning another's heartbeat.
+#
+# Allows only a service's own leader election, and the heartbeat of the caller's pod. No service can begin or end a
+# pause.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

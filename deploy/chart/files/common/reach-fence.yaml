@@ -1,6 +1,10 @@
-# Where Bayplan may act. While it observes, outside the list `enforce` and in protected namespaces, it may only undo what it has done.
+# Where Bayplan may act.
 # The other fences limit the shape of a write. Each component binds this one to the writes that it grants.
 # The policy's ConfigMap cannot be its parameter: an API server stops following those once a binding is deleted (kubernetes#130887).
+#
+# Allows only rollbacks outside the namespaces of `enforce`, and in protected namespaces. In a namespace that is only in
+# `drains.enforce`, Bayplan may also start a replacement, but not evict. Tainting a node needs at least one entry in
+# `enforce`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

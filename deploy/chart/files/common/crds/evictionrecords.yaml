@@ -21,7 +21,7 @@ spec:
     additionalPrinterColumns:
     - {name: Namespace, type: string, jsonPath: .spec.pod.namespace, description: The pod's namespace}
     - {name: Pod, type: string, jsonPath: .spec.pod.name, description: The pod's name}
-    - {name: Node, type: string, jsonPath: .spec.node, description: Where it ran}
+    - {name: Node, type: string, jsonPath: .spec.node, description: The node that the pod ran on}
     - {name: Rule, type: string, jsonPath: .spec.rule, description: The rule that proposed the eviction}
     - {name: State, type: string, jsonPath: .status.state, description: State of the eviction request}
     - {name: Landing, type: string, jsonPath: .status.landing, description: Outcome for the replacement}
@@ -31,11 +31,13 @@ spec:
     - {name: Verdict, type: string, priority: 1, jsonPath: .status.benefit.verdict, description: Whether the move helped}
     - {name: Reason, type: string, priority: 1, jsonPath: .spec.reason, description: The measurements behind the decision}
     - {name: Answer, type: string, priority: 1, jsonPath: .status.answer, description: The Eviction API's response}
-    - {name: Surge-Message, type: string, priority: 1, jsonPath: .status.surge.message, description: What a surge waits for or why it ended}
+    - {name: Surge-Message, type: string, priority: 1, jsonPath: .status.surge.message, description: What that move waits for or why it ended}
     schema:
       openAPIV3Schema:
         type: object
-        description: One attempted eviction, named by the UID of its pod. Its time is its creationTimestamp.
+        description: >-
+          One attempted eviction, named by the UID of its pod. Bayplan writes the record before it evicts, and computes
+          rate limits and cool-downs from the records, so deleting them resets those. Old records are deleted automatically.
         required: [spec]
         properties:
           apiVersion: {type: string}
@@ -71,7 +73,7 @@ spec:
               destination: {type: string, description: The node that was expected to take the replacement.}
               alternatives:
                 type: array
-                description: The best nodes that could have taken the replacement, most headroom first.
+                description: The best nodes that could have taken the replacement, most spare capacity first.
                 items: {type: string}
               evidence: &figures
                 type: object

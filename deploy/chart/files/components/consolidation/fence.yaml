@@ -1,4 +1,6 @@
-# RBAC cannot limit a patch to some fields. This admits changes to Bayplan's own taint and annotations, and no others.
+# RBAC cannot limit a patch to some fields.
+#
+# Allows only Bayplan's own `NoSchedule` taint and annotations on a node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,11 +1,13 @@
+# Installed with `consolidation.enabled`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-consolidation
 rules:
+# To taint a node for removal, and to remove the taint.
 - apiGroups: [""]
   resources: [nodes]
-  verbs: [patch]  # fenced by fence.yaml
+  verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,5 +1,9 @@
-# Whoever may patch a webhook configuration could have any request sent to them, or refused. This admits only a new caBundle.
+# Whoever may patch a webhook configuration could have any request sent to them, or refused.
 # In the webhook's Secret it admits only a certificate: an annotation could have a controller copy other Secrets there.
+#
+# Allows only a new `caBundle`, and a certificate in the webhook's Secret. Trivy rates the permission to patch a webhook
+# configuration as critical (KSV-0114), because it does not see this policy. With cert-manager, Bayplan does not need
+# the permission.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

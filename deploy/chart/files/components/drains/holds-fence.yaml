@@ -1,4 +1,6 @@
-# The descheduler believes a hold's status. This lets the webhook begin a hold and note retries, but not feign progress.
+# The descheduler believes a hold's status.
+#
+# Allows only creating an EvictionHold and noting its caller's retries. The webhook cannot report progress.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,4 +1,8 @@
-# The webhook reads the cluster and notes evictions; it can change no pod. The descheduler acts on the notes.
+# The webhook reads the cluster and notes evictions. The descheduler acts on the notes.
+#
+# Installed with `drains.enabled`, as in the preset.
+#
+# This account runs the validating webhook that delays evictions during a drain. It can change no pod.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -10,12 +14,15 @@ kind: ClusterRole
 metadata:
   name: bayplan-webhook
 rules:
+# To see whether a pod's node is being drained, and whether a replacement could run.
 - apiGroups: [""]
   resources: [nodes, pods, namespaces, persistentvolumeclaims]
   verbs: [list, watch]
+# To see whether the workload allows a second pod.
 - apiGroups: [apps]
   resources: [deployments, replicasets]
   verbs: [list, watch]
+# To see whether a PDB blocks the eviction anyway.
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list, watch]
@@ -34,12 +41,14 @@ metadata:
   name: bayplan-webhook
   namespace: bayplan-system
 rules:
+# To ask the descheduler for a replacement.
 - apiGroups: [bayplan.dev]
   resources: [evictionholds]
   verbs: [get, list, watch, create, patch]
+# To see the pause.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [list, watch]  # the pause
+  verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -55,9 +64,10 @@ kind: ClusterRole
 metadata:
   name: bayplan-drains
 rules:
+# To see who has cordoned a node.
 - apiGroups: [""]
   resources: [nodes]
-  verbs: [get]  # who has cordoned it
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -73,6 +83,7 @@ metadata:
   name: bayplan-drains
   namespace: bayplan-system
 rules:
+# To start replacements for delayed evictions.
 - apiGroups: [bayplan.dev]
   resources: [evictionholds]
   verbs: [get, list, watch, patch, delete]

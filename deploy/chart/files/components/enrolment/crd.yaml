@@ -19,7 +19,7 @@ spec:
     additionalPrinterColumns:
     - {name: Enabled, type: boolean, jsonPath: .spec.enabled, description: Whether admission is told to enrol pods}
     - {name: Working, type: boolean, jsonPath: .status.working, description: Whether running pods are in scope}
-    - {name: Message, type: string, jsonPath: .status.message, description: Why not}
+    - {name: Message, type: string, jsonPath: .status.message, description: Why it is not working}
     schema:
       openAPIV3Schema:
         type: object

@@ -1,14 +1,18 @@
 # What failing open needs: to switch admission, and to delete enrolled pods that have no node. The right to evict would
 # be wider, because admission cannot see which pod an eviction is for.
+#
+# Installed with `enrolment.enabled` in the layout `base`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: bayplan-enrolment-switch
   namespace: bayplan-system
 rules:
+# To create the object that switches the assignment of pods to the second scheduler.
 - apiGroups: [bayplan.dev]
   resources: [enrolments]
-  verbs: [create]  # a create cannot be limited to a name
+  verbs: [create]
+# To switch that assignment off while the scheduler is down.
 - apiGroups: [bayplan.dev]
   resources: [enrolments]
   resourceNames: [enrolment]
@@ -28,9 +32,10 @@ kind: ClusterRole
 metadata:
   name: bayplan-enrolment
 rules:
+# To recreate Pending pods that wait for a scheduler that is down.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [delete]  # fenced by the policy below
+  verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -40,6 +45,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-
 subjects:
 - {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}
 ---
+# Allows only deleting pods that were assigned to the second scheduler and have no node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

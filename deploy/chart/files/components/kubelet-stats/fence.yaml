@@ -1,4 +1,6 @@
 # RBAC cannot limit a token's lifetime. The audience stays free: admission cannot tell the cluster's own from another.
+#
+# Allows only tokens that last ten minutes and are bound to no object.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

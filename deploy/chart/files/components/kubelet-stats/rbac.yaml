@@ -1,4 +1,6 @@
-# Kubelets see only this account's tokens. No pod runs as it; give it no other right.
+# Installed with `kubelets`.
+#
+# This account is the only one whose tokens the kubelets see. No pod runs as it. Grant it nothing else.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -11,9 +13,11 @@ kind: ClusterRole
 metadata:
   name: bayplan-kubelet-stats
 rules:
+# To read load from the kubelets. Unlike `nodes/proxy`, this runs no commands. The services' own accounts need it only
+# during an upgrade.
 - apiGroups: [""]
   resources: [nodes/stats]
-  verbs: [get]  # unlike nodes/proxy, this allows no commands in containers
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -32,6 +36,7 @@ kind: ClusterRole  # bound in one namespace only; name-references.yml says why i
 metadata:
   name: bayplan-kubelet-tokens
 rules:
+# To get short-lived tokens for the kubelets.
 - apiGroups: [""]
   resources: [serviceaccounts/token]
   resourceNames: [bayplan-kubelet-stats]

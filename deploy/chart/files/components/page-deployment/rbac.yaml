@@ -1,4 +1,6 @@
 # The extender's rights to read. The page keeps that account, to which other components and cloud identities are bound.
+#
+# Installed for the web UI in the layout `webhook`, which has no extender.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -10,15 +12,18 @@ kind: ClusterRole
 metadata:
   name: bayplan-extender
 rules:
+# To keep its view of the cluster.
 - apiGroups: [""]
   resources: [nodes, pods]
   verbs: [list, watch]
+# To read the pod that `/explain` is asked about.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get]  # /explain reads the pod that it is asked about
+  verbs: [get]
+# To read load from metrics-server. The chart grants this only for that source.
 - apiGroups: [metrics.k8s.io]
   resources: [nodes, pods]
-  verbs: [list]  # only with signals.source metrics-server
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -34,13 +39,15 @@ metadata:
   name: bayplan-extender
   namespace: bayplan-system
 rules:
+# To follow the moves and plans.
 - apiGroups: [bayplan.dev]
   resources: [evictionrecords, deschedulerreports, placementplans, planslots]
   verbs: [list, watch]
+# To see whether a descheduler is running.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [bayplan-descheduler]
-  verbs: [list, watch]  # to see whether a descheduler is running
+  verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

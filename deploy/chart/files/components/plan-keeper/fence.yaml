@@ -1,5 +1,7 @@
-# Whoever may create a Job may run any code under any account of its namespace. This leaves only an idle pod.
+# Whoever may create a Job may run any code under any account of its namespace.
 # The allowed fields are listed, so that one which Kubernetes adds later is refused.
+#
+# Allows only Jobs named `bayplan-keeper-*` that run one pause container, without a token, volume or label.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,11 +1,13 @@
+# Installed with `plan.nominate`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-plan-nominate
 rules:
+# To nominate the planned node for a Pending pod.
 - apiGroups: [""]
   resources: [pods/status]
-  verbs: [patch]  # fenced by fence.yaml
+  verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

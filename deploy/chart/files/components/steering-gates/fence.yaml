@@ -1,5 +1,7 @@
-# RBAC cannot limit a patch to some fields. This admits two changes of a steered pod that has no node: its nomination,
-# and the removal of Bayplan's gate.
+# RBAC cannot limit a patch to some fields.
+#
+# Allows only nominating the chosen node or none, and removing Bayplan's scheduling gate, on a replacement that has no
+# node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

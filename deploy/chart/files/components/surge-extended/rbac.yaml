@@ -1,17 +1,21 @@
+# Installed with `surge.fence: extended` or with drains, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: bayplan-surge-extended
 rules:
+# OpenShift demands this for changing a pod's owners. The admission policy denies its use.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [delete]  # OpenShift demands it for changing a pod's owners; fence.yaml denies its use
+  verbs: [delete]
+# To see whether the extra pod would make an HPA add a replica.
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
-  verbs: [list]  # would the extra pod add a replica for good
+  verbs: [list]
+# To move the pods of Argo Rollouts, with `eviction.surge.argoRollouts`.
 - apiGroups: [argoproj.io]
   resources: [rollouts]
-  verbs: [list]  # used only with eviction.surge.argoRollouts
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -26,10 +30,11 @@ kind: ClusterRole
 metadata:
   name: bayplan-surge-fence
 rules:
+# To see which admission policy is installed.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [validatingadmissionpolicies]
   resourceNames: [bayplan-surge]
-  verbs: [get]  # which marks does it admit
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

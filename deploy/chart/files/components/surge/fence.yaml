@@ -1,4 +1,7 @@
-# RBAC cannot limit a patch to some fields. This admits three changes: detaching a pod, giving it back, and lifting Bayplan's gate.
+# RBAC cannot limit a patch to some fields.
+#
+# Allows only detaching a pod from its ReplicaSet, re-attaching it, and removing Bayplan's scheduling gate. This is the
+# basic form.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

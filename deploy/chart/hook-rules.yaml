@@ -1,0 +1,19 @@
+# The rules of the hooks in templates/give-back.yaml. Each hook gets those that its component needs.
+# Cluster-wide, because the scope may have been wider when a pod was detached.
+cluster:
+  pods:
+    # To re-attach pods and to remove scheduling gates.
+    {apiGroups: [""], resources: [pods], verbs: [get, list, patch]}
+  ownedPods:
+    # To re-attach pods under the extended admission policy. OpenShift demands delete for changing a pod's owners.
+    {apiGroups: [""], resources: [pods], verbs: [get, list, patch, delete]}
+  replicaSets:
+    # To see whether re-attaching a pod is safe.
+    {apiGroups: [apps], resources: [replicasets], verbs: [list]}
+  nodes:
+    # To remove Bayplan's taint.
+    {apiGroups: [""], resources: [nodes], verbs: [list, patch]}
+ownNamespace:
+  records:
+    # To close the moves that are under way.
+    {apiGroups: [bayplan.dev], resources: [evictionrecords], verbs: [list, patch]}
