@@ -1,4 +1,4 @@
-"""Reads rights from docs/security.md and from RBAC objects, in one form: (resource, verb, where) by account."""
+"""Reads rights from the page Permissions and from RBAC objects, in one form: (resource, verb, where) by account."""
 
 import re
 from collections import defaultdict
@@ -6,7 +6,7 @@ from itertools import product
 
 from tests.manifests import DEPLOY, NAMESPACE, identity
 
-PAGE = (DEPLOY.parent / "docs/security.md").read_text()
+PAGE = (DEPLOY.parent / "docs/reference/permissions.md").read_text()
 _OPERATIONS = {
     "create": "CREATE",
     "update": "UPDATE",
@@ -14,16 +14,20 @@ _OPERATIONS = {
     "delete": "DELETE",
     "deletecollection": "DELETE",
 }
+_RULE = re.compile(r"(?m)^\* (`.+?`) \(([a-z, ]+); (cluster|own)(?: namespace)?(; only .+?)?\): \S")
 READS = {"get", "list", "watch"}
 HOOKS = set(re.findall(r'"name" "(bayplan-[a-z-]+)"', (DEPLOY / "chart/templates/give-back.yaml").read_text()))
 
 
 def documented():
     rights = defaultdict(set)
-    for heading, text in re.findall(r"(?ms)^### (`.*?)$(.*?)(?=^#)", PAGE):
-        for resources, verbs, where in re.findall(r"(?m)^\| (`.+?) \| (.+?) \| (.+?) \|.*\| \S.* \|$", text):
-            for account in _quoted(heading):
-                rights[account] |= set(product(_quoted(resources), verbs.split(", "), [where]))
+    for heading, text in re.findall(r"(?ms)^### (.*?)$(.*?)(?=^#)", PAGE):
+        accounts = _quoted(heading) or HOOKS & set(_quoted(text))
+        for resources, verbs, where, names in _RULE.findall(text):
+            names_of_resources = [resource.removesuffix(".k8s.io") for resource in _quoted(resources)]
+            places = [f"{where} `{name}`" for name in _quoted(names)] or [where]
+            for account in accounts:
+                rights[account] |= set(product(names_of_resources, verbs.split(", "), places))
     # The second scheduler nominates by Kubernetes' own role, so no manifest of Bayplan's grants it that.
     rights["bayplan-scheduler"] |= rights["bayplan-extender"] - {("pods/status", "patch", "cluster")}
     return rights
@@ -50,8 +54,8 @@ def granted(objects):
 
 def explained(account):
     """Return the resources for which the page says why an account's writes need no fence, or can have none."""
-    section = PAGE.partition("### Writes that RBAC alone limits")[2].partition("\n#")[0]
-    return {name for cell in re.findall(rf"(?m)^\| `{account}` \| (.+?) \| \S", section) for name in _quoted(cell)}
+    lists = re.findall(rf"(?m)^\* Only RBAC limits what `{account}` writes to (.+?`)\. \S", PAGE)
+    return {name for listed in lists for name in _quoted(listed)}
 
 
 def is_fenced(objects, account, verb, resource):

@@ -38,7 +38,7 @@ def test_every_write_has_a_fence_or_a_reason(parts):
         if not is_fenced(objects, name, verb, resource)
     }
 
-    assert open_writes == set(), "add a fence, or a row under 'Writes that RBAC alone limits' in docs/security.md"
+    assert open_writes == set(), "add a fence, or a comment that begins 'Only RBAC limits', and run make docs"
 
 
 @pytest.mark.parametrize("parts", INSTALLATIONS, ids=lambda parts: parts[-1])

@@ -1,4 +1,4 @@
-"""The page on security has the rights that the chart's templates add to the manifests'."""
+"""The page Permissions has the rights that the chart's templates add to the manifests'."""
 
 import pytest
 

@@ -1,6 +1,5 @@
 """The state of a replica as gauges."""
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -18,8 +17,6 @@ from policies.values.plans import PlanSlot
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from simulator.clock import ManualClock
 from sources.policy_file import PolicyFile
-from sources.prometheus.health_metric import CrashCollector
-from sources.runtime import Health
 from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.scores.polled import make_memory
 from tests.policies.eviction_records import make_record
@@ -151,18 +148,6 @@ def test_changes_of_the_policy_are_counted_by_result(
 
     assert value(memory, "extender_policies_total", result="taken") == 1
     assert value(memory, "extender_policies_total", result="rejected") == 1
-
-
-def test_every_metric_stands_in_the_reference(memory: ReplicaState) -> None:
-    page = (Path(__file__).parents[2] / "docs" / "reference" / "extender.md").read_text()
-    listed = set(re.findall(r"^\| `(bayplan_\w+)` \|", page, flags=re.MULTILINE))
-    memory.metrics.registry.register(CrashCollector("extender", Health()))
-
-    families = {
-        family.name + ("_total" if family.type == "counter" else "") for family in memory.metrics.registry.collect()
-    }
-
-    assert listed == families
 
 
 def test_records_and_the_deschedulers_totals_are_told(memory: ReplicaState) -> None:

@@ -41,8 +41,9 @@ def test_its_tools_and_clients_are_not(image):
 
 
 def test_the_documented_names_are_those_that_are_recognised():
-    page = (Path(__file__).parents[3] / "docs/state.md").read_text()
-    names = re.findall("`(.*?)`", page.partition("| kind | names |")[2].partition("\n\n")[0])
+    page = (Path(__file__).parents[3] / "docs/reference/reasons.md").read_text()
+    section = page.partition("### Data stores\n")[2].partition("\n#")[0]
+    names = re.findall("`(.*?)`", section.partition("\n* ")[2])
 
     assert [*map(data_store_of, names)] == names
     assert {*names} == DATA_STORES

@@ -1,35 +1,42 @@
-"""The reference page of the rails names all of them, in order, and is not stale."""
+"""The reference names every safety check, in order, and says what to do about it."""
 
-from pathlib import Path
+import pytest
 
-from policies.eviction.rails.order import RAILS
+from policies.eviction.rails.order import PLAN_RAILS, Rail
 from policies.eviction.rails.reference import render
 
-PAGE = Path(__file__).parents[4] / "docs" / "reference" / "rails.md"
 
-
-def test_page_is_what_the_rails_say() -> None:
-    assert PAGE.read_text(encoding="utf-8") == render(), "stale: run `python -m bayplan.reference`"
+def section_of(name: str) -> str:
+    return render().partition(f"### `{name}`\n")[2].partition("\n#")[0]
 
 
 def test_every_rail_has_a_section_in_the_order_in_which_it_is_asked() -> None:
-    sections = [line.removeprefix("## ").strip("`") for line in render().splitlines() if line.startswith("## `")]
+    sections = [line.removeprefix("### ").strip("`") for line in render().splitlines() if line.startswith("### `")]
 
-    assert sections == [rail.name for rail in RAILS]
+    assert sections == [rail.name for rail in PLAN_RAILS]
 
 
-def test_every_rail_says_more_than_its_name() -> None:
-    assert all(len(rail.prose) > 60 for rail in RAILS)
+@pytest.mark.parametrize("rail", PLAN_RAILS, ids=lambda rail: rail.name)
+def test_every_rail_says_what_it_means_and_what_to_do(rail: Rail) -> None:
+    meaning, _, advice = section_of(rail.name).partition("**What to do:**")
+
+    assert len(meaning) > 40
+    assert advice.strip(), 'give the docstring a paragraph that begins "What to do:"'
 
 
 def test_no_two_rails_share_a_name() -> None:
-    assert len({rail.name for rail in RAILS}) == len(RAILS)
+    assert len({rail.name for rail in PLAN_RAILS}) == len(PLAN_RAILS)
 
 
-def test_a_section_ends_with_the_traits_of_its_rail() -> None:
-    section = render().partition("## `ready-floor`")[2].partition("\n## ")[0]
+def test_paragraphs_after_the_advice_are_left_out() -> None:
+    (rail,) = [rail for rail in PLAN_RAILS if rail.name == "pdb"]
 
-    assert section.splitlines()[-1] == (
-        "It does not stop clean-ups or surges under way. A surge may start despite it. "
-        "To lift it, run more replicas where the program supports that, or lower `eviction.minReadyReplicas`."
-    )
+    assert "SyncFailed" in rail.prose
+    assert "SyncFailed" not in section_of("pdb")
+
+
+def test_the_checks_that_a_clean_up_skips_are_listed() -> None:
+    skipped = render().partition("Removing a pod that has ended skips:")[2]
+
+    assert "`ready-floor`" in skipped
+    assert "`veto`" not in skipped

@@ -1,4 +1,4 @@
-"""The page on security has the rights and fences of the manifests. tests/e2e checks the chart's, which needs Helm."""
+"""The page Permissions has the rights and fences of the manifests. tests/e2e checks the chart's, which needs Helm."""
 
 import pytest
 
@@ -33,10 +33,8 @@ def test_page_names_the_roles_borrowed_from_kubernetes():
     assert [name for name in borrowed if f"`{name}`" not in PAGE] == []
 
 
-@pytest.mark.parametrize(
-    ("heading", "kind"), [("Fences", "ValidatingAdmissionPolicy"), ("A stolen token", "ServiceAccount")]
-)
-def test_section_covers_every_object_of_its_kind(heading, kind):
-    (section,) = [text for text in PAGE.split("\n## ") if text.startswith(heading)]
+def test_page_says_what_every_admission_policy_allows():
+    policies = names("ValidatingAdmissionPolicy")
 
-    assert [name for name in names(kind) if f"`{name}`" not in section] == []
+    assert policies
+    assert [name for name in policies if f"* **`{name}`**: Allows only" not in PAGE] == []

@@ -1,0 +1,98 @@
+"""Renders docs/reference/metrics.md: metrics, alerts, probes, Events, custom resources, annotations and labels."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from manual.descriptions import as_list, described_constants
+from manual.heading import heading
+from manual.metrics import keys, objects
+from manual.metrics.alerts import described_alerts
+from manual.metrics.exported import ExportedMetric, metrics_by_service
+from policies.values.markdown import page
+
+_INTRODUCTION: Final = """\
+This page lists what Bayplan exports to Prometheus and writes into your cluster. \
+[Reasons](reasons.md) explains the values of the labels `rail`, `reason`, `cause` and `state`. \
+For the metrics that Bayplan reads, see [Metrics sources](../setup/metrics-sources.md).
+"""
+_SERVICES: Final = {
+    "descheduler": """\
+A CronJob run is too short to scrape. With a CronJob, use `bayplan_descheduler_total` from the extender.
+
+This query shows what blocked moves in the last hour:
+
+```text
+sum by (rail) (increase(bayplan_descheduler_refusals_total[1h]))
+```
+""",
+    "extender": """\
+Every replica reports the same nodes and totals, so aggregate those with `max` or `min`. \
+Metrics with the label `node` cover the 100 busiest nodes. An unknown value has no series.
+""",
+    "webhooks": "The label `path` is `/evictions` for drains, and `/pods` in the layout `webhook`.",
+}
+_ALERTS: Final = """\
+## Alerts
+
+To install these alerts as a PrometheusRule, add this to `values.yaml`:
+
+```yaml
+monitoring:
+  prometheusRule: {enabled: true}
+```
+"""
+_PROBES: Final = """\
+## Liveness and readiness probes
+
+Each service serves `/healthz` and `/readyz` beside `/metrics`. A CronJob run serves none of them.
+
+`/healthz` answers 503 only while a background task keeps crashing, so that the kubelet restarts the container. \
+An outage of Prometheus or the API server restarts no pod.
+
+`/readyz` answers 503 until the service has read the cluster, and its body says what is missing. \
+The extender also needs a freshly renewed Lease, and a webhook needs a valid certificate. \
+Missing metrics do not make a pod unready. [Formats](formats.md#http-routes-and-health-checks) has the ports.
+"""
+_EVENTS: Final = """\
+## Events
+
+Bayplan writes Events on the pod, its workload or its node. A repeat raises the count of the existing Event. \
+To see those of one workload, run:
+
+```console
+$ kubectl -n shop events --for deployment/web
+```
+"""
+
+
+def render() -> str:
+    """Return the page."""
+    return page(
+        [
+            heading("Metrics, Events and objects", "HELP texts, docstrings, CRDs and the alerts' comments"),
+            _INTRODUCTION,
+            *_metrics(),
+            _ALERTS,
+            as_list(described_alerts()),
+            _PROBES,
+            _EVENTS,
+            as_list(described_constants("descheduler/reporting/event_reasons.py")),
+            *objects.sections(),
+            *keys.sections(),
+        ]
+    )
+
+
+def _metrics() -> Iterator[str]:
+    yield "## Prometheus metrics"
+    yield "The brackets give each metric's type, and then its labels."
+    for service, metrics in metrics_by_service().items():
+        yield f"### Metrics of the {service}"
+        yield _SERVICES[service]
+        yield "\n".join(map(_item, metrics))
+
+
+def _item(metric: ExportedMetric) -> str:
+    labels = ", ".join(f"`{label}`" for label in metric.labels)
+    details = f"{metric.type}; {labels}" if labels else metric.type
+    return f"* **`{metric.name}`** ({details}): {metric.help}"

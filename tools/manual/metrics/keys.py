@@ -1,0 +1,42 @@
+"""Lists the annotations, labels and taints that the shipped code writes or reads."""
+
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from manual.descriptions import as_list, described_constants, source_files
+
+_SERVICES: Final = tuple(
+    f"{package}/**/*.py" for package in ("policies", "descheduler", "extender", "webhook", "sources")
+)
+_KEY: Final = re.compile(r"""["']((?:[a-z0-9-]+\.)+(?:dev|io|sh)/(?!v\d)[\w.-]+)["']""")
+_SET_BY_USERS: Final = "Set this"
+
+
+def keys_in_source() -> set[str]:
+    """Return each text in the shipped code that has the form of a key with a domain."""
+    files = source_files(*_SERVICES, "bayplan/**/*.py")
+    return {key for path in files for key in _KEY.findall(path.read_text(encoding="utf-8"))}
+
+
+def sections() -> Iterator[str]:
+    """Yield Bayplan's own keys with their docstrings, and then the names of other projects' keys."""
+    keys = keys_in_source()
+    own_keys = {key for key in keys if "bayplan" in key}
+    described = [found for found in described_constants(*_SERVICES, containing="bayplan") if found.word in own_keys]
+    if missing := own_keys - {key.word for key in described}:
+        raise ValueError(f"these keys need a constant with a docstring: {sorted(missing)}")
+    described.sort(key=lambda key: key.word)
+    yield "## Annotations, labels and taints"
+    yield "### Those that you set"
+    yield as_list([key for key in described if key.meaning.startswith(_SET_BY_USERS)])
+    yield "Bayplan also respects [the opt-out annotations of other tools](reasons.md#veto)."
+    yield "### Those that Bayplan writes"
+    yield as_list([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
+    yield (
+        "The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: `bayplan.dev/checked`, "
+        "`bayplan.dev/parent-chart` and `bayplan.dev/preset-value`."
+    )
+    yield "### Those of Kubernetes and other tools"
+    yield "Bayplan recognises the labels of [pod groups](reasons.md#pod-group), and these keys and names:"
+    yield ", ".join(f"`{key}`" for key in sorted(keys - own_keys))

@@ -1,0 +1,29 @@
+"""Renders docs/reference/reasons.md: every word that a message can show, with what to do about it."""
+
+from typing import Final
+
+from manual.heading import heading
+from manual.reasons import name_lists, words
+from manual.reasons.preset_values import with_preset_values
+from policies.eviction.rails import reference as safety_checks
+from policies.values.markdown import page
+
+_INTRODUCTION: Final = """\
+Bayplan gives each decision a short reason, such as `pdb` or `no-destination`. You see it in `bayplan status`, \
+`bayplan explain`, Events, logs and metric labels. Search this page for the word to learn what it means and what to do.
+
+To get all the reasons for one pod, run:
+
+```console
+$ bayplan explain pod NAMESPACE/NAME
+```
+
+Settings are those of [the policy](policy.md), so in `values.yaml` they go under `policy:`. \
+A value in brackets is that of the preset `recommended-v2`.
+"""
+
+
+def render() -> str:
+    """Return the page."""
+    reasons = with_preset_values(page([safety_checks.render(), *words.sections()]))
+    return page([heading("Reasons", "the docstrings beside each word"), _INTRODUCTION, reasons, *name_lists.sections()])
