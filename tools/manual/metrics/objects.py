@@ -29,7 +29,7 @@ Bayplan keeps its state in its own namespace. The fields below are those that `k
 
 ```console
 $ kubectl -n bayplan-system get evictionrecords -o wide
-$ kubectl explain evictionrecords --recursive
+$ kubectl explain evictionrecords.status
 ```
 """
 

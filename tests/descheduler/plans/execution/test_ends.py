@@ -6,6 +6,7 @@ from typing import Final
 
 import pytest
 
+from descheduler.plans import end_reasons
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import Before
 from tests.descheduler.plans.execution.endings import told
@@ -119,6 +120,7 @@ def test_no_word_is_without_a_way_to_it() -> None:
     source = "\n".join(file.read_text() for file in folder.rglob("*.py"))
 
     words = set(re.findall(r'word="([a-z-]+)"', source))
+    words |= {getattr(end_reasons, name) for name in re.findall(r"word=end_reasons\.(\w+)", source)}
 
     assert len(words) > 10
     assert words <= {way.word for way in WAYS.values()} | {"taken-over"}
