@@ -157,6 +157,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     assert [line for line in reader.installation.warnings() if "state: paused" not in line] == []
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")  # the stand-in kubelets back-date their first samples
 def test_pages_show_the_real_output_of_an_installation_and_its_first_move(binaries, tmp_path):
     with jobs_cluster(binaries) as cluster:
         bring_about(cluster, guide.RELIEVE)
