@@ -1,7 +1,7 @@
 """Reads a page's commands and its edits of values.yaml, and compares its samples with what a command printed.
 
-A sample is the whole output, except where it says `...`. Generated names, hashes, ages and the widths of columns
-may differ. A command without a sample may print anything.
+A sample is the whole output, except where it says `...`. Generated names, hashes, ages, the widths of columns
+and figures that depend on the moment of looking may differ. A command without a sample may print anything.
 """
 
 import re
@@ -14,7 +14,11 @@ _VARYING = {
     "PLAN": r"\bplan-\d{8}-\d{6}-\w+",
     "HASH": r"\b[0-9a-f]{12,16}\b",
     "IP": r"\b10(\.\d+){3}\b",
-    "AGE": r"\b(\d+m)?\d+[sm]\b|[\d.]+ (s|min)(?= ago)|((?<=in the past )|(?<=again in ))[\d.]+ (s|min)",
+    "AGE": r"\b(\d+m)?\d+[sm]\b|[\d.]+ (s|min)(?= ago)",
+    "DURATION": r"((?<=in the past )|(?<=again in )|(?<=next in )|(?<=full for ))[\d.]+ (s|min)",
+    "SAMPLES": r"\d+ samples?",
+    "TOLERATED": r"(?<=does well on nodes below )\d+%",
+    "BUSIEST": r"(?<=the busiest is ).*",
 }
 _CLIENT_LOG = re.compile(r"[IWE]\d{4} [\d:.]+ ")  # Helm sometimes logs that a watch has ended
 _BLOCK = re.compile(r"(?s)```console\n.*?```|```yaml\n# values\.yaml(?P<remark>[^\n]*)\n(?P<values>.*?)```")

@@ -102,7 +102,10 @@ class Installation:
         wanted = load(text, file="policy.yaml").hash
 
         def is_read():
-            replicas = self.readiness() | self.readiness(_WEBHOOKS, _WEBHOOK_ADMIN_PORT)
+            try:
+                replicas = self.readiness() | self.readiness(_WEBHOOKS, _WEBHOOK_ADMIN_PORT)
+            except ConnectionError:  # a replica that the change has removed is just ending
+                return False
             return all(wanted in {one.get("policyHash"), one.get("policy")} for one in replicas.values())
 
         self.wait(is_read, "the new policy to be read")
