@@ -18,7 +18,7 @@ REINSTALL = "Reinstall"
 DRAINS_OFF = "Turn drains off without Helm"
 
 SECTIONS = sections_in(guide.section(guide.UPGRADE))
-SECTIONS[DRAINS_OFF] = sections_in(guide.read("docs/reference/drains.md"))[DRAINS_OFF]
+SECTIONS[DRAINS_OFF] = sections_in(guide.read("docs/setup/platforms.md"))[DRAINS_OFF]
 
 
 def commands(heading):

@@ -23,7 +23,7 @@ from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
 from tests.nodes.guide import DRAIN, Checkout, section
 from tests.samples import sections_in, steps_in
-from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, command, commands
+from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, commands
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
@@ -121,7 +121,7 @@ def test_kustomize_turns_drains_off_during_a_hold(installation):
         checkout.run("kubectl apply -k .")
 
     with removing_during_hold(installation):
-        checkout.run(*commands(DRAINS_OFF), command(DRAINS_OFF, "delete -k"))
+        checkout.run(*commands(DRAINS_OFF), "kubectl delete -k deploy/components/drains --ignore-not-found")
 
 
 @pytest.mark.long_installation
