@@ -11,12 +11,12 @@ import click
 from bayplan.cluster.installations import find_installations
 from bayplan.exits import BadPolicy, exit_on_bad_policy
 from bayplan.options import is_preset, policy_file
+from bayplan.policy.files import read_given_policy
 from bayplan.terminal import echo
 from policies.model.loading import LoadedPolicy, content_hash, load
 from policies.model.policy import Policy
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
 from sources.kube.decode.fields import unix_seconds
-from sources.policy_file import read_policy
 
 ASSESSED_PRESET: Final = "recommended-v2"  # what `assess` goes by, unless a policy is given or installed
 POLICY_MAP: Final = "bayplan-policy"
@@ -90,7 +90,7 @@ def given_policy(path: Path | None) -> ChosenPolicy:
         return ChosenPolicy(LoadedPolicy(policy=policy, hash=content_hash(policy)), Origin.DEFAULT)
     with exit_on_bad_policy():
         return ChosenPolicy(
-            read_policy(policy_file(path)), Origin.PRESET if is_preset(path) else Origin.FILE, str(path)
+            read_given_policy(policy_file(path)), Origin.PRESET if is_preset(path) else Origin.FILE, str(path)
         )
 
 

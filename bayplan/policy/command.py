@@ -22,6 +22,7 @@ from bayplan.options import (
     output_option,
     policy_file,
 )
+from bayplan.policy.files import read_given_policy
 from bayplan.policy.powers import describe_lists, describe_powers, lists_of, powers_of
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
@@ -100,7 +101,9 @@ def check(  # noqa: PLR0913  # one for each option
     if effective and live:
         raise click.UsageError("expected either --effective or --live")
     try:
-        loaded, name = _installed(kubeconfig, namespace) if installed else _given(file, preset_name)
+        loaded, name = (
+            _installed(kubeconfig, namespace) if installed else _given(file, preset_name, as_services=as_services)
+        )
     except PolicyErrors as errors:
         _refuse(errors, output)
     if loaded.broken and not as_services:
@@ -126,8 +129,12 @@ def check(  # noqa: PLR0913  # one for each option
         _print_json(fields)
 
 
-def _given(file: Path | None, preset_name: str | None) -> tuple[LoadedPolicy, str]:
-    return read_policy(policy_file(file)) if file is not None else _preset(str(preset_name)), str(file or preset_name)
+def _given(file: Path | None, preset_name: str | None, *, as_services: bool) -> tuple[LoadedPolicy, str]:
+    if file is None:
+        return _preset(str(preset_name)), str(preset_name)
+    # Helm's hook checks what stands below `policy:`. A value of the chart there is just an unknown key.
+    read = read_policy if as_services else read_given_policy
+    return read(policy_file(file)), str(file)
 
 
 def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, str]:

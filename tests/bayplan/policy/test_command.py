@@ -209,3 +209,22 @@ def test_a_policy_that_needs_a_deployment_gets_no_warning_for_that():
 
     assert "this policy is for a descheduler that runs as a Deployment" in said
     assert "must run as" not in said
+
+
+@pytest.mark.parametrize("command", ["policy check", "simulate hot-node --policy"])
+@pytest.mark.parametrize("values", ["layout: webhook\ndrains: {replicas: 2}", "policy: {eviction: {paused: true}}"])
+def test_a_values_file_gets_one_error_that_says_what_to_do(file: Path, command: str, values: str) -> None:
+    file.write_text(f"preset: recommended-v2\n{values}\n")
+
+    result = CliRunner().invoke(main, [*command.split(), str(file)])
+
+    (error,) = result.stderr.splitlines()
+    assert result.exit_code == 3
+    assert error.startswith(f"{file}:2: {values.partition(':')[0]}: this key belongs in Helm's values.yaml, but ")
+    assert "`helm upgrade` checks the policy" in error
+
+
+def test_helms_hook_does_not_take_a_misplaced_value_for_a_values_file(file: Path) -> None:
+    file.write_text("preset: recommended-v2\nlayout: webhook\n")
+
+    assert ":2: layout: unknown key" in run("check", str(file), "--as-services").stderr
