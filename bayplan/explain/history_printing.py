@@ -6,6 +6,7 @@ from typing import Final
 from bayplan.explain.layout import SHOWN, Detail, Json, columns, to_the_second
 from policies.values.evictions import REQUEST_PREFIX, Landing, RecordState
 from policies.values.formatting import format_count, format_quantity, format_share, name_some
+from policies.values.messages import without_pod_name
 from policies.values.plans import PlanAction
 from policies.values.resources import CPU, MEMORY
 
@@ -27,7 +28,8 @@ def describe_decision(decision: Json) -> str:
     """Describe what a cycle decided about one pod, or about a problem for which it found no pod."""
     subject = decision.get("pod", decision.get("trouble"))
     if "rail" in decision:
-        return f"{subject}: blocked: {decision['message']} ({decision['rail']})"
+        why = without_pod_name(decision["message"], subject) if "pod" in decision else decision["message"]
+        return f"{subject}: blocked: {why} ({decision['rail']})"
     what = {"observed": "would move", "surging": "is moving", "unknown": "may have been evicted"}
     kind = decision["decision"]
     return f"{subject}: {what.get(kind, kind)}, to {decision.get('destination', 'any node')}"

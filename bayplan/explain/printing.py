@@ -17,6 +17,7 @@ from policies.explain.evaluation import NOT_PROPOSED
 from policies.explain.rule_reasons import NOT_MEASURED
 from policies.values.evictions import RecordState
 from policies.values.formatting import format_count, format_duration, format_share, format_slack, name_some
+from policies.values.messages import without_pod_name
 from policies.values.resources import CPU, MEMORY
 
 _NOT_PACKED: Final = "the pod is not packed: its peak is unknown, or no suitable node has room for that"
@@ -232,9 +233,8 @@ def _consolidation(found: Json | None, detail: Detail) -> Iterator[str]:
     yield found["message"]
     pins = found.get("pinnedBy", ())
     rails = (pin["rail"] + ("" if pin["lasting"] else " (for now)") for pin in pins)
-    yield from columns(
-        [("", pin["pod"], rail, pin["message"]) for pin, rail in zip(pins[: detail.most], rails, strict=False)]
-    )
+    shown = zip(pins[: detail.most], rails, strict=False)
+    yield from columns([("", pin["pod"], rail, without_pod_name(pin["message"], pin["pod"])) for pin, rail in shown])
     yield from detail.rest(pins, indent="  ")
 
 
@@ -455,7 +455,9 @@ def _when(proposal: Json, detail: Detail) -> str:
 def _other_rules(eviction: Json, detail: Detail) -> Iterator[str]:
     if unknown := eviction.get("notEvaluated"):
         rules = f" ({', '.join(skipped['rule'] for skipped in unknown)})" if detail.wide else ""
-        yield f"whether load is a reason cannot be checked from here{rules}: {unknown[0]['why']}"
+        is_wanted_for_load = any(proposal.get("reported") for proposal in eviction["rules"])
+        question = "whether it has further reasons to move" if is_wanted_for_load else "whether load is a reason"
+        yield f"{question} cannot be checked from here{rules}: {unknown[0]['why']}"
     silent = eviction.get("notProposed", ())
     if detail.wide:
         yield from (f"{skipped['rule']} does not apply: {skipped['why']}" for skipped in silent)
@@ -464,7 +466,8 @@ def _other_rules(eviction: Json, detail: Detail) -> Iterator[str]:
 
 
 def _rails(eviction: Json) -> list[str]:
-    return [f"{refusal['message']} ({refusal['rail']})" for refusal in eviction["rails"]]
+    name = f"{eviction['pod']}: "  # a line above has it
+    return [f"{refusal['message'].removeprefix(name)} ({refusal['rail']})" for refusal in eviction["rails"]]
 
 
 def _surge(surge: Json | None) -> list[str]:

@@ -62,13 +62,14 @@ class ServiceFindings:
         declined = [
             _declined(decision) for decision in on_node if not wanted and "pod" not in decision and "rail" in decision
         ]
+        why_unknown = self._why(node, is_wanted=bool(wanted))
         heard = {*wanted, *(proposal["rule"] for proposal in declined)}
         verdict = {"proposed": True, "verdict": "stays" if eviction["rails"] else "evictable"} if wanted else {}
         return (eviction | verdict) | {
             "rules": [*eviction["rules"], *wanted.values()],
             "declined": [*eviction["declined"], *declined],
             "notProposed": [skipped for skipped in eviction["notProposed"] if skipped["rule"] not in rules],
-            "notEvaluated": [{"rule": rule, "why": self._why(node)} for rule in rules if rule not in heard],
+            "notEvaluated": [{"rule": rule, "why": why_unknown} for rule in rules if rule not in heard],
         }
 
     def _observed_before(self, pod: Pod, on_node: list[Json]) -> dict[str, Json]:
@@ -94,16 +95,16 @@ class ServiceFindings:
             and RuleInput(context.cluster, context.policy, None, context, rule.settings).covers(pod)
         ]
 
-    def _why(self, node: str) -> str:
+    def _why(self, node: str, *, is_wanted: bool) -> str:
         policy = self._case.context.policy
         estimated = estimates_pressure(policy.signals.source)
         load = describe_load(
             self.load_of(node), full_shares(policy), pressure=self.pressure_of(node), estimated=estimated
         )
         seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
-        return (
-            seen if self._decisions is None else f"{seen}; the descheduler's last cycle reports no proposal for the pod"
-        )
+        if is_wanted or self._decisions is None:
+            return seen
+        return f"{seen}; the descheduler's last cycle reports no attempt to move the pod for load"
 
 
 def _proposal(decision: Mapping[str, Any], rank: int) -> Json:

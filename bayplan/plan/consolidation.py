@@ -13,6 +13,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation, Move, Pin, PinGain, StayReason
 from policies.values.formatting import format_count, format_duration, format_number, format_share
+from policies.values.messages import without_pod_name
 from policies.values.plans import PlanAction
 
 _MOST_ROWS: Final = 30  # of each table; with more nodes than this, the answer is summed up to fit a screen
@@ -75,7 +76,7 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
     yield from _table("Moves, in order", ("pod", "from", "to", "note"), [*map(_move_row, answer.moves)], most)
     if large:
         rails = [
-            (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), f"{pins[0][1].pod}: {pins[0][1].message}")
+            (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), _describe_pin(pins[0][1]))
             for rail, pins in pins_by_rail(answer).items()
         ]
         yield from _table("Safety checks that keep nodes", ("check", "nodes", "by it alone", "such as"), rails)
@@ -200,3 +201,7 @@ def _table(title: str, head: Sequence[str], rows: Sequence[Sequence[str]], most:
     lines = [f"  {line}".rstrip() for line in columns([head, *rows[:most]])]
     more = [f"  and {len(rows) - most} more (-o json)"] if len(rows) > most else []
     return ["", title, *lines, *more]
+
+
+def _describe_pin(pin: Pin) -> str:
+    return f"{pin.pod}: {without_pod_name(pin.message, pin.pod)}"

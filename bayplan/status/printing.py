@@ -326,8 +326,13 @@ def _staying(found: _Json) -> Iterator[str]:
     """Yield the most common reasons why nodes stay, each with an example if the report has one."""
     for reason, count in Counter(found.get("stayingByReason") or {}).most_common(_MOST_REASONS):
         node = next((staying for staying in found.get("staying", ()) if staying["reason"] == reason), None)
-        example = ", such as " + ": ".join(filter(None, map(node.get, ("name", "pod", "message")))) if node else ""
+        example = f", such as {_describe_staying(node)}" if node else ""
         yield f"{format_count(count, 'node')} kept ({reason}){example}"
+
+
+def _describe_staying(node: _Json) -> str:
+    why = _about(node.get("pod"), node["message"]) if node.get("message") else node.get("pod")
+    return f"{node['name']}: {why}" if why else node["name"]
 
 
 def _describe_closed(node: _Json, now: float) -> str:

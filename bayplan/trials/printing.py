@@ -308,7 +308,8 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
     _section(out, f"Held evictions of {outcome.name}", [_hold_text(hold, outcome) for hold in outcome.holds.values()])
     first: dict[str, str] = {}
     for refusal in outcome.refusals.values():
-        line = f"{format_elapsed(refusal.first)} {refusal.rail}: {refusal.subject}: {refusal.message}"
+        why = refusal.message.removeprefix(f"{refusal.subject}: ")
+        line = f"{format_elapsed(refusal.first)} {refusal.rail}: {refusal.subject}: {why}"
         first.setdefault(refusal.rail, line)
     _section(out, f"Refusals of {outcome.name} (first one per rail)", [*first.values()])
 

@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 from descheduler.cycle.state import CycleState, rules_for_nodes
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAIL_NAMED
+from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.rules.analysis import SignalAnalysis, overloaded_nodes
 from policies.rules.load.memory import PAGE_CACHE
@@ -139,5 +140,7 @@ def _still_refused(outcome: Outcome, contexts: _Contexts) -> Outcome | None:
         present = candidate if pod is candidate.pod else replace(candidate, pod=pod)
         if (refusal := before if rail is None else rail.check(present, context)) is None:
             return None
-        refused.append((present, before if before.no_surge else refusal))  # the rail alone does not say why no surge
+        # The rail alone does not say why there is no surge. Nor does it know a worker's usage without a query.
+        earlier_says_more = before.no_surge is not None or before.rail == WORK_IN_PROGRESS
+        refused.append((present, before if earlier_says_more else refusal))
     return replace(outcome, refused=tuple(refused))

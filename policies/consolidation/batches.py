@@ -19,6 +19,7 @@ from policies.feasibility.replacement import beside_original
 from policies.model.eviction import Limit
 from policies.values.consolidation import Consolidation, Move
 from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.messages import without_pod_name
 from policies.values.plans import CONSOLIDATION
 
 _FAILURES: Final = rails_with(Trait.FAILURE)
@@ -101,7 +102,7 @@ def _obstacles(moves: Sequence[Move], context: EvictionContext) -> Iterator[Refu
         if isinstance(refusal, Victim) or refusal.rail == LIMITS:
             continue
         if refusal.rail in _FAILURES or not any(in_flight(context.ref(candidate), context)):
-            yield replace(refusal, message=f"{move.pod}: {refusal.message}")
+            yield replace(refusal, message=f"{move.pod}: {without_pod_name(refusal.message, move.pod)}")
 
 
 def seconds_needed(moves: Sequence[Move], context: EvictionContext) -> float:

@@ -27,7 +27,7 @@ from policies.rules.load.overloaded_nodes import NO_HISTORY
 from policies.scope import PodScope
 from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_resource, format_share, shorten
-from policies.values.messages import naming
+from policies.values.messages import without_pod_name
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.service_states import ServiceState, state_of
@@ -35,12 +35,12 @@ from policies.values.status import STALE, CauseKind, State
 
 POLICY_ARRIVES_WITHIN: Final = 120.0  # seconds; a kubelet syncs a mounted ConfigMap every 60 to 90 s
 MOST_SUBJECTS: Final = 50  # nodes that get a line in the list for a cluster, and as many pods
-_LONGEST_LINE: Final = 170  # characters, not counting the subject's name
+_LONGEST_LINE: Final = 400  # characters without the subject's name; a reason must fit with the advice at its end
 _FIRST_ATTEMPT: Final = 30.0  # seconds in which it is normal that the scheduler has not tried a new pod
 _RECENT: Final = 600.0  # seconds for which an observed move is still news
 _MINUTE: Final = 60
 _NEXT_POD_REASON: Final = re.compile(r"; (?=\S+/\S+: )")
-_POD_NAME: Final = re.compile(r"[-\w]+/[-\w]+")
+_ABOUT_ONE_POD: Final = re.compile(r"\S+/\S+: ")
 _ASK_DOCTOR: Final = "Run `bayplan doctor`."
 _HALTS: Final[Mapping[str | None, str]] = {
     None: f"Nothing moves until the descheduler reports. {_ASK_DOCTOR}",
@@ -255,7 +255,7 @@ def _why_blocked(situation: Situation, blocked: Sequence[BlockedMove]) -> _Next 
     why = _PLAIN_BLOCKS.get(block.check, block.message).rstrip(".")
     if block.pod is None:
         return _Next(f"No pod moves for now: {why}.")
-    return _Next(f"No pod may move for now. {block.pod} stays: {why}.")
+    return _Next(f"No pod may move for now. {block.pod} stays: {without_pod_name(why, block.pod)}.")
 
 
 def _block_order(block: BlockedMove) -> tuple[float, bool, RefusalDuration]:
@@ -543,4 +543,5 @@ def _reason_for(pod: Pod, no_plan: str) -> str | None:
     for reason in _NEXT_POD_REASON.split(no_plan):
         if reason.startswith(f"{pod}: "):
             return reason.removeprefix(f"{pod}: ")
-    return no_plan if naming(str(pod)).search(no_plan) or not _POD_NAME.search(no_plan) else None
+    # Any other reason is about the whole search. It may name pods too, such as one that is in the way.
+    return None if _ABOUT_ONE_POD.match(no_plan) else no_plan

@@ -120,5 +120,5 @@ def _rests(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, 
 def _cannot_surge(pod: Pod, context: EvictionContext) -> Refusal | None:
     why = why_plans_would_miss(context)
     if not context.policy.eviction.surge.enabled:
-        why = "no extender reserves its room, so pods move only by surges, but eviction.surge.enabled is false"
+        why = "without the extender, a replacement must start before a pod moves, but eviction.surge.enabled is false"
     return None if why is None else Refusal(UNHELD, f"{pod}: {why}")

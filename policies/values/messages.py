@@ -87,3 +87,8 @@ def decode_message(text: str, stored: object, kind: type[StrEnum]) -> str:
 def naming(name: object) -> re.Pattern[str]:
     """Return the pattern of an object's whole name, wherever a message has it."""
     return re.compile(rf"(?<![-\w./]){re.escape(str(name))}(?![-\w/]|\.\w)")
+
+
+def without_pod_name(message: str, pod: object) -> str:
+    """Return a message for a line that has named the pod already."""
+    return naming(pod).sub("the pod", message.removeprefix(f"{pod}: "))

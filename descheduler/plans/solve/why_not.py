@@ -21,14 +21,15 @@ from policies.plans.lifecycle import SolvedStates
 from policies.plans.targets import PlanTargets
 from policies.plans.unheld import OTHER_TURN
 from policies.values.evictions import Refusal
+from policies.values.messages import without_pod_name
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
 _NO_SURGES: Final = (
-    "there is too little room, or it is occupied by pods that cannot surge to a node with room, "
-    "which is the only way where no extender reserves it"
+    "there is too little free capacity, or the pods in the way cannot move "
+    "(without the extender, a pod moves only if its replacement can start first on another node)"
 )
-_NOT_YET: Final = "there is too little room, or it is occupied by pods that cannot move now"
+_NOT_YET: Final = "there is too little free capacity, or the pods in the way cannot move now"
 _FOR_NOW: Final = frozenset({FAILED_PLAN, COOL_DOWN, JUST_MOVED, REFUSED_LATELY})
 _BY_LOAD: Final = "there is room by requests, but measured load forbids the plan"
 
@@ -185,9 +186,8 @@ def _no_room(found: ComputedPlan) -> PendingExplanation:
     }
     unheld = built.context.unheld
     notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))
-    named = next(
-        (f"; {pods[uid]} stays: {built.fixed[uid].message}" for uid in notable if pods[uid].node in wanted), ""
-    )
+    pod = next((pods[uid] for uid in notable if pods[uid].node in wanted), None)
+    named = "" if pod is None else f"; {pod} stays: {without_pod_name(built.fixed[pod.uid].message, pod)}"
     return PendingExplanation(cause=_NO_SURGES + named if unheld else named and _NOT_YET + named)
 
 

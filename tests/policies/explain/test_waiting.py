@@ -144,7 +144,7 @@ def test_a_long_message_of_a_safety_check_is_cut_off():
     message = line(reported=blocked(block("pdb", "a/web", "many words " * 40)))
 
     assert message.endswith(" ...")
-    assert len(message) <= 170 + len("node-2")
+    assert len(message) <= 400 + len("node-2")
 
 
 def test_a_cron_job_gets_no_exact_time():
@@ -258,6 +258,10 @@ def test_the_rate_limits_are_counted_once_for_all_nodes(monkeypatch):
     [
         ("shop/other: needs a GPU", "Bayplan checks whether moving other pods would help."),
         ("default/big-0: needs a GPU; shop/other: is gated", "The last search for room gave no plan: needs a GPU."),
+        (
+            "full; shop/web stays: too new",
+            "The last search for room gave no plan: full; shop/web stays: too new.",
+        ),
         ("the time ran out", "The last search for room gave no plan: the time ran out."),
         (
             "default/big-0: larger than each of the 1 eligible nodes even when empty",
@@ -301,3 +305,14 @@ def test_a_miss_under_slos_gets_a_line_although_the_report_lists_no_services():
     missed = "default/web missed its objective."
     assert stuck.message == f"{missed} No pod moves for now: Bayplan has not measured for long enough."
     assert moving.message.startswith(f"{missed} default/web-0 is moving")
+
+
+def test_a_worker_is_named_once_and_the_advice_is_not_cut():
+    pod = "shop/mail-worker-ddd74d78-0001c"
+    why = (
+        '"worker" in its name, image or command suggests work in progress, and it used up to 4.70 cores in the last '
+        '5 min (idle is below 0.15); to move it anyway, annotate it bayplan.dev/move-for-load: "true"'
+    )
+    worker = replace(block("work-in-progress", pod), message=f"{pod}: {why}")
+
+    assert line(reported=blocked(worker)).endswith(f"No pod may move for now. {pod} stays: {why}.")

@@ -90,7 +90,7 @@ def test_a_rival_undoes_the_surges_and_the_pod_rests_across_a_restart():
         shop.restart()
         assert shop.until(lambda: "a plan for it failed" in shop.why_none(), 45)
         assert (shop.places("left"), shop.places("right"), shop.detached()) == ({"n1": 1}, {"n1": 1}, [])
-        assert shop.until(lambda: "too little room" in shop.why_none(), 150), shop.why_none()
+        assert shop.until(lambda: "too little free capacity" in shop.why_none(), 150), shop.why_none()
 
 
 def test_the_extender_keeps_its_own_pods_out_of_the_room():
