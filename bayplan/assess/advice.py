@@ -144,7 +144,9 @@ def next_commands(
             flags.append("--set drains.enabled=true")
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
     names = _namespaces(assessment)
-    if for_script:
+    # With a policy file, an upgrade that forgets --set-file loses the policy. It must then lose the list too.
+    names_by_flag = for_script or written is not None
+    if names_by_flag:
         how_to_act = "name where it may act" + (f", such as {','.join(names)}" if names else "")
     else:
         example = json.dumps(names or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
@@ -158,7 +160,7 @@ def next_commands(
         helm_command(verb, *flags, namespace=namespace),
         *_scheduler_step(layout, given),
         f"# it now observes; when `bayplan status` looks right, {how_to_act}",
-        helm_command("upgrade", *flags, ENFORCE_FLAG * for_script, MODE_FLAG * has_mode, namespace=namespace),
+        helm_command("upgrade", *flags, ENFORCE_FLAG * names_by_flag, MODE_FLAG * has_mode, namespace=namespace),
     ]
 
 

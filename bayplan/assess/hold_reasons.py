@@ -66,7 +66,7 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _describe_job(pod, context)
     known = RAIL_NAMED[rail]
     remedy = known.remedy.format(section=context.section).replace("`", "")
-    return known.protects or _PROTECTS.get(rail, f"the rail {rail}"), remedy or None
+    return known.protects or _PROTECTS.get(rail, f"the safety check {rail}"), remedy or None
 
 
 def sign_of(pod: Pod, context: EvictionContext) -> str | None:

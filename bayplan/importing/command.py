@@ -16,11 +16,14 @@ from policies.model.loading import load, yaml_text
 from policies.model.policy import Policy
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
-_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
+_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. While it has `mode: observe`, Bayplan evicts nothing.\n"
+# With --set-file, an upgrade that forgets the flag would replace the policy by the preset, while `enforce` stays.
+_ADD_TO_VALUES: Final = f"(echo 'policyText: |'; sed 's/^/  /' FILE) >> {VALUES_FILE}"
 _FOR_CONSOLIDATION: Final = (
-    "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment,surge.enabled=true",
-    "Consolidation needs its replacements steered: --set layout=control-plane-host, service or webhook.",
-    "To empty nodes, set plan.consolidation.mode: enforce, and the right to taint: --set consolidation.enabled=true",
+    f"Add the policy to the chart's values: {_ADD_TO_VALUES}",
+    "In those values, set descheduler.kind: Deployment and surge.enabled: true.",
+    "Consolidation must choose the new pods' nodes, so set layout: control-plane-host, service or webhook.",
+    "To empty nodes, set plan.consolidation.mode: enforce in the policy, and consolidation.enabled: true in the values.",
 )
 _WIDEST: Final = max(map(len, Outcome))
 
@@ -68,12 +71,13 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
         return [*lines, *_FOR_CONSOLIDATION]
     if not policy.rules:
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
-    flags = f"-f {VALUES_FILE} --set-file policyText=FILE"
+    flags = f"-f {VALUES_FILE}"
     lines += [
         "Install it, and let it observe:",
         f"  bayplan assess --layout descheduler --write-values {VALUES_FILE}",
+        f"  {_ADD_TO_VALUES}",
         f"  {helm_command('install', flags)}",
-        f"To let it act, list namespaces under `enforce` in {VALUES_FILE}, remove `mode: observe` from FILE, and run:",
+        f"To let it act, edit {VALUES_FILE}: list namespaces under `enforce`, and remove `mode: observe`. Then run:",
         f"  {helm_command('upgrade', flags)}",
     ]
     if policy.needs_extender:

@@ -73,6 +73,19 @@ def test_a_stopped_namespace_fires_the_alert(tmp_path):
     check_alert("BayplanDeschedulerUnhealthy", series, tmp_path)
 
 
+@pytest.mark.promtool
+def test_overlapping_moves_fire_no_alert_but_a_stuck_or_unanswered_one_does(tmp_path):
+    rule = next(rule for rule in RULES["spec"]["groups"][0]["rules"] if rule["alert"] == "BayplanEvictionUnknown")
+    moving = {'bayplan_eviction_records{state="Intent"}': "2x90", "bayplan_descheduler_detached_pods": "2x90"}
+    ended = 'bayplan_descheduler_surges_total{outcome="done"}'
+    unanswered = {ended: "0+1x90", 'bayplan_eviction_records{state="Unknown"}': "0x5 1x5 0x80"}
+    no_move_ends = {ended: "5x30 6+1x60", 'bayplan_eviction_records{state="Intent"}': "0x4 2x85"}
+
+    for case in (unanswered, no_move_ends):
+        series = [{"series": name, "values": values} for name, values in (moving | case).items()]
+        check_condition(rule["expr"], series, tmp_path)
+
+
 def check_alert(alert, series, tmp_path):
     rule = next(one for one in RULES["spec"]["groups"][0]["rules"] if one["alert"] == alert)
     check_condition(rule["expr"], [series], tmp_path)

@@ -1,8 +1,15 @@
 """The recipes for a managed Prometheus change no preset, and only the files for default series change the queries."""
 
-import pytest
+import re
+import subprocess
 
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from policies.rules.registry import rules_for
 from tests.e2e.charts import CHART, by_identity, helm, installed_policy
+from tests.samples import samples_in
 
 CLOUDS = ["azure", "google"]
 
@@ -30,3 +37,26 @@ def test_the_default_series_give_the_load_whatever_assess_chose(cloud):
     signals = policy_of(sets, f"{cloud}-prometheus", f"{cloud}-default-series").signals
 
     assert (signals.source, signals.resources["cpu"].full) == ("prometheus", 0.85)
+
+
+def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
+    page = (CHART.parents[1] / "docs/tasks/migrate-from-descheduler.md").read_text()
+    old_values = re.search(r"(?s)```yaml\n(.*?)```", page)[1]
+    imported = CliRunner().invoke(main, ["policy", "import", "-"], input=old_values)
+    (append,) = [sample.command for sample in samples_in(page) if "policyText" in sample.command]
+    values = tmp_path / "values.yaml"
+    values.write_text("preset: recommended-v2\nlayout: descheduler\nenforce: [shop]\n")
+    (tmp_path / "policy.yaml").write_text(imported.stdout)
+
+    def installed():
+        text = helm("template", "bayplan", CHART, "--kube-version=v1.37.2", f"--values={values}")
+        return installed_policy(by_identity(text)).policy
+
+    subprocess.run(["bash", "-c", append], cwd=tmp_path, check=True)
+    observing = installed()
+    values.write_text(values.read_text().replace("    mode: observe\n", ""))
+    acting = installed()
+
+    assert append.replace("policy.yaml", "FILE") in imported.stderr
+    assert (observing.eviction.mode, acting.eviction.mode) == ("observe", "enforce")
+    assert [rule.name for rule in rules_for(acting)] == ["tooManyRestarts"]
