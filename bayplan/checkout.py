@@ -10,23 +10,18 @@ from urllib.parse import unquote, urlsplit
 
 # The pages that messages name. Anything else that looks like a page is the user's text, such as a pod in `docs`.
 _PAGES: Final = (
-    "docs/application-teams.md",
-    "docs/autoscalers.md",
-    "docs/consolidation.md",
-    "docs/devices.md",
-    "docs/enrolment.md",
     "docs/install.md",
-    "docs/keeping-room.md",
-    "docs/kustomize.md",
-    "docs/large-clusters.md",
-    "docs/reference/deployment.md",
-    "docs/reference/objectives.md",
-    "docs/reference/rails.md",
-    "docs/reference/solver.md",
-    "docs/security.md",
-    "docs/steering.md",
-    "docs/surge.md",
-    "docs/without-prometheus.md",
+    "docs/operate/security.md",
+    "docs/reference/formats.md",
+    "docs/reference/reasons.md",
+    "docs/setup/application-teams.md",
+    "docs/setup/large-clusters.md",
+    "docs/setup/layouts.md",
+    "docs/setup/metrics-sources.md",
+    "docs/setup/platforms.md",
+    "docs/tasks/make-room.md",
+    "docs/tasks/protect-a-service.md",
+    "docs/tasks/run-fewer-nodes.md",
 )
 _ANY_PAGE: Final = "|".join(map(re.escape, _PAGES))
 _PAGE: Final = re.compile(rf"(?<![\w/.-])(?P<file>{_ANY_PAGE})(?![\w/-]|\.\w)(?:#[a-z0-9-]+)?")

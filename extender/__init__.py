@@ -10,7 +10,7 @@ evict a pod, or do I/O during a request. Read `handler.py` first.
 * `plans/` follows the active plan, and `trackers/` keeps what the other decisions need.
 * `waiting/` makes kube-scheduler retry the pods that were refused.
 * `idling.py` lets the background loops sleep while nothing happens.
-* `page/` draws the page that docs/page.md describes.
+* `page/` draws the page that docs/operate/watch-and-stop.md#open-the-web-ui describes.
 """
 
 from policies import _compat

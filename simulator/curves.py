@@ -1,4 +1,4 @@
-"""How much slower real servers answer as their node fills. docs/evaluation/latency.md has the measurement."""
+"""How much slower real servers answer as their node fills. docs/measurements/methods.md has the measurement."""
 
 import math
 from typing import Final

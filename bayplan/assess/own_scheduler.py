@@ -31,7 +31,7 @@ WHERE_TO_SAVE: Final = f"After installing, save this on {_EVERY_HOST} as {SCHEDU
 HOW_TO_LOAD: Final = (
     f"Mount that folder in kube-scheduler's static pod, and give it --config={SCHEDULER_FILE}.",
     "To leave kube-scheduler alone, use --layout webhook.",
-    "So that kubeadm's upgrades keep the change, see docs/reference/deployment.md#the-clusters-own-scheduler.",
+    "So that kubeadm's upgrades keep the change, see docs/setup/layouts.md#add-the-extender-to-kube-scheduler.",
 )
 _CHECK_FIRST: Final = (
     "FIRST compare this with kube-scheduler's real flags, which could not all be read. --config voids these:",

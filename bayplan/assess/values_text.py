@@ -69,7 +69,7 @@ def _lines(assessment: Assessment, prometheus: Prometheus | None, registry: str 
             "image", {"registry": ""}, "FILL THIS IN: where you pushed the images; only a release knows its own"
         )
     if len(assessment.use.nodes) > _SIZED_FOR:
-        yield f"# The default requests and limits suit {_SIZED_FOR} nodes: raise them as in docs/large-clusters.md."
+        yield f"# The default requests and limits suit {_SIZED_FOR} nodes; see docs/setup/large-clusters.md."
 
 
 def _settings(layout: LayoutChoice) -> Iterator[str]:

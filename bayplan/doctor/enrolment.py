@@ -133,7 +133,7 @@ def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str
     if not unlabelled:
         return "fix enrolment first: see the check `scope`"
     if not installation.policy.scope.enrolment:
-        return f"turn enrolment on (docs/enrolment.md), then: {opt_in_step(policy, unlabelled)}"
+        return f"turn enrolment on (docs/setup/layouts.md#a-second-scheduler), then: {opt_in_step(policy, unlabelled)}"
     return opt_in_step(policy, unlabelled)
 
 

@@ -34,7 +34,7 @@ _PRESET: Final = "recommended-v2"
 _UNREADABLE: Final = (ApiError, CannotCheckError, MalformedObject)
 _SAMPLED_PODS: Final = 500
 _MARGIN: Final = 60.0  # seconds, for calls to a replica that was being replaced, or since the metrics were read
-_OWN_SCHEDULER: Final = "docs/reference/deployment.md#the-clusters-own-scheduler"
+_OWN_SCHEDULER: Final = "docs/setup/layouts.md#add-the-extender-to-kube-scheduler"
 # A later upgrade from the values file would undo a `--set`, so messages tell the user to edit that file.
 # `--reuse-values` keeps what the file lacks, such as a policy that was passed by `--set-file`.
 _FROM_VALUES: Final = f"--reuse-values -f {VALUES_FILE}"
@@ -74,7 +74,7 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
 
 def _caveat(installation: InstallationReader, idle: _Idle) -> str:
     if not _release(installation):
-        return " (without Helm, see docs/kustomize.md)"
+        return " (without Helm, see docs/setup/platforms.md)"
     preset = installation.loaded.preset
     text = installation.policy_file.text or ""
     is_own = text.partition("\n---")[0].strip() != f"preset: {preset}"  # the chart then ignores its value `preset`
@@ -94,7 +94,7 @@ def next_steps(installation: InstallationReader) -> Iterator[str]:
             if _release(installation):
                 yield f"To let it act{_edit_values(installation, edit)}"
             else:
-                yield "To let it act in a namespace: add it to `enforce` (docs/kustomize.md)"
+                yield "To let it act in a namespace: add it to `enforce` (docs/setup/platforms.md)"
 
 
 def _edit_values(installation: InstallationReader, edit: str) -> str:

@@ -75,7 +75,7 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
             yield warning(
                 f"admission in {namespace} rejects what the webhook adds to a pod, "
                 f"so replacements there may go to any node: {refusal}",
-                "let that policy admit what the webhook adds (docs/steering.md#what-a-replacement-gets), or "
+                "let that policy admit what the webhook adds (docs/setup/layouts.md#the-webhook), or "
                 + (unlabel if installation.policy.enforce is None else f"take {namespace} out of `enforce`"),
             )
     if untested:

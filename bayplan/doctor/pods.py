@@ -204,7 +204,7 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     if sum(workload_of(other) == workload_of(pod) for other in pods) == 1:
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     for rail in (name for name in rails if name != SCOPE):
-        unknown = f"see the safety check `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
+        unknown = f"see the safety check `{rail}` in docs/reference/reasons.md, and: bayplan explain pod {pod}"
         steps.append(fixes.get(rail, unknown).format(section=context.section))
     return "\n".join(steps)
 

@@ -22,7 +22,7 @@ _BY_HELM: Final = "with Helm, change the policy by `helm upgrade`, not in its Co
 _BOUND_BY: Final = ("surge", "consolidation", "extender-nominate", "plan-keeper", "plan-nominate", "steering-gates")
 _FOLLOW: Final = (
     f"{_BY_HELM}\nwith Kustomize, build on an overlay recommended-v2, "
-    "and add deploy/components/enforce beside your policy (docs/kustomize.md)"
+    "and add deploy/components/enforce beside your policy (docs/setup/platforms.md)"
 )
 _CUT_OUT: Final = re.compile(r"r'''(.*)'''\.findAll\(", re.DOTALL)
 _NAME: Final = re.compile(r"[-_.*A-Za-z0-9]+")

@@ -188,7 +188,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         if policy.signals.keeps_usage:
             yield note(
                 "metrics-server reports no pressure, IO or page cache, so nodes are judged by their use",
-                "docs/without-prometheus.md says what another source would add",
+                "docs/setup/metrics-sources.md says what another source would add",
             )
         if policy.signals.source == "prometheus" and policy.signals.with_history:
             yield from check_history(

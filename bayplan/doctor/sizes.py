@@ -1,4 +1,4 @@
-"""Checks requests, limits and the CronJob's deadline against the table in docs/large-clusters.md."""
+"""Checks requests, limits and the CronJob's deadline against the table in docs/setup/large-clusters.md."""
 
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
@@ -59,7 +59,7 @@ def check_sizes(installation: InstallationReader) -> Iterator[Finding]:
                 "\n".join((head, *lines)),
                 f"with Helm, --set {values}\n"
                 "write the same into your values file, or the next upgrade from that file drops it\n"
-                f"with Kustomize, patch {container}; docs/large-clusters.md has the table",
+                f"with Kustomize, patch {container}; docs/setup/large-clusters.md has the table",
             )
 
 

@@ -13,7 +13,7 @@ _FIXES: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
     State.NO_RIGHT_TO_EVICT: "grant `create` on pods/eviction: apply the manifests, or upgrade the chart",
     State.BLIND: "fix the reported cause; evictions will then resume",
-    State.STOPPED: "see docs/reference/rails.md for how to clear the safety check that stopped evictions",
+    State.STOPPED: "see docs/reference/reasons.md for how to clear the safety check that stopped evictions",
     State.RESTING: "if load comes in bursts, raise buoyancy.descheduleAfter; `bayplan explain eviction` shows a move",
 }
 _DOING: Final[dict[str, str]] = {

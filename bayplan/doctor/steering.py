@@ -54,7 +54,7 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         if left := sorted({str(container) for container in installation.containers if container.service in others}):
             yield warning(
                 f"steering.by is {installation.policy.steering.by}, but another layout has left {', '.join(left)}",
-                "see docs/reference/deployment.md#switching-between-base-and-webhook",
+                "see docs/setup/layouts.md#switch-to-another-layout",
             )
 
 

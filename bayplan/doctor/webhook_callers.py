@@ -17,7 +17,7 @@ from sources.kube.surge.fence import CILIUM_PATH
 _SECTIONS: Final = {WEBHOOK: "drains", STEERING: "steering"}  # in the chart's values
 _API_SERVERS: Final = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
 _SYSTEM_PODS: Final = "/api/v1/namespaces/kube-system/pods"
-_MANUAL: Final = "docs/security.md#forged-reviews"
+_MANUAL: Final = "docs/operate/security.md#restrict-who-may-call-the-webhooks"
 
 
 def check_callers(installation: InstallationReader, *, service: str) -> Iterator[Finding]:

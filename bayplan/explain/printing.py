@@ -89,7 +89,7 @@ def _within_namespace(answer: Json, most: int | None) -> Iterator[str]:
     nothing = "not known" if "events" in answer["missing"] else "no Event or annotation of Bayplan's tells of a move"
     yield from section("What happened", [*describe_past(answer, most and 2 * most)] or [nothing])
     yield from section("Pending", (f"{pod}: {why}" for pod, why in answer["waiting"].items()))
-    yield from section("What is set (docs/application-teams.md)", answer["settings"])
+    yield from section("What is set (docs/setup/application-teams.md)", answer["settings"])
 
 
 def _policy_lines(answer: Json, detail: Detail) -> Iterator[str]:

@@ -23,7 +23,7 @@ _FOR_CONSOLIDATION: Final = (
     f"Add the policy to the chart's values: {_ADD_TO_VALUES}",
     "In those values, set descheduler.kind: Deployment and surge.enabled: true.",
     "Consolidation must choose the new pods' nodes, so set layout: control-plane-host, service or webhook.",
-    "To empty nodes, set plan.consolidation.mode: enforce in the policy, and consolidation.enabled: true in the values.",
+    "To empty nodes, set plan.consolidation.mode: enforce in the policy and consolidation.enabled: true in the values.",
 )
 _WIDEST: Final = max(map(len, Outcome))
 

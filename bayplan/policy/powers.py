@@ -17,7 +17,7 @@ _OFF: Final = "off"
 _ANY_POD: Final = "every pod in scope, whatever its scheduler"
 _FENCED: Final = {
     True: "these rights can only undo Bayplan's own changes",
-    False: "not to undoing, although the policy only observes: see docs/security.md#observing-and-protected-namespaces",
+    False: "not to undoing, although the policy only observes: see docs/operate/security.md",
     None: "not checked; as the chart installs them, these rights can only undo Bayplan's own changes while it observes",
 }
 

@@ -14,7 +14,7 @@ from sources.signals.slo.latency_readings import goal_of, in_force
 
 _MOST_CAUSES: Final = 5  # of those that quote what a team wrote
 _ADDRESS: Final = "check `signals.prometheus`; the NetworkPolicy bayplan-egress must allow its port"
-_REFERENCE: Final = "see docs/reference/objectives.md"
+_REFERENCE: Final = "see docs/tasks/protect-a-service.md"
 
 
 def objective_findings(probes: ObjectiveProbes) -> list[Finding]:
@@ -122,7 +122,10 @@ def _unknown(probes: ObjectiveProbes) -> Iterator[Finding]:
         )
     sensitive = [name for name in unread if not goal_of(unknown[name]).percentile]
     if policy.signals.source == "metrics-server" and sensitive:
-        yield note(f"{name_some(sensitive)}: {SENSITIVE_NEEDS}", "see docs/without-prometheus.md#objectives")
+        yield note(
+            f"{name_some(sensitive)}: {SENSITIVE_NEEDS}",
+            "see docs/setup/metrics-sources.md#latency-objectives-without-prometheus",
+        )
     if policy.signals.source == "kubelet" and (others := sorted(unknown.keys() - set(unread))):
         yield note(
             f"only the descheduler can read the CPU pressure of {name_some(others)}, and has not reported it yet",

@@ -1,7 +1,7 @@
 """A solver that runs an external program, exchanges JSON with it and kills it at the time limit.
 
 The program may write successively better answers; Bayplan uses the last complete answer, and only if the checker
-accepts it. The format is described in docs/reference/solver.md.
+accepts it. The format is described in docs/reference/formats.md#an-external-solver.
 """
 
 import logging

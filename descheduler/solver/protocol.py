@@ -1,4 +1,4 @@
-"""The JSON documents exchanged with an external solver or saved for replay (docs/reference/solver.md).
+"""The JSON documents exchanged with an external solver or saved for replay (docs/reference/formats.md).
 
 Decoding is strict: unknown fields and wrong types are errors. All errors are reported together, each with its path.
 """

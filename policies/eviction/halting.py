@@ -1,6 +1,6 @@
 """Decides whether the descheduler is halted: it then starts nothing, and undoes what is under way.
 
-Surges, plans and closed nodes all ask here, so that every way of stopping has the same effect (docs/operating.md).
+Surges, plans and closed nodes all ask here, so that every way of stopping has the same effect.
 """
 
 from collections.abc import Iterator

@@ -56,7 +56,7 @@ OPENED_AT: Final = "bayplan.dev/opened-at"
 OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
 """On a node: why Bayplan removed its taint."""
 HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
-OWNERS_ANNOTATIONS: Final = (*VETOES, SURGE, MOVE_FOR_LOAD, LATENCY, CHECKPOINTS)  # see docs/application-teams.md
+OWNERS_ANNOTATIONS: Final = (*VETOES, SURGE, MOVE_FOR_LOAD, LATENCY, CHECKPOINTS)  # see docs/setup/application-teams.md
 RELEVANT_ANNOTATIONS: Final = frozenset(
     {*OWNERS_ANNOTATIONS, *HANDOVER_MARKS, REVISION, SCALE_DOWN_DISABLED, STEERED_TO, INDEX_FAILURES}
 )

@@ -1,4 +1,4 @@
-"""The names and commands that suggest work in progress, such as a build or a queue's task. See docs/state.md.
+"""The names and commands that suggest work in progress, such as a build or a queue's task.
 
 This module only reads words. `policies/eviction/rails/work_in_progress.py` decides whether such a pod may move.
 """

@@ -1,4 +1,4 @@
-"""Defines and loads scenario files (see docs/replay.md). Errors are reported in the same format as policy errors."""
+"""Defines and loads scenario files (docs/reference/formats.md). Errors have the format of policy errors."""
 
 from collections.abc import Iterator, KeysView, Mapping
 from functools import lru_cache

@@ -1,4 +1,4 @@
-"""A trace as a JSON file: identical nodes, and workloads that arrive and depart (docs/reference/traces.md)."""
+"""A trace as a JSON file: identical nodes, and workloads that arrive and depart (docs/reference/formats.md#traces)."""
 
 from collections.abc import Iterator
 from pathlib import Path

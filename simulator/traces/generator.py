@@ -1,7 +1,7 @@
 """Generates the workload traces of "A Kubernetes Scheduler Plugin for Cluster-Wide Placement Optimisation".
 
-Distributions and seeds are the paper's (docs/reference/traces.md). A node has 1,000 millicores and 1 GiB. Lifetimes are
-calibrated so that total requests average 90 % of capacity over the trace.
+Distributions and seeds are the paper's (docs/reference/formats.md#traces). A node has 1,000 millicores and 1 GiB.
+Lifetimes are calibrated so that total requests average 90 % of capacity over the trace.
 """
 
 import math

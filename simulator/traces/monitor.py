@@ -32,7 +32,7 @@ class PodHistory:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TraceMetrics:
-    """The metrics of a run, as defined in docs/reference/traces.md. A mean is None if there are no pods."""
+    """The metrics of a run, as defined in docs/reference/formats.md#traces. A mean is None if there are no pods."""
 
     usage: float
     usage_bound: float

@@ -47,7 +47,7 @@ NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan j
 _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are chosen only by their use"
 _ROUTINE_PODS: Final = 50
 _NEED_RULES: Final = 1_000  # nodes
-_USE_RULES: Final = "; a cluster of this size may need recording rules (docs/large-clusters.md)"
+_USE_RULES: Final = "; a cluster of this size may need recording rules (docs/setup/large-clusters.md)"
 _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh sample", Freshness.NAN: "no number"}
 _CAUSES: Final = {Freshness.STALE: RemarkCause.STALE, Freshness.MISSING: RemarkCause.GAPS}
 

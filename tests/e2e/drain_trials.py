@@ -86,7 +86,7 @@ class Trial:
         return {app: seconds for app, seconds in gaps_in(self.watch.changes).items() if app in self.wanted}
 
     def report(self, **figures):
-        """Print the figures of docs/evaluation/drains.md."""
+        """Print the figures of tools/evaluation/results/real-control-plane.md."""
         calls, gaps = self.scene.evictions(), self.gaps()
         figures |= {
             "gap_seconds": round(sum(gaps.values())),

@@ -52,7 +52,7 @@ def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
         text = helm("template", "bayplan", CHART, "--kube-version=v1.37.2", f"--values={values}")
         return installed_policy(by_identity(text)).policy
 
-    subprocess.run(["bash", "-c", append], cwd=tmp_path, check=True)
+    subprocess.run(["bash", "-c", append], cwd=tmp_path, check=True)  # noqa: S607
     observing = installed()
     values.write_text(values.read_text().replace("    mode: observe\n", ""))
     acting = installed()

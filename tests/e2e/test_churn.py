@@ -1,4 +1,7 @@
-"""How many pods get room that nothing holds. This test prints the figures of docs/evaluation/steering.md."""
+"""How many pods get room that nothing holds.
+
+The printed figures are kept in tools/evaluation/results/real-control-plane.md.
+"""
 
 import os
 import time

@@ -81,7 +81,7 @@ def looping(cluster: ControlPlane) -> Iterator[Layout]:
 def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
     looping: Layout, prometheus: PrometheusProcess, node_figures: SyntheticNodeMetrics
 ) -> None:
-    """The kill switch of docs/troubleshooting.md; then the shipped rights are enough to evict, record and tell."""
+    """The kill switch of docs/operate/troubleshoot.md; then the shipped rights are enough to evict, record and tell."""
     pod, *_ = looping.wait_running("descheduler", 2)
     with contextlib.closing(Scene(looping.plane)) as scene:
         made = Descheduling(scene, prometheus, node_figures)

@@ -1,4 +1,4 @@
-"""A Kustomize patch that worked for commit 7c76374b is never ignored in silence (docs/kustomize.md)."""
+"""A Kustomize patch that worked for commit 7c76374b is never ignored in silence (docs/setup/platforms.md)."""
 
 import subprocess
 

@@ -137,7 +137,7 @@ def test_pressure_of_pods_is_right_although_samples_are_unevenly_spaced(url, res
 def test_the_live_check_finds_nothing_wrong_with_the_default_preset(url, server):
     for installation in INSTALLATIONS:
         text = preset_text("kubelet-psi")
-        if server is VictoriaMetrics and installation.kubelet == 15:  # as docs/limits.md advises
+        if server is VictoriaMetrics and installation.kubelet == 15:  # as docs/is-it-for-you.md#limits advises
             text = text.replace("staleAfter: 60s", "staleAfter: 90s")
         report = probed(pointed(text, url, installation), server)
 

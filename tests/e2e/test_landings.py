@@ -1,4 +1,7 @@
-"""Where the real kube-scheduler puts steered replacements. These tests print docs/evaluation/steering.md's figures."""
+"""Where the real kube-scheduler puts steered replacements.
+
+The printed figures are kept in tools/evaluation/results/real-control-plane.md.
+"""
 
 import statistics
 from collections import Counter

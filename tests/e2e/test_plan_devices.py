@@ -143,6 +143,6 @@ def test_the_count_agrees_with_the_scheduler(scene, tmp_path):
             else:
                 wrong.append((name, why, tried[name].unscheduled))
 
-    print(dict(outcomes))  # noqa: T201  # for docs/devices.md
+    print(dict(outcomes))  # noqa: T201  # for docs/tasks/make-room.md#defragment-gpus-with-device-plugins-or-dra
     assert wrong == []
     assert min(outcomes["fits"], outcomes["does not fit"]) >= len(cases)

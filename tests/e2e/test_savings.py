@@ -1,4 +1,7 @@
-"""The real Karpenter consolidates 50 nodes, alone and with Bayplan. Prints docs/evaluation/karpenter.md's figures."""
+"""The real Karpenter consolidates 50 nodes, alone and with Bayplan.
+
+The printed figures are kept in tools/evaluation/results/real-control-plane.md.
+"""
 
 import pytest
 

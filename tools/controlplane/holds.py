@@ -1,7 +1,7 @@
 """The auditor's rules for held drains: a pod leaves only once it is replaced, and no drain waits in vain.
 
-They restate docs/drains.md, and judge the answers that a drainer got. An EvictionHold only says which exception
-Bayplan claims; the other objects must bear it out. No code is shared with Bayplan.
+They restate docs/reference/drains.md, and judge the answers that a drainer got. An EvictionHold only says which
+exception Bayplan claims; the other objects must bear it out. No code is shared with Bayplan.
 """
 
 import math

@@ -25,7 +25,7 @@ from sources.signals.metrics_server import NODES_PATH
 from sources.signals.past_use import PrometheusUse
 from sources.snapshots.kubectl import text_at
 
-_LOST: Final = "metrics-server has no pressure, IO or page cache: see docs/without-prometheus.md"
+_LOST: Final = "metrics-server has no pressure, IO or page cache: see docs/setup/metrics-sources.md"
 _OPENSHIFT_CA: Final = (
     "OpenShift's kubelets have a CA of their own, which changes monthly: to read them, "
     "mount a synced copy of the ConfigMap openshift-config-managed/kubelet-serving-ca as signals.kubelet.caFile"
@@ -131,7 +131,7 @@ def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why:
         f"going by {found.evidence}, the kubelets' certificates are self-signed; "
         "with kubelets=unverified, whoever impersonates a kubelet can falsify its load"
     )
-    instead = "if `kubectl top nodes` works, read load from metrics-server instead: docs/without-prometheus.md"
+    instead = "if `kubectl top nodes` works, read load from metrics-server instead: docs/setup/metrics-sources.md"
     return SignalsChoice(why_kubelets=why, certificates=found, warnings=[risk, instead])
 
 

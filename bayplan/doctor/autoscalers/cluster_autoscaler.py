@@ -90,14 +90,14 @@ def _check_deployed(
             )
         return
     if "$" in flags.get(_UNNEEDED, ""):
-        yield note(f"the --{_UNNEEDED} of {name} cannot be read", "compare it with docs/autoscalers.md")
+        yield note(f"the --{_UNNEEDED} of {name} cannot be read", "compare it with docs/tasks/run-fewer-nodes.md")
     wait = (duration(flags[_UNNEEDED]) or 0.0) if _UNNEEDED in flags else _DEFAULT_WAIT
     if nodes:
         yield from check_wait(name, wait, installation.policy, setting=f"--{_UNNEEDED}")
     try:
         threshold = float(flags.get(_THRESHOLD, DEFAULT_THRESHOLD))
     except ValueError:
-        yield note(f"the --{_THRESHOLD} of {name} cannot be read", "compare it with docs/autoscalers.md")
+        yield note(f"the --{_THRESHOLD} of {name} cannot be read", "compare it with docs/tasks/run-fewer-nodes.md")
         return
     counts_agents = flags.get("ignore-daemonsets-utilization", "false").lower() in _FALSE
     if counts_agents and (kept := _kept_by_daemon_sets(installation.cluster(), nodes, threshold)):

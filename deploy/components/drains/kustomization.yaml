@@ -1,4 +1,4 @@
-# The webhook that holds other people's evictions (docs/drains.md). The policy needs drains.enabled: true.
+# The webhook that holds other people's evictions (docs/reference/drains.md). The policy needs drains.enabled: true.
 # To be put into the `components` of any layout, with `surge`, `surge-extended` and `descheduler-deployment`.
 # To remove it, run the commands of docs/setup/platforms.md#turn-drains-off-without-helm, and then
 # `kubectl delete -k deploy/components/drains --ignore-not-found`. Apply your overlay and policy without drains.

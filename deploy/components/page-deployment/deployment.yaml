@@ -53,7 +53,7 @@ spec:
           timeoutSeconds: 5
         resources:
           requests: {cpu: 50m, memory: 128Mi}
-          limits: {memory: 1536Mi}  # above 100 nodes, see docs/large-clusters.md
+          limits: {memory: 1536Mi}  # above 100 nodes, see docs/setup/large-clusters.md
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

@@ -1,4 +1,4 @@
-# The live page (docs/page.md) for the layout webhook, which has no extender to serve it. To be put into `components` with `page`.
+# The live page (docs/operate/watch-and-stop.md#open-the-web-ui) for the layout webhook, which has no extender to serve it. To be put into `components` with `page`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

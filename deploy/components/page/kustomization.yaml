@@ -1,4 +1,4 @@
-# Switches on the live page for `bayplan page` (docs/page.md). Add it to the `components` of any layout.
+# Switches on the live page for `bayplan page` (docs/operate/watch-and-stop.md#open-the-web-ui). Add it to the `components` of any layout.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

@@ -5,7 +5,7 @@ metadata:
   name: bayplan-lists
   annotations: {config.kubernetes.io/local-config: "true"}
 data:
-  hint: "(policy.yaml: expected enforce and drains.enforce in square brackets, each on one line; see docs/kustomize.md)"
+  hint: "(policy.yaml: expected enforce and drains.enforce in square brackets, each on one line; see docs/setup/platforms.md#install-with-kustomize)"
   defaults: "enforce: none\n  enforce: []"
   blank: " "
   text: ""

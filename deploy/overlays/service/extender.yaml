@@ -78,7 +78,7 @@ spec:
             sleep: {seconds: 5}  # wait until the pod is removed from the Service's endpoints
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md; no CPU limit, to avoid throttling
+          limits: {memory: 1536Mi}  # above 500 nodes, see docs/setup/large-clusters.md; no CPU limit, to avoid throttling
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

@@ -1,4 +1,4 @@
-"""What a Deployment's own rolling update does, Bayplan may do, unless there is a sign of state. See docs/state.md.
+"""What a Deployment's own rolling update does, Bayplan may do, unless there is a sign of state.
 
 A rolling update discards emptyDirs, and takes a running pod without a probe for Ready. A sign withholds only these two
 permissions: it never keeps a pod that needs neither.

@@ -1,4 +1,4 @@
-"""Protects single replicas that keep state from being moved, or run twice. See docs/state.md."""
+"""Protects single replicas that keep state from being moved, or run twice. See docs/setup/which-pods-move.md."""
 
 from collections.abc import Iterator
 from typing import Final

@@ -1,4 +1,4 @@
-"""Protects build agents, queue workers and the like while they are busy. See docs/state.md."""
+"""Protects build agents, queue workers and the like while they are busy. See docs/setup/which-pods-move.md."""
 
 from typing import Final
 

@@ -1,4 +1,4 @@
-"""Decides whether a pod may be in the middle of work that a move would destroy. See docs/state.md.
+"""Decides whether a pod may be in the middle of work that a move would destroy. See docs/setup/which-pods-move.md.
 
 Two things must come together: a sign that the pod runs tasks, and no proof that it is idle.
 """

@@ -168,7 +168,8 @@ def test_scope_is_never_widened_to_a_scheduler_without_the_extender():
 
     assert finding.fix == (
         "set `schedulerName: bayplan-scheduler` in the pod templates of default/web-0; "
-        "or turn enrolment on (docs/enrolment.md), then: kubectl label namespace default bayplan.dev/enroll=true"
+        "or turn enrolment on (docs/setup/layouts.md#a-second-scheduler), "
+        "then: kubectl label namespace default bayplan.dev/enroll=true"
     )
 
 

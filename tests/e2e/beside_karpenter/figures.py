@@ -38,7 +38,7 @@ class Record:
         return max(self.began, *(one.at for one in (*self.claims, *self.pods) if one.kind != "MODIFIED"))
 
     def figures(self):
-        """Return the rows of docs/evaluation/karpenter.md."""
+        """Return the rows of tools/evaluation/results/real-control-plane.md."""
         gaps = gaps_in(self.pods)
         return {
             **self._fleet(),

@@ -15,7 +15,7 @@ _LIMITS = [{"scope": "workload", "max": 3, "window": "1m"}, {"scope": "cluster",
 
 
 def _policy(prometheus, **consolidation):
-    """Keep docs/evaluation/karpenter.md's list of these changes complete."""
+    """Keep tools/evaluation/results/real-control-plane.md's list of these changes complete."""
     pool = {"matchLabels": {karpenter.POOL_LABEL: POOL}}
     settings = {"nodeSelector": pool, "margin": "0%", "quietFor": "1m", "limits": _LIMITS} | consolidation
     return preset(

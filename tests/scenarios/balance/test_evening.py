@@ -51,7 +51,7 @@ def test_deschedbench_ends_even_and_never_below_60_ready(layout):
     played = Played(PILED, minutes=7, policy=LAYOUTS[layout])
 
     assert played.counts[15] == [30, 0, 30]
-    assert played.counts[360] == played.last == [20, 20, 20], str(played.counts)  # docs/comparison.md
+    assert played.counts[360] == played.last == [20, 20, 20], str(played.counts)  # docs/is-it-for-you.md
     assert len(played.records) == 20
     assert played.gaps[420] == 0
 

@@ -16,7 +16,7 @@ _SERVICE_COMMAND: Final = re.compile(r"\b(extender run|descheduler run|webhook s
 # containerd writes this before each line of a pod's log. The flag P marks a part of a long line.
 _CONTAINERD_PARTIAL_LINE: Final = re.compile(r"(?m)^\S+ std(?:out|err) P (.*)\n\S+ std(?:out|err) ([PF]) ")
 _CONTAINERD_PREFIX: Final = re.compile(r"(?m)^\S+ std(?:out|err) F ?")
-# An internal error, an unreachable cluster, no metrics, and two crashes of native code. See docs/reference/cli.md.
+# An internal error, an unreachable cluster, no metrics, and two crashes of native code. See docs/reference/commands.md.
 _FAILED_RUN: Final = frozenset({1, 5, 7, -signal.SIGSEGV, -signal.SIGABRT})
 
 

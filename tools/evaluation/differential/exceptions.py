@@ -8,7 +8,7 @@ from evaluation.differential.comparison import Harm, HarmKind, Pair
 from evaluation.differential.outcomes import Outcome, Request
 from evaluation.differential.scenes import ANONYMOUS, NEWCOMER, Scene
 
-# Seconds, as docs/drains.md promises them. How long the other kinds of actor wait can be known.
+# Seconds, as docs/reference/drains.md promises them. How long the other kinds of actor wait can be known.
 _DEADLINES: Final = {"kubectl": 300, ANONYMOUS: 90}
 _SILENT_AFTER: Final = 90  # seconds; any other wait before an undo would only move the moment
 _UNFIT_SEEN_WITHIN: Final = 5  # seconds

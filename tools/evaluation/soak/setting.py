@@ -101,7 +101,7 @@ def _node(name: str, kind: int) -> Raw:
 
 
 def autoscale(stage: Stage) -> None:
-    """Start an autoscaler that removes only empty nodes, as docs/consolidation.md advises.
+    """Start an autoscaler that removes only empty nodes, as docs/tasks/run-fewer-nodes.md advises.
 
     It has one group, so each scan offers another zone and disk, lest a constrained pod wait forever.
     """

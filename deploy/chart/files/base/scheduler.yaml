@@ -100,7 +100,7 @@ spec:
             sleep: {seconds: 5}  # let kube-scheduler exit first, so that no call hits a closed port
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md; no CPU limit, to avoid throttling
+          limits: {memory: 1536Mi}  # above 500 nodes, see docs/setup/large-clusters.md; no CPU limit, to avoid throttling
         securityContext: *unprivileged
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}

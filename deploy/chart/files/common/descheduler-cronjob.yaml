@@ -44,7 +44,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             resources:
               requests: {cpu: 100m, memory: 128Mi}
-              limits: {memory: 1Gi}  # with room for the solver; above 100 nodes, see docs/large-clusters.md
+              limits: {memory: 1Gi}  # with room for the solver; above 100 nodes, see docs/setup/large-clusters.md
             securityContext:
               allowPrivilegeEscalation: false
               readOnlyRootFilesystem: true

@@ -68,12 +68,15 @@ spec:
       expr: >-
         sum(increase(bayplan_descheduler_total{what="outcomes",result=~"Returned|TimedOut"}[6h]))
         > (sum(increase(bayplan_descheduler_total{what="outcomes",result="Moved"}[6h])) or vector(0))
-    # What to do: Find out why the API server did not answer. The eviction still counts against the rate limits. A
-    # replacement that takes over 30 minutes to start also fires this alert.
+    # What to do: Run `bayplan status` to see what the move waits for. If no move is listed, find out why the API
+    # server did not answer an eviction. That eviction still counts against the rate limits.
     - alert: BayplanEvictionUnknown
-      annotations: {summary: "The outcome of an eviction request has been unknown for 30 minutes"}
+      annotations: {summary: "A move or an eviction request has had no outcome for 30 minutes"}
       labels: {severity: warning}
-      expr: sum(bayplan_eviction_records{state=~"Intent|Unknown"}) > 0
+      # Moves under way are `Intent` too. While moves keep ending, they only overlap, and are not stuck.
+      expr: >-
+        sum(bayplan_eviction_records{state=~"Intent|Unknown"})
+        > (max(bayplan_descheduler_detached_pods) and sum(increase(bayplan_descheduler_surges_total[10m])) > 0 or vector(0))
       for: 30m
     # What to do: Run `bayplan plan show`, and look up the reason.
     - alert: BayplanPlansFail

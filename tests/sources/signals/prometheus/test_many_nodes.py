@@ -152,7 +152,7 @@ def test_a_timeout_points_to_the_recording_rules():
         if "iowait" in query:
             raise SourceTimedOut("late")
 
-    assert "docs/large-clusters.md" in probed(Source(time_out))["cpu.node"].trouble
+    assert "docs/setup/large-clusters.md" in probed(Source(time_out))["cpu.node"].trouble
 
 
 @pytest.mark.parametrize("status", [400, 403, 422])
