@@ -23,3 +23,4 @@ ENFORCE = (
     f"helm upgrade {_RELEASE} --reuse-values"
     " --set policy.eviction.mode=enforce --set 'policy.scope.namespaces.include={shop}'"
 )
+SWITCH_TO_WEBHOOK = f"helm upgrade {_RELEASE} --reuse-values --set layout=webhook"

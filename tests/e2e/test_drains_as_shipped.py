@@ -21,7 +21,7 @@ from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import DRAIN, Checkout, section
+from tests.nodes.guide import DRAIN, Checkout, command, section
 from tests.samples import sections_in, steps_in
 from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, commands
 
@@ -245,7 +245,7 @@ def check_drain(installation):
     api, aged, single = installation.api, set(), {"labelSelector": "app=thumbnails"}
     before = api.get(PODS, **single)
     # Bayplan's own pods may be there too, and are killed here; they would take their metrics with them.
-    line = command("Updates, drains", "kubectl drain").replace("NODE", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
+    line = command(DRAIN, "kubectl drain").replace("node-3", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
 
     def is_drained():
         names = {one["status"].get("replacement", {}).get("name") for one in api.items(holds_path(NAMESPACE))}

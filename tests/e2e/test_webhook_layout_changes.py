@@ -12,13 +12,15 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import carry_out_moves, pod_on
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import Checkout, command
+from tests.nodes.guide import Checkout
 from tests.upgrade_page import UNINSTALL
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-INSTALL, SWITCH = older_commands.WEBHOOK, command("Switching", "helm upgrade")
-GATES_ON, GATES_OFF = "--set steering.gates=true", command("Gates", "gates=false")
+INSTALL = older_commands.WEBHOOK
+SWITCH = older_commands.SWITCH_TO_WEBHOOK
+GATES_ON = "--set steering.gates=true"
+GATES_OFF = "--set steering.gates=false"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 
 
