@@ -6,11 +6,16 @@ const SATURATION = 1.2; // BM25's k1
 const LENGTH_PENALTY = 0.6; // BM25's b
 const HEADING_WEIGHT = 4; // a word in a heading counts as four in the text
 const TITLE_WEIGHT = 2;
+const PAIR_WEIGHT = 0.5;
 const MOST_HITS = 15;
 const EXCERPT_LENGTH = 260;
-// Most readers look for a guide. These pages use the same words, but are about something else.
-const BACKGROUND = /^(CHANGELOG|CONTRIBUTING|docs\/(design|measurements|architecture|testing|reference\/older-settings))/;
-const BACKGROUND_WEIGHT = 0.6;
+// Most readers look for a guide. The reference and the pages on the background use the same words, so they count less.
+const PAGE_WEIGHTS = [
+  [/^(CHANGELOG|CONTRIBUTING|docs\/(design|measurements|architecture|testing|reference\/older-settings))/, 0.6],
+  [/^docs\/reference/, 0.8],
+];
+// Sphinx ignores these words, but they tell "pods are not evicted" from "pods are evicted again".
+const TELLING_WORDS = new Set(["no", "not", "off", "down", "only", "again", "same", "too"]);
 
 const stemmer = new Stemmer();
 const stems = new Map();
@@ -22,14 +27,21 @@ function stem(word) {
   return stems.get(word);
 }
 
-// "tooManyRestarts" gives its own stem, and those of "many" and "restarts".
-function termsOf(text) {
+// "tooManyRestarts" gives its own stem, and those of its three words.
+function stemsOf(text) {
   const words = text.match(/[\p{L}\p{N}]+/gu) ?? [];
   return words
     .flatMap((word) => [...new Set([word, ...word.split(/(?<=\p{Ll})(?=\p{Lu})/u)])])
     .map((word) => word.toLowerCase())
-    .filter((word) => word.length > 1 && !stopwords.has(word))
+    .filter((word) => word.length > 1 && (TELLING_WORDS.has(word) || !stopwords.has(word)))
     .map(stem);
+}
+
+// Each pair of neighbouring words is a term too, so that a phrase ranks above its scattered words.
+function termsOf(text) {
+  const words = stemsOf(text);
+  const pairs = words.slice(1).map((word, index) => `${words[index]} ${word}`);
+  return [...words, ...pairs];
 }
 
 // Returns a text's length, and how often it has each term. `parts` are pairs of a string and its weight.
@@ -52,13 +64,19 @@ function score(texts, terms) {
   for (const term of terms) {
     const having = texts.filter((text) => text.counts.has(term)).length;
     const rarity = Math.log(1 + (texts.length - having + 0.5) / (having + 0.5));
+    const weight = term.includes(" ") ? PAIR_WEIGHT : 1;
     texts.forEach((text, index) => {
       const count = text.counts.get(term) ?? 0;
       const damping = SATURATION * (1 - LENGTH_PENALTY + (LENGTH_PENALTY * text.length) / meanLength);
-      scores[index] += (rarity * count * (SATURATION + 1)) / (count + damping);
+      scores[index] += (weight * rarity * count * (SATURATION + 1)) / (count + damping);
     });
   }
   return scores;
+}
+
+function pageWeight(page) {
+  const [, weight] = PAGE_WEIGHTS.find(([pattern]) => pattern.test(page)) ?? [null, 1];
+  return weight;
 }
 
 function partsOf(section) {
@@ -69,7 +87,7 @@ function partsOf(section) {
 function search(terms) {
   const scores = score(SECTIONS.map((section) => countTerms(partsOf(section))), terms);
   const hits = SECTIONS
-    .map((section, index) => ({ section, points: scores[index] * (BACKGROUND.test(section.page) ? BACKGROUND_WEIGHT : 1) }))
+    .map((section, index) => ({ section, points: scores[index] * pageWeight(section.page) }))
     .filter((hit) => hit.points > 0)
     .sort((first, second) => second.points - first.points);
   const bestByPage = new Map();
@@ -81,7 +99,7 @@ function search(terms) {
   return [...bestByPage.values()].slice(0, MOST_HITS);
 }
 
-// Returns the text from the sentence that has the most terms on.
+// Returns the text from the sentence with the most terms onwards.
 function excerpt(section, terms) {
   const sentences = section.text.split(/(?<=[.?:]) /);
   const matches = sentences.map((sentence) => new Set(termsOf(sentence).filter((term) => terms.has(term))).size);
