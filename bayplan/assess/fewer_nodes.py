@@ -32,7 +32,7 @@ from sources.signals.past_use import NodeUse
 from sources.snapshots.snapshot import Snapshot, Use
 
 DEFAULT_PAST_DAYS: Final = 7
-_BY_SIGNALS: Final = "This answer goes by the load that Bayplan's signals measured"
+_BY_SIGNALS: Final = "This answer uses the load that Bayplan measured"
 _FEW_UNSIZED: Final = 0.1  # arbitrary: nearly every cluster has some small pods without requests
 _NO_NODES: Final = "The input has no nodes, so their room is not known"
 

@@ -220,7 +220,7 @@ def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[Found
     if name is Layout.ALONE:
         has_other = not all(map(choice.platform.against, Part))
         alternative = ": moves for load and emptying nodes need another layout" if has_other else ""
-        yield f"it only repairs and cleans up{alternative}"
+        yield f"it only fixes placement and cleans up{alternative}"
     elif _lacks_signals(inputs, choice.signals):
         yield f"above {MAX_NODES} nodes, moves for load need metrics-server or a Prometheus: pass --prometheus-url"
     if name is Layout.HOST:

@@ -30,9 +30,9 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
             yield from ("plan:", *plan)
     if assessment.drains is not None and gains_from_drains(assessment):
         pods = format_count(assessment.drains.saved, "pod")
-        yield f"drains: {{enabled: true}}  # spares {pods} a gap or a hang; needs the drains' webhook"
+        yield f"drains: {{enabled: true}}  # spares {pods} downtime or a stuck drain; needs the drains' webhook"
     elif assessment.layout.autoscalers.against_drains:
-        yield "drains: {enabled: false}  # this version of Karpenter would buy nodes for held drains"
+        yield "drains: {enabled: false}  # this version of Karpenter would add needless nodes for delayed evictions"
     yield from _eviction_lines(assessment.proposals, with_mode=assessment.writes != PRESET)
 
 

@@ -137,7 +137,7 @@ def _cost(assessment: Assessment) -> Statement:
     sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
     sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}"
     if not fewer.by_load:
-        sentence += ", going by requests"
+        sentence += ", based on requests"
     if assessment.unsized and fewer.moves and not fewer.by_load:
         sentence += f", which leave out {format_count(assessment.unsized, 'pod')} without any"
     if fewer.by_load and assessment.unmeasured:

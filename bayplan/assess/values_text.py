@@ -24,7 +24,7 @@ _ON_FARGATE: Final = "on Fargate, the kubelet has the default port"
 _REASONS: Final = {
     "criticalPodsQuota": "GKE admits the system's priority classes only under a quota",
     "descheduler.kind": "AKS Automatic asks for probes, which a CronJob lacks",
-    "drains.enabled": "this version of Karpenter would buy nodes for held drains",
+    "drains.enabled": "this version of Karpenter would add needless nodes for delayed evictions",
     "drains.port": _ON_FARGATE,
     "extender.nodeSelector": "this cluster's control-plane nodes have this label",
     "extender.nominate": "above 100 nodes, kube-scheduler's sample may lack a replacement's node",
@@ -55,8 +55,8 @@ def _heading(body: str) -> str:
 def _lines(assessment: Assessment, prometheus: Prometheus | None, registry: str | None) -> Iterator[str]:
     layout = assessment.layout
     alone = layout.name is Layout.ALONE
-    does = "mends placement" if alone else "relieves nodes, protects services and makes room"
-    yield _line("preset", PRESET, does + ("" if layout.autoscalers.against_drains else "; holds drains"))
+    does = "fixes placement" if alone else "rebalances nodes, protects services and makes room"
+    yield _line("preset", PRESET, does + ("" if layout.autoscalers.against_drains else "; protects drains"))
     yield _line("layout", layout.name.value, layout.why)
     yield from _settings(layout)
     if not alone:

@@ -243,7 +243,7 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
         passing = "" if rail == READABLE or any(other.lasting for _, other, _ in pins) else " for now"
         details.append(
             Detail(
-                f"{format_count(len(pins), 'node')} pinned{passing} by the rail {rail}",
+                f"{format_count(len(pins), 'node')} blocked{passing} by the safety check {rail}",
                 f", such as {node} by {pin.pod}",
                 [pin.message + assessment.other_obstacles.get(rail, "")],
             )
@@ -276,8 +276,8 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
     elif outlook.why_off is None:
         title = f"{on}; without Bayplan, {off}"
     else:
-        title = f"{off}; with held evictions, {on}"
-    verbs = {Outcome.HANGS: "hangs", Outcome.GAP: "has a gap", Outcome.UNKNOWN: "is not known"}
+        title = f"{off}; with drain protection, {on}"
+    verbs = {Outcome.HANGS: "hangs", Outcome.GAP: "has downtime", Outcome.UNKNOWN: "is not known"}
     details = [
         Detail(pod.pod, f" {verbs[pod.with_drains.outcome]}: {pod.with_drains.message}")
         for pod in outlook.pods
@@ -302,7 +302,7 @@ def _harm(pods: Mapping[str, int]) -> str:
     gaps, hangs, unknown = (pods[outcome] for outcome in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
     if unknown and not gaps and not hangs:
         return f"not known for {format_count(unknown, 'pod')}"
-    text = f"{format_count(gaps, 'pod') if gaps else 'no pod'} with a gap, {hangs or 'none'} hanging"
+    text = f"{format_count(gaps, 'pod') if gaps else 'no pod'} with downtime, {hangs or 'none'} hanging"
     return text + (f", {unknown} not known" if unknown else "")
 
 

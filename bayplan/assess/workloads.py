@@ -134,7 +134,7 @@ class WorkloadTable:
         helped = not loses and all(pod.needs_node or pod.with_drains.outcome is Outcome.SURGES for pod in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
         if needs_naming := bool(drained) and not loses and all(pod.needs_naming for pod in drained):
-            change = f"To drain it without a gap: name {ref.namespace} in `drains.enforce`"
+            change = f"To drain it without downtime: name {ref.namespace} in `drains.enforce`"
         movable = self._verdicts.movable
         data_loss = "; a new pod starts without its data" if loses else ""
         return WorkloadRow(
@@ -198,7 +198,7 @@ class WorkloadTable:
 
     def _describe_dead_end(self, refusal: Refusal, pod: Pod) -> str:
         why = self._explain(refusal, pod)
-        return why if refusal.rail == READY_FLOOR else f"the rail {refusal.rail}: {why}"
+        return why if refusal.rail == READY_FLOOR else f"the safety check {refusal.rail}: {why}"
 
     def _explain(self, refusal: Refusal, pod: Pod) -> str:
         why = refusal.message
@@ -241,7 +241,7 @@ class WorkloadTable:
             steps.append(
                 "list its namespace in `enforce`" if enabled else "enforce with the chart value `drains.enabled=true`"
             )
-        return f"To drain it without a gap: {', and '.join(steps)}" if steps else ""
+        return f"To drain it without downtime: {', and '.join(steps)}" if steps else ""
 
 
 def _explain_drain(pod: DrainedPod) -> str:

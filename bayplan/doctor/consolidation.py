@@ -74,8 +74,8 @@ def check_packing(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     if policy.plan.consolidation.pack and not policy.steers_by_webhook and (why := drains.why_not_held(installation)):
         yield warning(
-            f"plan.consolidation.pack is true, but drains are not held ({why}): packing leaves more nodes "
-            "for an autoscaler to drain, so single replicas have more gaps",
+            f"plan.consolidation.pack is true, but drains are not protected ({why}): packing leaves more nodes "
+            "for an autoscaler to drain, so single replicas have more downtime",
             f"{drains.INSTALL}; or set `pack: false`",
         )
 

@@ -87,7 +87,7 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
         late = monotonic() - started >= entry["timeoutSeconds"]
         cause, fix = infer_cause(installation, installation.webhooks[0], entry, values="drains", timed_out=late)
         yield error(
-            f"a dry run in {namespace} did not reach the webhook, so no eviction is held: {cause}", fix
+            f"a dry run in {namespace} did not reach the webhook, so no eviction is delayed: {cause}", fix
         ).explained_by(WEBHOOK)
     elif cause_of(state) is IdleCause.BLIND:
         yield error(f"the webhook answers, but lets every eviction pass: {state}", _logs(installation))

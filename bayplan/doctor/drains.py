@@ -31,7 +31,7 @@ def why_not_held(installation: InstallationReader) -> str | None:
         return "the webhook is not installed"
     if not any(webhook.workload["spec"].get("replicas", 1) for webhook in installation.webhooks):
         return NO_REPLICA
-    return None if is_extended(installation.find(FENCE_PATH)) else "the extended fence is not installed"
+    return None if is_extended(installation.find(FENCE_PATH)) else "the extended admission policy is not installed"
 
 
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
@@ -40,7 +40,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         with suppress(Forbidden):  # who does not use drains needs no right for this
             if installation.webhooks or installation.find(CONFIGURATION_PATH):
                 yield warning(
-                    "the component drains is installed, but the policy's drains.enabled is false: no eviction is held",
+                    "the component drains is installed, but the policy's drains.enabled is false: it protects nothing",
                     "set drains.enabled: true, or remove the component, beginning with:\n"
                     "kubectl delete validatingwebhookconfiguration bayplan-drains",
                 )
@@ -86,7 +86,7 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
     waiting = (hold for hold in holds if hold.phase in {HoldPhase.WAITING, HoldPhase.SURGING})
     if overdue := sorted(str(hold) for hold in waiting if deadline_of(hold, settings) < latest):
         yield error(
-            f"holds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
+            f"EvictionHolds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
             f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler",
         ).explained_by(DESCHEDULER)
     if stuck := sorted(str(hold) for hold in holds if hold.phase is HoldPhase.GIVING_BACK and hold.changed_at < latest):
@@ -99,6 +99,7 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         {hold.caller for hold in holds if is_sign_of_impatience(hold) and not is_listed(hold.caller, listed)}
     ):
         yield warning(
-            f"callers did not wait for a replacement, so they are not held for eight days: {first_and_count(callers)}",
+            "callers did not wait for a replacement, "
+            f"so for eight days Bayplan does not delay their evictions: {first_and_count(callers)}",
             "add each to drains.exemptCallers if a refusal fails it, or to drains.patientCallers if it can wait",
         )

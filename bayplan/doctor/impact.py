@@ -62,7 +62,7 @@ def _moves(installation: InstallationReader, result: DoctorResult) -> Iterator[s
     if clauses:
         yield f"{'; '.join(clauses).capitalize()}."
     elif not installation.policy.moves_pods:
-        yield "Bayplan only observes, so no move is held up."
+        yield "Bayplan only observes, so this stops no move."
     if PROMETHEUS in down and installation.policy.signals.source != PROMETHEUS:
         yield "Latencies are not measured."
     if REPORTS in down:
@@ -85,7 +85,7 @@ def _activities(installation: InstallationReader) -> dict[str, set[str]]:
     if policy.signals.resources and any(rule.needs_signals for rule in rules):
         activities["moves for load"] = {*always, *placing, policy.signals.source}
     if any(not rule.needs_signals for rule in rules):
-        activities["repairs"] = always
+        activities["placement fixes"] = always
     if policy.carries_out_plans and policy.plan.trigger != "off":
         activities[_PLANS] = {*always, *placing, *_PLAN_CRDS}
     return activities

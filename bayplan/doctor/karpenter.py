@@ -28,7 +28,7 @@ def check_for_drains(installation: InstallationReader) -> Iterator[Finding]:
         return
     for version in _older_than(_EXPIRING_VETOES_SINCE, installation):
         yield warning(
-            f"Karpenter {version} counts a held pod beside its replacement, so its drains can buy needless nodes",
+            f"Karpenter {version} counts both a pod and its replacement, so its drains can add needless nodes",
             "upgrade Karpenter to 1.12 or newer, or turn drains off",
         )
 

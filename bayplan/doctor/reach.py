@@ -150,7 +150,7 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
     names.update(policy.enforce or (), policy.drains.enforce or ())
     moved, held = ({*filter(test, names)} for test in (policy.acts_in, policy.holds_drains_in))
     may_move, may_hold = ({*filter(test, names)} for test in (reach.admits_moves, reach.admits_drains))
-    for doing, refused in (("moves pods", moved - may_move), ("holds drains", held - moved - may_hold)):
+    for doing, refused in (("moves pods", moved - may_move), ("protects drains", held - moved - may_hold)):
         if refused:
             yield error(
                 f"the policy {doing} in {_places(refused)}, but the admission policy {REACH} refuses that", _FOLLOW

@@ -27,7 +27,7 @@ def explain_pin(context: EvictionContext, pod: Pod) -> Json:
         return {"pins": True, "rail": pin.rail, "lasting": pin.lasting, "message": message}
     if stay is not None and not stay.pins:
         return {"pins": None, "message": f"{pod.node} stays anyway: {stay.message}"}
-    why = "it goes with its node" if goes_with_node(pod) else "no rail keeps it there"
+    why = "it goes with its node" if goes_with_node(pod) else "no safety check keeps it there"
     if pod.uid in survey.by_drain:
         why = "it is left to the autoscaler's drain"
     return {"pins": False, "message": f"it does not pin {pod.node}: {why}"}

@@ -32,7 +32,7 @@ def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
         return f"Bayplan moves no pod in {namespace}, which is its own namespace"
     if policy.acts_in(namespace):
         return f"Bayplan acts in {namespace}"
-    drains = "; it holds drains there" if policy.holds_drains_in(namespace) else ""
+    drains = "; it protects drains there" if policy.holds_drains_in(namespace) else ""
     if barred := barring_setting(policy, namespace):
         return f"Bayplan moves no pod in {namespace}, which {barred[1]} {path_text(barred[0])}{drains}"
     if policy.lists(namespace):

@@ -143,7 +143,7 @@ def _in_full(answer: Json, detail: Detail) -> Iterator[str]:
     if is_node:
         yield from section("Summary", columns([*_node_summary(answer, detail)]))
     yield from section("Objectives", _objectives(answer.get("objectives"), detail))
-    yield from section("Held evictions", _holds(answer.get("heldEvictions"), detail))
+    yield from section("Delayed evictions", _holds(answer.get("heldEvictions"), detail))
     if pending := answer.get("pending"):
         yield from section(
             f"kube-scheduler's status for {pending['pod']}", [pending["scheduler"] or "has not tried it yet"]

@@ -253,8 +253,8 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
         admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
         summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
         return [
-            f"  {'fenced':<14}  {summary}",
-            *(f"  {'fence differs':<14}  {disagreement}" for disagreement in lists["disagreements"]),
+            f"  {'restricted':<14}  {summary}",
+            *(f"  {'mismatch':<14}  {disagreement}" for disagreement in lists["disagreements"]),
         ]
     granted = powers.get("rightsGranted")
     needed = powers["rightsNeeded"]
@@ -263,7 +263,7 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
     observes &= all(power["mode"] != "enforce" for power in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
-    return [f"  {'fenced':<14}  {_FENCED[fenced]}"]
+    return [f"  {'restricted':<14}  {_FENCED[fenced]}"]
 
 
 def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:

@@ -24,7 +24,7 @@ MOST_LINES: Final = layout.MOST_LINES
 _MOST_REASONS: Final = 3
 _LONGEST_REASON: Final = 170  # characters, or two lines
 # Programs read the words on the left in the JSON, so only the text has the plainer ones.
-_PART_TITLES: Final = {"hot nodes": "overloaded nodes"}
+_PART_TITLES: Final = {"hot nodes": "overloaded nodes", HELD_EVICTIONS: "delayed evictions"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
 _LOAD_SENTENCE: Final = re.compile(r"^\S+ is at \S+% \S+\. ")  # as in "node-1 is at 123% CPU. "
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
@@ -243,7 +243,7 @@ def _held_evictions(status: _Json) -> Iterator[Section]:
     """Give each node a row, with the pod that it may wait longest for."""
     if (holds := status.get("heldEvictions")) is None:
         if HELD_EVICTIONS in status["missing"]:
-            yield Section(title="Held evictions: unknown")
+            yield Section(title="Delayed evictions: unknown")
         return
     nodes: dict[str, list[_Json]] = {}
     for hold in sorted(holds["open"], key=lambda hold: not hold["held"]):
@@ -254,7 +254,7 @@ def _held_evictions(status: _Json) -> Iterator[Section]:
         entries.append(Entry((node, f"by {first['caller']}", pods), [f"{first['state']}: {first['message']}"]))
     held = sum(hold["held"] for hold in holds["open"])
     passing = len(holds["open"]) - held
-    title = f"Held evictions: {held or 'none'}" + (f", {passing} let through" if passing else "")
+    title = f"Delayed evictions: {held or 'none'}" + (f", {passing} let through" if passing else "")
     ended = [f"Ended: {holds['ended']['message']}"] if holds["ended"] else []
     if entries or ended:
         yield Section(title=title, entries=entries, notes=ended, is_trouble=bool(entries))

@@ -230,7 +230,7 @@ def _describe_default_policy(scenario: ScenarioSpec) -> str:
     if scenario.autoscaler is not None:
         additions.append("consolidation")
     if scenario.has_drains:
-        additions.append("held drains")
+        additions.append("drain protection")
     sentence = f"Bayplan enforces the preset {preset}, with {name_some(additions)}; --policy chooses another."
     return sentence if preset == ASSESSED_PRESET else f"{sentence} `bayplan assess` uses {ASSESSED_PRESET}."
 

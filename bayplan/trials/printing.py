@@ -270,7 +270,9 @@ def print_report(report: TrialReport, out: Console) -> None:
     if report.compares:
         pods = [_both(difference.pod, names, difference.sides) for difference in pod_differences(report.outcomes)]
         held = any(outcome.holds for outcome in report.outcomes)
-        _section(out, "Pods with different outcomes", pods or ["none, held evictions aside" if held else "none"])
+        _section(
+            out, "Pods with different outcomes", pods or ["none, apart from delayed evictions" if held else "none"]
+        )
     for outcome in report.outcomes:
         _print_decisions(outcome, out, brief=report.compares)
     _section(out, "Modelled", report.notes)
@@ -283,7 +285,7 @@ def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
     for row in total_rows(outcomes):
         table.add_row(*row)
     for rail in sorted({rail for refusals in rails for rail in refusals}):
-        table.add_row(f"refused by {rail}", *(str(refusals[rail]) for refusals in rails))
+        table.add_row(f"blocked by {rail}", *(str(refusals[rail]) for refusals in rails))
     return table
 
 
@@ -305,13 +307,14 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
         f"Plans of {outcome.name}",
         plans + ([f"last attempt that found no plan: {outcome.no_plan}"] if outcome.no_plan else []),
     )
-    _section(out, f"Held evictions of {outcome.name}", [_hold_text(hold, outcome) for hold in outcome.holds.values()])
+    delayed = [_hold_text(hold, outcome) for hold in outcome.holds.values()]
+    _section(out, f"Delayed evictions of {outcome.name}", delayed)
     first: dict[str, str] = {}
     for refusal in outcome.refusals.values():
         why = refusal.message.removeprefix(f"{refusal.subject}: ")
         line = f"{format_elapsed(refusal.first)} {refusal.rail}: {refusal.subject}: {why}"
         first.setdefault(refusal.rail, line)
-    _section(out, f"Refusals of {outcome.name} (first one per rail)", [*first.values()])
+    _section(out, f"Blocked moves of {outcome.name} (the first for each reason)", [*first.values()])
 
 
 def _hold_text(hold: EvictionHold, outcome: TrialOutcome) -> str:

@@ -26,7 +26,7 @@ from sources.runtime import COLLECTOR
 
 __all__ = ["ConsolidationInput", "find_consolidation"]
 
-BY_REQUESTS: Final = "Load is not measured, so this answer goes by requests alone"
+BY_REQUESTS: Final = "Load is not measured, so this answer uses requests alone"
 _REPEAT_SHARE: Final = 1 / 3  # of the time limit, for each of up to three further solves
 
 

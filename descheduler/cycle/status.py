@@ -87,7 +87,7 @@ def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, 
 
 def _describe_observing(policy: Policy) -> str:
     held = policy.drains.enforce if policy.drains.enabled and policy.eviction.mode == "enforce" else None
-    return policy.why_observing() + (f"; drains are held in {_describe_list(held)}" if held else "")
+    return policy.why_observing() + (f"; drains are protected in {_describe_list(held)}" if held else "")
 
 
 def _describe_acting(policy: Policy) -> str:

@@ -94,7 +94,8 @@ def was_avoidable(hold: EvictionHold, settings: Drains) -> bool:
 
 def _in_words(totals: dict[str, Any], *, age: float) -> Iterator[str]:
     def gaps(key: str) -> str:
-        return f"{format_count(totals[key]['count'], 'gap')} ({format_duration(totals[key]['seconds'])} in all)"
+        periods = format_count(totals[key]["count"], "period")
+        return f"{periods} of downtime ({format_duration(totals[key]['seconds'])} in all)"
 
     outcomes = ", ".join(f"{count} {_OUTCOMES.get(name, name)}" for name, count in totals["outcomes"].items())
     yield f"{outcomes} in the past {format_duration(age)}"
@@ -105,4 +106,4 @@ def _in_words(totals: dict[str, Any], *, age: float) -> Iterator[str]:
     if totals["unmeasured"]:
         yield f"{totals['unmeasured']} not seen Ready again"
     elif not totals["gaps"]["count"] and not totals["avoidableGaps"]["count"]:
-        yield "none of these had a gap"
+        yield "none of these had downtime"

@@ -1,6 +1,6 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
-description: Three nodes are drained in turn. Single replicas go down or hang on their PDB, unless evictions are held.
+description: Three nodes are drained in turn. Single replicas go down or hang on their PDB, unless Bayplan steps in.
 duration: 8m
 nodes: {count: 3, cpu: 16}
 workloads:

@@ -24,7 +24,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
         _ends_overloaded(alone) and not _ends_overloaded(ours),
     )
     yield ScenarioAssertion(
-        f"without Bayplan, the frontend still misses its {OBJECTIVE * 1000:.0f} ms; with Bayplan, a move has cured it",
+        f"without Bayplan, the frontend still misses its {OBJECTIVE * 1000:.0f} ms; with Bayplan, a move has fixed it",
         alone.last.missed and not ours.last.missed and any(move.rule == "objectives" for move in ours.moves),
     )
     yield _no_gap(ours)
@@ -85,7 +85,7 @@ def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     planned = [ours.evicted.get(move.pod, SCENARIO_DURATION) for move in ours.moves if move.rule == RULE]
     followed = bool(planned) and any(at > max(planned) for at in ours.evicted.values())
     return ScenarioAssertion(
-        f"the plan's {len(planned)} moves have limits of their own, and did not delay the overloaded node's relief",
+        f"the plan's {len(planned)} moves have limits of their own, and did not delay moves off the overloaded node",
         followed and all(rail != "limits" for _, rail in ours.refused),
     )
 

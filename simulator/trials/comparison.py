@@ -88,7 +88,7 @@ def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
         spans = [span for span in outcome.refusals.values() if span.subject == subject]
         if near := [span for span in spans if span.first - step <= at <= span.last + step]:
             span = max(near, key=lambda span: (span.first <= at <= span.last, span.first))
-            return f"refused by {span.rail}: {span.message}"
+            return f"blocked by {span.rail}: {span.message}"
     for other in reversed(outcome.evictions):
         if (
             other.node == record.node

@@ -104,7 +104,7 @@ def server(plane, small_chart):
         (f"layout=descheduler,{IN_SHOP}", f"Bayplan acts in shop.\nTo switch to recommended-v2, observing: {SWITCH}\n"),
         (f"{V2},enforce={{}}", f"{OBSERVES}\n\n"),
         (f"{V2},policy.eviction.mode=observe", f"{LIST_IT} and `mode: enforce` under `policy.eviction` {APPLY}\n"),
-        (f"{V2},enforce={{}},drains.enforce={{kube-system}}", "Bayplan only holds drains, in kube-system. To let"),
+        (f"{V2},enforce={{}},drains.enforce={{kube-system}}", "Bayplan only protects drains, in kube-system. To let"),
         (f"{V2},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
         (f"{V2},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
     ],

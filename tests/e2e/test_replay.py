@@ -71,7 +71,7 @@ def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, mon
     assert (old["evictions"], old["refusalsByRail"]["ready-floor"]) == ([], 3)
     (difference,) = report["differences"]
     assert difference["pod"] == pod
-    assert difference["sides"][1].startswith("stays: refused by ready-floor")
+    assert difference["sides"][1].startswith("stays: blocked by ready-floor")
     assert f"{placing.scene.namespace}/latecomer" in [one["pod"] for one in new["waiting"]]
 
     bayplan("record past.jsonl --policy old.yaml --past 30s --mask")

@@ -81,6 +81,6 @@ def _describe(found: Finding | OwnDrains) -> str:
     if isinstance(found, Finding):
         return f"{found.seen}. Before you consolidate nodes, {found.fix}"
     if not found.enabled:
-        return f"{found.seen}. To save more nodes once Bayplan holds drains, {found.switch}"
+        return f"{found.seen}. To save more nodes once Bayplan protects drains, {found.switch}"
     otherwise = f", or else {found.switch}" if found.switch else ""
     return f"{found.seen}. To consolidate nodes beside it, use drains.enabled{otherwise}"

@@ -128,7 +128,7 @@ def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why:
         doubt = "the kubelets' certificates were not checked; if they are self-signed, say kubelets=unverified"
         return SignalsChoice(why_kubelets=why, certificates=found, warnings=[doubt])
     risk = (
-        f"going by {found.evidence}, the kubelets' certificates are self-signed; "
+        f"according to {found.evidence}, the kubelets' certificates are self-signed; "
         "with kubelets=unverified, whoever impersonates a kubelet can falsify its load"
     )
     instead = "if `kubectl top nodes` works, read load from metrics-server instead: docs/setup/metrics-sources.md"

@@ -11,7 +11,7 @@ from policies.model.fields import EVERYWHERE, duration_text
 from policies.model.policy import Policy
 
 LEAVE_OUT: Final = "leave its nodes out of plan.consolidation.nodeSelector"
-_HOLD: Final = f"let Bayplan hold drains, and keep the autoscaler's default settings: {INSTALL}"
+_HOLD: Final = f"let Bayplan protect drains, and keep the autoscaler's default settings: {INSTALL}"
 _KEEP: Final = "no action needed: keep its default settings"
 _PRICE: Final = "nodes that Bayplan may not empty stay, so there may be more nodes than with the autoscaler alone"
 
@@ -46,8 +46,8 @@ def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Fin
         listed = policy.enforce is not None and EVERYWHERE not in {*policy.enforce, *(policy.drains.enforce or ())}
         where = ", but only in the namespaces that the policy selects" if narrowed or listed else ""
         fix = f"to save more nodes, {drains.restore}" if drains.restore else _KEEP
-        return note(f"{drains.seen}; its drains are held{where}", fix)
-    seen = f"{drains.seen}; that takes single replicas down, since drains are not held ({unheld})"
+        return note(f"{drains.seen}; Bayplan protects its drains{where}", fix)
+    seen = f"{drains.seen}; that takes single replicas down, since drains are not protected ({unheld})"
     if drains.switch is None or policy.plan.consolidation.last_pods == "leave":
         return warning(seen, _HOLD)
     return warning(seen, f"{_HOLD}\nor {drains.switch}; but then {_PRICE}")
@@ -60,7 +60,7 @@ def _without_own_drains(drains: OwnDrains, policy: Policy, *, held: bool) -> Fin
             "and the others then move for nothing",
             f"set `lastPods: pin`, or {drains.switch}" + ("" if held else f"; but first {_HOLD}"),
         )
-    fix = f"drains are held, so {drains.switch}" if held else f"no action needed. To free them too, {_HOLD}"
+    fix = f"drains are protected, so {drains.switch}" if held else f"no action needed. To free them too, {_HOLD}"
     return note(f"{drains.seen}: {_PRICE}", fix)
 
 

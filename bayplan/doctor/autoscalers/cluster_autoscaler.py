@@ -110,7 +110,7 @@ def _check_deployed(
     lenient = threshold > DEFAULT_THRESHOLD or not counts_agents
     if unset and lenient and (kept := _kept_by_daemon_sets(installation.cluster(), nodes, DEFAULT_THRESHOLD)):
         yield note(
-            f"consolidation goes by the defaults of {name}, under which DaemonSets keep {first_and_count(kept)}",
+            f"consolidation uses the defaults of {name}, under which DaemonSets keep {first_and_count(kept)}",
             f"set plan.consolidation.maxDaemonShare to {format_share(threshold if counts_agents else 1.0)}",
         )
     agents_near = counts_agents and _kept_by_daemon_sets(installation.cluster(), nodes, threshold - _NEARLY_EMPTY)

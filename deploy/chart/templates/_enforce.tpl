@@ -18,7 +18,7 @@
   {{- $definitions := (.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
   {{- $drains := .policy.drains | default dict -}}
   {{- if and (hasKey $drains "enforce") (not (hasKey .policy "enforce")) -}}
-    {{- fail "drains.enforce adds to enforce, which is not set: add --set 'enforce={}' to hold drains and do nothing else" -}}
+    {{- fail "drains.enforce adds to enforce, which is not set: add --set 'enforce={}' to protect drains and do nothing else" -}}
   {{- end -}}
   {{- if and $drains.enforce (include "bayplan.singleRuns" .root) -}}
     {{- fail "drains.enforce needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set 'drains.enforce={}'" -}}

@@ -117,10 +117,10 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
   {{- else if dig "eviction" "paused" false .policy -}}
     Bayplan's evictions are paused. To go on, write `paused: false` under `policy.eviction` {{ $apply }}
   {{- else if not $names -}}
-    Bayplan only holds drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace, {{ $how }}
+    Bayplan only protects drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace, {{ $how }}
   {{- else -}}
     Bayplan acts in {{ include "bayplan.where" $names }}{{ if and $listed (not (has "*" $names)) }}, and observes the other namespaces in scope{{ end }}.
-    {{- with $drained }} It also holds drains in {{ include "bayplan.where" . }}.{{ end -}}
+    {{- with $drained }} It also protects drains in {{ include "bayplan.where" . }}.{{ end -}}
   {{- end -}}
 {{- end -}}
 

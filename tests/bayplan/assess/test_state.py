@@ -35,7 +35,7 @@ def test_every_command_holds_it_until_it_opts_in(given, rail, annotation):
     pod = save(**given)
     (hold,) = mobility()["holds"]
     assert (hold["rail"], annotation in hold["remedy"]) == (rail, True)
-    assert f"pinned by the rail {rail}" in run("assess", "saved.json")
+    assert f"blocked by the safety check {rail}" in run("assess", "saved.json")
     assert f'not annotated {annotation}: "true"' in explain(pod)
 
     pod = save(**given, opt_in=annotation)

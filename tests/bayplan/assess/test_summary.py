@@ -134,7 +134,7 @@ def test_with_prices_the_saving_is_money(assess):
 
     cost = assess(HEALTHY, "-ojson", "--policy=prices.yaml")["summary"]["cost"]
 
-    assert cost == "1 of 3 nodes could be given up (33% of the cost: 140 of 420 by your node costs), going by requests."
+    assert cost == "1 of 3 nodes could be given up (33% of the cost: 140 of 420 by your node costs), based on requests."
 
 
 def test_output_files_are_never_mixed_up(assess):

@@ -72,7 +72,7 @@ def test_measured_use_stands_in_for_requests(assess):
 def test_a_rare_pod_without_requests_is_only_mentioned(assess):
     site = Site(FOUR, [App("web", FOUR * 10), App("tiny", ["n1"], cpu=0)])
 
-    assert "going by requests, which leave out 1 pod without any." in assess(site.objects())
+    assert "based on requests, which leave out 1 pod without any." in assess(site.objects())
 
 
 def test_an_unmeasured_node_may_have_room(assess):

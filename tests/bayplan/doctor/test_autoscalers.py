@@ -82,7 +82,7 @@ def test_own_drains_are_advised_against_only_if_neither_held_nor_needed(found, n
     plain, held, needed = (report(found, node=node, **one) for one in ({}, {"held": True}, {"lastPods": "leave"}))
 
     assert all(words in plain for words in ("warning", advice, PRICE, "drains.enabled=true"))
-    assert all(words in held for words in (FINE, "its drains are held", "keep its default settings"))
+    assert all(words in held for words in (FINE, "protects its drains", "keep its default settings"))
     assert "drains.enabled=true" in needed
     assert advice not in held + needed
 
@@ -101,7 +101,9 @@ def test_the_last_pods_need_the_autoscalers_defaults(flag):
 
 
 def test_drains_are_to_be_held_before_they_are_turned_on():
-    assert "but first let Bayplan hold drains" in report(node_pool(consolidationPolicy="WhenEmpty"), lastPods="leave")
+    assert "but first let Bayplan protect drains" in report(
+        node_pool(consolidationPolicy="WhenEmpty"), lastPods="leave"
+    )
 
 
 def test_an_autoscaler_without_a_closable_node_need_not_remove_any():
@@ -141,7 +143,7 @@ def test_no_setting_is_advised_that_the_provider_lacks():
 
 @pytest.mark.parametrize("without", ["drains", "surge-extended", CONFIGURATION])
 def test_the_policy_alone_holds_no_drain(without):
-    assert "drains are not held (the " in report(autoscaler(), held=True, without=without)
+    assert "drains are not protected (the " in report(autoscaler(), held=True, without=without)
 
 
 @pytest.mark.slow
@@ -150,7 +152,7 @@ def test_the_policy_alone_holds_no_drain(without):
 )
 def test_an_autoscaler_that_never_drains_keeps_pinned_nodes(found):
     assert all(words in report(found) for words in (FINE, PRICE, "no action needed"))
-    assert all(words in report(found, held=True) for words in (FINE, PRICE, "drains are held, so"))
+    assert all(words in report(found, held=True) for words in (FINE, PRICE, "drains are protected, so"))
     assert "warning [eviction] plan.consolidation.lastPods is leave" in report(found, held=True, lastPods="leave")
 
 
@@ -226,7 +228,7 @@ def test_a_missing_right_is_not_taken_for_a_missing_autoscaler(path, mode, expec
 
 
 def test_packing_needs_held_drains():
-    assert "pack is true, but drains are not held" in report(autoscaler(), pack=True)
+    assert "pack is true, but drains are not protected" in report(autoscaler(), pack=True)
     assert FINE in report(autoscaler(), pack=True, held=True)
 
 

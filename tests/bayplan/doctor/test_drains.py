@@ -84,7 +84,7 @@ def test_setting_or_answer_is_judged(installation, expected):
 def test_probe_that_passes_has_a_likely_cause(installation, seconds, cause, monkeypatch):
     monkeypatch.setattr(drain_probe, "monotonic", itertools.count(step=seconds).__next__)
 
-    assert f"no eviction is held: {cause}" in Draining(reply=NotFound(404), **installation).report("drains")
+    assert f"no eviction is delayed: {cause}" in Draining(reply=NotFound(404), **installation).report("drains")
 
 
 @pytest.mark.parametrize(
@@ -114,7 +114,7 @@ def test_karpenter_that_ignores_the_veto_is_reported(version, warns):
         merged(deployment("karpenter", namespace="kube-system", replicas=2, cores=1), {"metadata": {"labels": labels}})
     )
 
-    assert (f"Karpenter {version} counts a held pod" in installation.report("drains")) == warns
+    assert (f"Karpenter {version} counts both a pod" in installation.report("drains")) == warns
 
 
 @pytest.mark.parametrize("enabled", [False, True])
@@ -156,7 +156,7 @@ def test_caller_that_did_not_wait_is_named_until_it_is_listed(caller, named):
     hold = EvictionHold(pod_uid="u", pod="web", namespace="shop", node="n", phase=HoldPhase.CANCELLED, caller=caller)
     installation.objects.append(encode_hold(hold, NAMESPACE))
 
-    assert (f"not held for eight days: {caller}" in installation.report("drains")) is named
+    assert (f"does not delay their evictions: {caller}" in installation.report("drains")) is named
 
 
 V2 = {"preset": "recommended-v2", "signals": {"source": "metrics-server"}}

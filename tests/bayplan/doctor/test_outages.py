@@ -66,7 +66,7 @@ def test_prometheus_without_a_pod_comes_first_and_its_consequences_take_one_line
     result = examine(without_prometheus(**ENFORCE))
 
     assert [*result.short_lines()][:5] == [
-        "Prometheus has no Ready pod. Moves for load have stopped; repairs do not depend on this.",
+        "Prometheus has no Ready pod. Moves for load have stopped; placement fixes do not depend on this.",
         "   no Ready pod serves port 9090 of the Service monitoring/prometheus",
         "   fix: start Prometheus; to see its pods: kubectl -n monitoring get pods -l app=prometheus",
         "   This also explains 4 findings of these checks: clocks, signals, descheduler.",
@@ -91,7 +91,7 @@ def test_prometheus_that_runs_but_is_cut_off_is_not_called_down(without_promethe
 
     text = printed(fake)
 
-    impact = "Moves for load have stopped; repairs do not depend on this."
+    impact = "Moves for load have stopped; placement fixes do not depend on this."
     assert text.startswith(f"Bayplan cannot read Prometheus. {impact}\n   {LOST}\n")
 
 
@@ -103,14 +103,14 @@ def test_repairs_are_said_to_go_on_only_if_the_state_can_hide_no_stop(without_pr
     fake = without_prometheus(**ENFORCE)
     fake.named("DeschedulerReport", "descheduler")["status"]["state"] = state
 
-    assert f"Moves for load have stopped; repairs {words}." in printed(fake)
+    assert f"Moves for load have stopped; placement fixes {words}." in printed(fake)
 
 
 def test_nothing_is_said_to_go_on_while_bayplan_observes_or_is_paused(without_prometheus):
     paused = without_prometheus(eviction={"mode": "enforce", "paused": True})
     paused.named("DeschedulerReport", "descheduler")["status"]["state"] = "acting"  # it has not seen the pause yet
 
-    assert "pod. Bayplan only observes, so no move is held up.\n" in printed(without_prometheus())
+    assert "pod. Bayplan only observes, so this stops no move.\n" in printed(without_prometheus())
     assert "go on" not in printed(paused)
 
 
@@ -185,7 +185,7 @@ def test_webhook_for_drains_without_a_pod():
     fake.objects.append(raw_pod("loop", namespace=NAMESPACE, labels=labels))
 
     assert printed(fake).startswith(
-        "The webhook for drains has no Ready pod. Drains are no longer protected from downtime; repairs "
+        "The webhook for drains has no Ready pod. Drains are no longer protected from downtime; placement fixes "
     )
 
 
@@ -207,7 +207,7 @@ def test_missing_crds_are_named_together_with_one_fix():
 
     text = printed(fake)
 
-    assert text.startswith("Some of Bayplan's CRDs are missing. Moves for load and repairs have stopped.\n")
+    assert text.startswith("Some of Bayplan's CRDs are missing. Moves for load and placement fixes have stopped.\n")
     assert text.count("kubectl apply -f deploy/common/crds") == 1
     assert "last run reported" not in text
 

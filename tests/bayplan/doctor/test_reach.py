@@ -78,7 +78,7 @@ def test_user_who_may_not_read_fences_gets_a_note():
         (["shop", "blog"], {}, "error [eviction] the policy moves pods in blog, but the admission policy"),
         (["*"], {}, "moves pods in all namespaces that no list names, but"),
         ([], {}, "warning [eviction] the admission policy bayplan-reach admits more than the policy asks for in shop"),
-        (["shop"], {"drained": '["*"]'}, "error [eviction] the policy holds drains in kube-system, but"),
+        (["shop"], {"drained": '["*"]'}, "error [eviction] the policy protects drains in kube-system, but"),
         (["shpo"], {"enforced": '["shpo"]'}, "warning [eviction] enforce: the namespace shpo does not exist"),
     ],
 )

@@ -59,7 +59,7 @@ def test_the_table_names_the_pins_and_the_time_that_the_limits_need(run):
     text = run("plan solve --consolidate FILE", PINNED, policy=slow)
 
     assert text.startswith("2 of 4 nodes could be emptied with 4 moves")
-    assert "would take 3 h or more Load is not measured, so this answer goes by requests alone" in text
+    assert "would take 3 h or more Load is not measured, so this answer uses requests alone" in text
     assert "n1 default/web-0 local-storage local storage on n1: data n2 default/db-0 min-age (for now)" in text
 
 
@@ -140,7 +140,7 @@ def test_assess_says_which_nodes_could_go_and_what_pins_the_others(run, tmp_path
     answer = run("assess FILE -ojson", PINNED)["consolidation"]
 
     assert "2 of 4 nodes could be emptied with 4 moves (by requests alone, with 10% left free)" in text
-    assert "1 node pinned by the rail local-storage, such as n1 by default/web-0" in text
+    assert "1 node blocked by the safety check local-storage, such as n1 by default/web-0" in text
     assert "<b>2 nodes fewer</b>" in (tmp_path / "report").read_text()
     assert (sorted(answer["nodes"]), [pin["lasting"] for pin in answer["pins"]]) == (["n3", "n4"], [True, False])
 
@@ -176,7 +176,7 @@ def test_assess_answers_without_or_tools(tmp_path):
     [
         ("pod default/web-0", "it pins n1: local-storage"),
         ("pod default/db-0", "it pins n2 for now: min-age"),
-        ("pod default/api-0", "it does not pin n1: no rail keeps it there"),
+        ("pod default/api-0", "it does not pin n1: no safety check keeps it there"),
         ("pod default/logs-n1", "it does not pin n1: it goes with its node"),
         ("node n1", "it stays: 1 pod pins it default/web-0 local-storage"),
         ("node n3", "it could go, for 2 moves"),

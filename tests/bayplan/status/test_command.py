@@ -219,7 +219,7 @@ def test_fence_that_is_set_to_observe_is_shown(api, mode, state):
     del fence["spec"]["matchConditions"]  # this CronJob runs under another account
     api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
 
-    assert wide_status().endswith("fenced these rights can only undo Bayplan's own changes")
+    assert wide_status().endswith("restricted these rights can only undo Bayplan's own changes")
     assert status("-ojson")["state"] == state
 
 
@@ -237,8 +237,8 @@ def test_rights_and_fence_are_shown_by_the_list(api):
     api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
 
     assert (
-        "rights granted evict pods in shop\nfenced to moves in shop; elsewhere to undoing\n"
-        "fence differs the policy moves pods in blog, but the admission policy bayplan-reach refuses that\n"
+        "rights granted evict pods in shop\nrestricted to moves in shop; elsewhere to undoing\n"
+        "mismatch the policy moves pods in blog, but the admission policy bayplan-reach refuses that\n"
     ) in wide_status()
     assert "The admission policy differs: the policy moves pods in blog" in status()
 
@@ -391,7 +391,7 @@ def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, 
     api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended\nsignals: {source: kubelet}"}}
     api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
 
-    assert f"\nfenced {said}" in wide_status()
+    assert f"\nrestricted {said}" in wide_status()
 
 
 @pytest.mark.parametrize("once", [True, False])

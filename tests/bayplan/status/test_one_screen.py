@@ -66,7 +66,7 @@ TROUBLES = {
     "Overloaded nodes: ": overloaded,
     "Objectives: ": missed,
     "Pending pods": pending,
-    "Held evictions: ": draining,
+    "Delayed evictions: ": draining,
     "Faults of Bayplan": failing,
 }
 

@@ -66,10 +66,10 @@ def test_a_comparison_names_the_setting_the_pod_and_the_rail():
     text = " ".join(compare("--html page.html", eviction={"minReadyReplicas": 3}).split())
 
     assert "evictions 1 0" in text
-    assert "refused by ready-floor 0 1" in text
+    assert "blocked by ready-floor 0 1" in text
     assert "eviction.minReadyReplicas new.yaml: 2 [old].yaml: 3" in text
     assert "default/web-0 new.yaml: evicted at 0:00 from n1 to n2 (buoyancy)" in text
-    assert "[old].yaml: stays: refused by ready-floor" in text
+    assert "[old].yaml: stays: blocked by ready-floor" in text
     assert "A moved pod keeps its recorded usage" in text
     assert "<html" in Path("page.html").read_text()
 

@@ -112,7 +112,9 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
 
     assert (node["whyOff"], node["withDrains"]["surges"]) == ("drains.enabled is false", 2)
     assert all(found["drains"][key] == node[key] for key in ("withDrains", "withoutDrains"))
-    headline = "Draining each node: 2 pods with a gap, 1 hanging; with held evictions, 1 pod with a gap, none hanging"
+    headline = (
+        "Draining each node: 2 pods with downtime, 1 hanging; with drain protection, 1 pod with downtime, none hanging"
+    )
     for shown in (text, (tmp_path / "a.html").read_text()):
         assert all(words in shown for words in (headline, "lists their namespaces", "strategy Recreate"))
     assert "drains: {enabled: true}" in found["policy"]
@@ -123,9 +125,9 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
     ("policy", "patch", "words"),
     [
         ({"drains": {"enabled": False}}, {}, "with the chart value drains.enabled=true"),
-        ({"drains": {"enabled": False}}, RECREATE, "Draining each node: 1 pod with a gap, none hanging\n"),
+        ({"drains": {"enabled": False}}, RECREATE, "Draining each node: 1 pod with downtime, none hanging\n"),
         ({"eviction": {"mode": "observe"}}, {}, ", but eviction.mode is observe"),
-        ({}, {}, "no pod with a gap, none hanging; without Bayplan, 1 pod with a gap"),
+        ({}, {}, "no pod with downtime, none hanging; without Bayplan, 1 pod with downtime"),
     ],
 )
 def test_an_installation_is_advised_the_value_only_where_it_gains(new_site, desk_at, policy, patch, words):
@@ -139,18 +141,20 @@ def test_an_installation_is_advised_the_value_only_where_it_gains(new_site, desk
 def test_a_held_eviction_is_shown_until_it_has_ended(new_site, desk_at):
     site = new_site().add().start()
     run, (pod,) = desk_at(site), site.names()
-    assert "Held evictions" not in run("status")
+    assert "Delayed evictions" not in run("status")
     site.drain()
     site.run(4)
     waits = f"held, 4.9 min left: its replacement {site.hold().replacement} is not Ready"
 
-    assert f"Held evictions: 1\nn1 by admin default/{pod}\n{waits}" in run("status")
+    assert f"Delayed evictions: 1\nn1 by admin default/{pod}\n{waits}" in run("status")
     for subject in (f"pod default/{pod}", "node n1", "workload default/web"):
-        assert f"Held evictions\ndefault/{pod} n1 by admin {waits}" in run(f"explain {subject}")
+        assert f"Delayed evictions\ndefault/{pod} n1 by admin {waits}" in run(f"explain {subject}")
     assert run(f"explain pod default/{pod}").startswith(f"pod default/{pod} on n1: admin is evicting it (held")
     assert run("explain node n2 -ojson")["heldEvictions"]["open"] == []
     site.run(50)
-    assert "Held evictions: none\nEnded: 1 replaced first in the past 54 s; none of these had a gap" in run("status")
+    assert "Delayed evictions: none\nEnded: 1 replaced first in the past 54 s; none of these had downtime" in run(
+        "status"
+    )
     assert "by admin: its replacement was Ready first" in run("explain workload default/web")
 
 
@@ -164,7 +168,8 @@ def test_without_a_leader_a_hold_is_not_shown_as_held_past_its_deadline(new_site
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("deadline", "words"), [("60s", "s; enforcing would have saved 1 gap ("), ("5s", "s; 1 gap (")]
+    ("deadline", "words"),
+    [("60s", "s; enforcing would have saved 1 period of downtime ("), ("5s", "s; 1 period of downtime (")],
 )
 def test_observing_shows_the_gaps_that_a_hold_would_have_saved(new_site, desk_at, deadline, words):
     site = new_site(eviction={"mode": "observe"}, drains={"deadline": deadline, "longDeadline": deadline}).add().start()
@@ -181,7 +186,9 @@ def test_unreadable_holds_are_unknown_and_harmless(new_site, desk_at, failure, e
     run = desk_at(new_site(drains={"enabled": enabled}).add().start())
     run.failures["evictionholds"] = failure
 
-    assert [line for line in run("status").splitlines() if "Held" in line] == ["Held evictions: unknown"] * enabled
+    assert [line for line in run("status").splitlines() if "Delayed" in line] == [
+        "Delayed evictions: unknown"
+    ] * enabled
     for found in (run("status -ojson"), run("explain node n1 -ojson")):
         assert (found["heldEvictions"], "held evictions" in found["missing"]) == (None, enabled)
     assert "drain" not in run("pause --wait 0")
@@ -197,7 +204,7 @@ def test_pause_says_what_becomes_of_the_held_pods(new_site, desk_at):
 
     assert "2 pods on n1 may now be evicted without a Ready replacement" in text
     assert "given back after about 45 s" in text
-    assert "Held evictions: none, 2 let through" in run("status")
+    assert "Delayed evictions: none, 2 let through" in run("status")
     site.run(40)
     assert (len(drain.left), len(site.detached()), [*site.gaps]) == (1, 1, ["web"])
     site.run(12)
@@ -289,7 +296,7 @@ def test_a_pod_that_is_being_given_back_is_shown_as_still_held():
     assert (shown["state"], shown["held"]) == ("being undone", True)
 
 
-@pytest.mark.parametrize(("gap", "words"), [(0.0, "none of these had a gap"), (None, "1 not seen Ready again")])
+@pytest.mark.parametrize(("gap", "words"), [(0.0, "none of these had downtime"), (None, "1 not seen Ready again")])
 def test_an_unmeasured_gap_is_not_reported_as_none(gap, words):
     ended = describe_holds([make_hold(phase=HoldPhase.DONE, gap=gap)], None, now=NOW)["ended"]
 

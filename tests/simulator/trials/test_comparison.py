@@ -23,9 +23,9 @@ def outcome(*records, refused=None, **changes):
 @pytest.mark.parametrize(
     ("eviction", "other", "reason"),
     [
-        (EVICTION, outcome(refused=600), "stays: refused by limits: used up"),
+        (EVICTION, outcome(refused=600), "stays: blocked by limits: used up"),
         (EVICTION, outcome(refused=60), "stays: no rule proposed this eviction at 10:00"),
-        (EVICTION, outcome(replace(EVICTION, at=900), refused=885), "Not sooner: refused by limits: used up"),
+        (EVICTION, outcome(replace(EVICTION, at=900), refused=885), "Not sooner: blocked by limits: used up"),
         (EVICTION, outcome(replace(EVICTION, pod="web-1")), "web-1 was chosen on n1 instead"),
         (PLANNED, outcome(), "plans are off"),
         (PLANNED, outcome(plan={"trigger": "periodic"}), "plans are only observed"),
