@@ -237,7 +237,7 @@ e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## r
 	$(PYTEST_RETRYING) -m 'e2e or long_installation or older_installation' -k '$(ONLY)' $(INSTALLATIONS)
 
 .PHONY: e2e-jobs
-e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/jobs, alone and in turn (16 min); filter with ONLY=WORD
+e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/tasks, alone and in turn (16 min); filter with ONLY=WORD
 	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' tests/e2e/test_jobs.py
 
 .PHONY: e2e-oldest

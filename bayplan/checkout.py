@@ -12,7 +12,6 @@ from urllib.parse import unquote, urlsplit
 _PAGES: Final = (
     "docs/install.md",
     "docs/operate/security.md",
-    "docs/reference/formats.md",
     "docs/reference/reasons.md",
     "docs/setup/application-teams.md",
     "docs/setup/large-clusters.md",

@@ -2,6 +2,13 @@
 
 Every replica does the same, and each write names the version that it read, so the first one wins. A new CA joins the
 old one in the bundle, its certificate is served once every API server must have heard of it, and the old CA goes last.
+
+Each certificate has a CA of its own, whose key is never stored. If the `caBundle` is wiped, as by `helm upgrade
+--force`, the next poll restores it, and calls pass unreviewed until then. If the Secret is deleted, running replicas
+keep their certificate, but new ones stay unready until the manifests are applied again.
+
+With cert-manager, none of this runs. A replica then does not read the configuration, so only `bayplan doctor`, and not
+`/readyz`, can tell whether the `caBundle` is right.
 """
 
 import logging

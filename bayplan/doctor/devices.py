@@ -36,7 +36,7 @@ def check_devices(installation: InstallationReader) -> Iterator[Finding]:
     for why, names in sorted(by_reason.items(), key=lambda pair: -len(pair[1]))[:_MOST_REASONS]:
         yield note(
             f"plans leave out {format_count(len(names), 'pod')}, such as {min(names)}: {why}",
-            "no action is needed; docs/tasks/make-room.md says what is counted",
+            "no action is needed; docs/tasks/make-room.md says which devices plans can count",
         )
 
 

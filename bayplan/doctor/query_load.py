@@ -1,4 +1,8 @@
-"""What an installation asks of Prometheus, as its services count it. This is information, never a finding."""
+"""What an installation asks of Prometheus, as its services count it. This is information, never a finding.
+
+Samples are unknown with Google's service, and where the server ignores `stats=all`. Recording rules and the user's own
+commands are not counted.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

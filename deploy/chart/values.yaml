@@ -2,6 +2,10 @@
 # `bayplan assess --write-values values.yaml` writes a first one for your cluster.
 # docs/reference/policy.md describes the settings under `policy`.
 #
+# A cluster can have only one release of this chart. In a parent chart, put all values under Bayplan's key.
+# The chart does not own its namespace, so label that yourself for Pod Security: Bayplan's pods meet `restricted`,
+# except on the host's network, which needs `privileged`.
+#
 # `make docs` makes docs/reference/chart-values.md of this file. A comment describes the keys that follow it.
 
 ## Main values
@@ -219,7 +223,8 @@ commonLabels: {}
 
 hooks:
   # A Job checks a changed policy before Helm applies it. `auto` skips the Job if it could not run, `true` insists, and
-  # `false` never runs it. Narrowing `enforce` needs no Job, so that works in an outage.
+  # `false` never runs it. Narrowing `enforce` needs no Job, so that works in an outage. Prefer `false` to Helm's
+  # `--no-hooks`, after which the policy counts as checked.
   checkPolicy: auto
   # Jobs roll back unfinished moves and remove Bayplan's taints when you uninstall. Set `false` under Argo CD, and run
   # `bayplan give-back` yourself.

@@ -1,4 +1,4 @@
-# The costly queries of the preset recommended, computed once for all replicas. See docs/setup/large-clusters.md.
+# The costly queries of the preset recommended, computed once for all replicas. See docs/reference/older-settings.md.
 # A timestamp is recorded only after its value, so a value never looks fresher than it is.
 # Use them from about 1,000 nodes, or from 500 if Prometheus has only two slow cores.
 # - The nodes' values are up to a minute old, and turn stale if the rules stop. If a rule for nodes fails, all moves for

@@ -1,4 +1,8 @@
-"""Remembers since when pods are misplaced: between cycles in memory, and between processes in the report."""
+"""Remembers since when pods are misplaced: between cycles in memory, and between processes in the report.
+
+One cycle that finds a pod well placed restarts its wait. A CronJob needs two runs, and cannot tell whether the
+violation paused between them. `assess` and snapshots do not wait.
+"""
 
 import logging
 from collections.abc import Callable, Iterable

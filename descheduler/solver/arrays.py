@@ -1,6 +1,6 @@
 """A problem as NumPy arrays, with classes of interchangeable pods, lower bounds and plan scores.
 
-A plan is an array `where` holding each pod's node. See docs/design/plans.md.
+A plan is an array `where` holding each pod's node. docs/design/plans.md explains the classes and the scores.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -1,4 +1,8 @@
-"""Decides whether anyone needs a replica's scores. In doubt someone does: a lack of calls alone proves nothing."""
+"""Decides whether anyone needs a replica's scores. In doubt someone does: a lack of calls alone proves nothing.
+
+A replica on standby polls Prometheus only every five minutes, which keeps its history complete. If a leading scheduler
+gives up its Lease without warning, pods may therefore be placed without scores for the length of one poll.
+"""
 
 import math
 import socket

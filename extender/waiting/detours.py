@@ -5,6 +5,9 @@ and in tries, after which the pod takes what it is offered. Times are monotonic 
 
 Each try takes about a second, or another turn in the queue during a burst, and leaves a `FailedScheduling` Event. Plans
 and drains do not count the pod as unschedulable. Autoscalers do until it is nominated, but find that it fits.
+
+If a batch of Karpenter's closes before the nomination, Karpenter may add a node for a preference that no node meets,
+unless its `PREFERENCE_POLICY` is `Ignore`.
 """
 
 import threading

@@ -3,6 +3,10 @@
 Such a pod fits on no node, so the extender's filter was never asked, and the annotation of `requeue.py` does not wake
 it. kube-scheduler retries it only if room may have become free. The end of a nomination counts as that, so the pod is
 nominated to a node for a moment.
+
+That needs Kubernetes 1.33 and a scheduler's permissions, which the extender has only in the layout `base`. Elsewhere
+the pod waits up to five and a half minutes for kube-scheduler's own retry. The recommended presets therefore veto
+nothing for overload alone there, but a veto that protects a plan can outlast the plan by that long.
 """
 
 import logging

@@ -1,6 +1,13 @@
 """Predicts what `kubectl drain` would do to each pod of a node, with held evictions and without them.
 
 Each node is taken alone.
+
+The prediction makes these assumptions:
+
+* kubectl gets the flags that it needs for DaemonSets, bare pods and emptyDirs.
+* Each replacement is judged alone, without preemption or new nodes, and `drains.maxSurges` is not applied.
+* Only a live cluster shows the Services, NetworkPolicies and quotas that forbid a surge.
+* Whether a replacement fits is checked only if all pods were read.
 """
 
 import math

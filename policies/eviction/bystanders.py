@@ -3,6 +3,9 @@
 A pod that is too small by itself may still be evicted as the first of a set of pods that are large enough together. All
 pods in a set must pass every rail now, fit on other nodes together, and be evictable within `SET_WITHIN`. No capacity
 is reserved for a set: each of its other pods is checked again in a later cycle.
+
+A move therefore need not end the overload. If a pod that may not move causes the load, its small neighbours stay. A
+node that many small pods overload together can stay overloaded too.
 """
 
 import math

@@ -2,6 +2,10 @@
 
 A *place* is room for one pod of a `keepRoom` entry on one node. Places are derived from pods and nodes and never
 stored, so the descheduler and every replica of the extender find the same ones.
+
+Places are counted by requests, and ignore DRA devices, pod affinity, volumes and measured load. Entries do not share
+places. A pod that fits nowhere else takes one, so kept room never leaves a pod Pending. Other plans, and pods outside
+`enforce`, may take one even if there is room elsewhere.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -8,6 +8,9 @@ A plain eviction cannot be given back, so it needs more than a surge:
 * Under a StatefulSet, a grace period within `eviction.landingTimeout`.
 
 The landings of a plan's steps are not predicted, so those all surge.
+
+The prediction assumes kube-scheduler's default scores. With others, as in GKE's packing profile, the replacement of a
+plain eviction may be scheduled on a node that was not checked.
 """
 
 from collections.abc import Sequence

@@ -145,7 +145,8 @@ class Objectives(Section):
     histograms: dict[Name, Histogram] = Field(
         default_factory=dict,
         description="Your own histograms of request durations, with labels for pod and namespace. Bayplan tries them "
-        "before those that it knows.",
+        "before those that it knows, and an entry with the name of a known one replaces it. With Google's managed "
+        "Prometheus, Bayplan finds only the commonest by itself.",
     )
 
     @property

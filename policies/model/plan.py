@@ -225,7 +225,8 @@ class ConsolidationSettings(Section):
     max_daemon_share: Share | None = Field(
         default=None,
         description="A node stays if its DaemonSet and static pods request more than this share. If it is not set, "
-        "50% with Cluster Autoscaler, which would not remove such a node.",
+        "50% with Cluster Autoscaler, which would not remove such a node. Set it if that has another threshold or "
+        "is managed by your cloud, and to `100%` if it has `--ignore-daemonsets-utilization`.",
     )
     pack: Flag = Field(
         default=False,
@@ -273,7 +274,7 @@ class Plan(Section):
     trigger: Literal["off", "periodic", "stable-queue", "scheduling-failure"] = Field(
         default="off",
         description="When Bayplan computes a plan: never, every `interval`, when the Pending pods have not changed "
-        "for `stableFor`, or as soon as a pod is unschedulable.",
+        "for `stableFor`, or as soon as a pod is unschedulable. `off` does not stop swaps or consolidation.",
     )
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
@@ -401,9 +402,9 @@ class Plan(Section):
     )
     keep_room: tuple[KeepRoom, ...] = Field(
         default=(),
-        description="Pod sizes for which Bayplan keeps capacity free, the most important first. The extender keeps "
-        "smaller pods out of it, even while observing. Plans free it while the cluster is quiet, and need no "
-        "`trigger`.",
+        description="Pod sizes for which Bayplan keeps capacity free, the most important first. Entries do not "
+        "share capacity. The extender keeps smaller pods of the namespaces in `enforce` out of it. Plans free it "
+        "while the cluster is quiet, and need no `trigger`.",
     )
     room: RoomLimits = Field(default_factory=RoomLimits, description="Limits on the moves for `keepRoom`.")
     consolidation: ConsolidationSettings = Field(

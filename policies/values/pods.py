@@ -24,7 +24,8 @@ CHECKPOINTS: Final = "bayplan.dev/checkpoints"
 INDEX_FAILURES: Final = "batch.kubernetes.io/job-index-failure-count"
 KEEPER_PREFIX: Final = "bayplan-keeper-"  # of the Jobs that hold a plan's room; their fence names it too
 LATENCY: Final = "bayplan.dev/latency"
-"""Set this annotation on a workload to give it a latency objective: `"p99 <= 250ms"` or `sensitive`."""
+"""Set this annotation on a workload to give it a latency objective: `"p99 <= 250ms"` or `sensitive`. For a CronJob,
+set it on `spec.jobTemplate` or the pod template."""
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
 PREFER_NO_EVICTION: Final = "descheduler.alpha.kubernetes.io/prefer-no-eviction"

@@ -1,6 +1,7 @@
 """Generates the workload traces of "A Kubernetes Scheduler Plugin for Cluster-Wide Placement Optimisation".
 
-Distributions and seeds are the paper's (docs/reference/formats.md#traces). A node has 1,000 millicores and 1 GiB.
+Distributions and seeds are the paper's: requests, times between arrivals and lifetimes are Pareto-distributed, and
+replicas and priorities are geometric. A node has 1,000 millicores and 1 GiB.
 Lifetimes are calibrated so that total requests average 90 % of capacity over the trace.
 """
 

@@ -8,6 +8,10 @@ weights grow up to tenfold.
 
 Each term also has a requirement that is true of every node. The decoder drops the terms that have it, so no rule, plan
 or snapshot sees them.
+
+The terms stay in the pod, because nobody may edit them. kubernetes-sigs/descheduler and earlier releases of Bayplan
+take them for the owner's preferences. Karpenter's source heeds only a pod's heaviest preferred term, so ours hides the
+owner's there.
 """
 
 from collections.abc import Mapping

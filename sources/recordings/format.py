@@ -1,6 +1,6 @@
 """The lines of a recording file, its size limits, and how queries and cluster changes are represented in it.
 
-A recording is JSON Lines: a header, a snapshot, then changes and samples. docs/reference/formats.md specifies it.
+A recording is JSON Lines: a header, a snapshot, then changes and samples. docs/reference/formats.md describes it.
 """
 
 import hashlib

@@ -1,6 +1,8 @@
 """Messages name pages that the reader can open, and a way to install the solver that works."""
 
+import ast
 import json
+import re
 from importlib import metadata
 from pathlib import Path
 
@@ -78,3 +80,23 @@ def test_a_path_that_the_user_passed_stays_as_it_is(monkeypatch):
 
 def test_every_page_that_is_located_exists():
     assert [page for page in checkout._PAGES if not (ROOT / page).is_file()] == []
+
+
+def test_exactly_the_pages_that_messages_name_are_located():
+    named = set()
+    for package in ("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook"):
+        for path in (ROOT / package).rglob("*.py"):
+            if path != ROOT / "bayplan/checkout.py":
+                named |= pages_in_messages(path.read_text())
+
+    assert named == set(checkout._PAGES)
+
+
+def pages_in_messages(source):
+    """Return the pages that a module's strings name, apart from its docstrings."""
+    if "docs/" not in source:
+        return set()
+    nodes = list(ast.walk(ast.parse(source)))
+    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+    constants = [node.value for node in nodes if isinstance(node, ast.Constant) and node not in docstrings]
+    return {page for text in constants if isinstance(text, str) for page in re.findall(r"docs/[\w/-]+\.md", text)}

@@ -2,6 +2,9 @@
 
 Sampling begins at a size that only the fast model can afford. It is given each service's true limit, and moves pods
 for overload alone, so no cure makes up for a worse placement.
+
+On 300 to 1,000 nodes, with one seed for each trace, samples changed the time on overloaded nodes by at most 0.15
+points, and the time in a miss by at most 0.6.
 """
 
 import argparse

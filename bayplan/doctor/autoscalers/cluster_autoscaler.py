@@ -90,7 +90,10 @@ def _check_deployed(
             )
         return
     if "$" in flags.get(_UNNEEDED, ""):
-        yield note(f"the --{_UNNEEDED} of {name} cannot be read", "compare it with docs/tasks/run-fewer-nodes.md")
+        yield note(
+            f"the --{_UNNEEDED} of {name} cannot be read",
+            "check that it is at most half of plan.consolidation.removeWithin",
+        )
     wait = (duration(flags[_UNNEEDED]) or 0.0) if _UNNEEDED in flags else _DEFAULT_WAIT
     if nodes:
         yield from check_wait(name, wait, installation.policy, setting=f"--{_UNNEEDED}")

@@ -1,4 +1,5 @@
-# The extended fence for surges (docs/setup/which-pods-move.md#deployments-and-single-replicas-the-new-pod-starts-first). To be put into `components` after `surge`, whose fence it replaces.
+# The extended fence for surges (docs/design/moves.md#the-two-admission-policies).
+# To be put into `components` after `surge`, whose fence it replaces.
 # Before removing it, run `bayplan pause` and `bayplan give-back`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -1,6 +1,9 @@
 """Finds obstacles to a surge that a snapshot does not show.
 
 It checks permissions, admission, Services, NetworkPolicies, quotas and autoscalers.
+
+Cilium's own network policies are not read. Under the basic fence, a detached pod's label changes its Cilium identity,
+so no pod surges in a namespace with NetworkPolicies.
 """
 
 from collections.abc import Mapping

@@ -1,6 +1,6 @@
 """Construction of the solver's placement problem from the cluster, the policy and measured load.
 
-docs/design/plans.md describes how Kubernetes' constraints are modelled.
+docs/design/plans.md describes the model, and `descheduler/solver/problem.py` the constraints in it.
 
 GPU fractions are summed per node. A volume counts as detached as soon as its pod is gone. Pods whose claims wait for a
 pre-provisioned volume or for `storageCapacity` are left to kube-scheduler.

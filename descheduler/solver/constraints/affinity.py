@@ -5,6 +5,9 @@ A *carrier* is a pod that declares the affinity term.
 A matching pod counts as bound first if it stays on its node, cannot be moved, or is listed by `independent_matches`.
 While no pod matches anywhere, the first pod of a group with affinity to itself may go to any domain. All other matching
 pods that arrive are *late*: they may be bound before or after that first pod, so they must go to its domain.
+
+If that first pod requires affinity in two topologies, and a node has only one of them, plans leave the pod to
+kube-scheduler.
 """
 
 import numpy as np

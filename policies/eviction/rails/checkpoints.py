@@ -1,4 +1,9 @@
-"""Decides whether a Job that keeps checkpoints would survive the eviction of a pod, and go on soon enough."""
+"""Decides whether a Job that keeps checkpoints would survive the eviction of a pod, and go on soon enough.
+
+Without a `podFailurePolicy`, a Job needs `podReplacementPolicy: Failed`, or its new pod can start while the old one
+still writes the checkpoint. A CronJob's `concurrencyPolicy` is not read, so with `Replace` the next run may end a Job
+that a move has delayed.
+"""
 
 import math
 from collections.abc import Iterator

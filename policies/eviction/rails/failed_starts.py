@@ -2,6 +2,10 @@
 
 Detection depends only on the ledger and the pods, so it survives restarts. A failed surge causes no downtime, but the
 next one would probably fail too, so its workload gets a cool-down.
+
+Detection takes time: two minutes for a registry outage, and `eviction.landingTimeout` for pods that run but stay
+unready. Until then, further workloads can each lose a pod, within the rate limits. A single replica's unready
+replacement may only be waiting for leadership, so it stops no urgent move.
 """
 
 from collections.abc import Callable, Sequence

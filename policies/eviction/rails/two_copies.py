@@ -2,6 +2,21 @@
 
 A row applies to every surge whose intent does not waive it. What only the API shows is in
 `descheduler/moves/surge/obstacles.py`.
+
+These Argo Rollouts cannot surge. The first two cases were tried with Argo Rollouts 1.10, and the others follow from the
+tools' source:
+
+* With `blueGreen`, canary Services or `trafficRouting`, the controller puts the hash into the Services' selectors, so a
+  detached pod gets no traffic.
+* For a PDB with `maxUnavailable` or a percentage, Kubernetes adds the scales of the Rollout and its ReplicaSet, and
+  then allows no eviction.
+* Cilium ignores only labels that begin with `pod-template-hash`, so the pod's identity would change.
+* With `antiAffinity`, the next revision would not avoid the detached pod.
+* With `workloadRef`, Bayplan does not read the referenced template or its opt-out annotations.
+
+If such a Service is added during a surge, the pod gets no traffic until the next cycle re-attaches it. As after an
+eviction, a Rollout is `Degraded` if its replacement takes longer than `progressDeadlineSeconds`. Replays surge no
+Rollout, and `assess` checks neither the PDB's form nor Cilium.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -3,7 +3,7 @@
 Rules, swaps, the solver's problems, consolidation, `assess` and `explain` all ask here. What differs between them on
 purpose is in the table of `intents.py`.
 
-Read `judging.py` first. docs/design/moves.md gives the reasons.
+Read `judging.py` first. docs/design/moves.md#choosing-a-destination gives the reasons.
 
 * `surge_or_evict.py` decides whether the pod leaves by a surge or by an eviction.
 * `nodes.py` says which nodes it must keep off.

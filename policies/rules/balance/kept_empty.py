@@ -1,4 +1,8 @@
-"""The nodes that an evening does not fill, because something wants them empty or may empty them again."""
+"""The nodes that an evening does not fill, because something wants them empty or may empty them again.
+
+Cluster Autoscaler's candidates are known by their taint, which it does not set with `--max-bulk-soft-taint-count=0`.
+Nor can Bayplan see that a scheduler packs (`MostAllocated`), so it may spread a packed Deployment once in 48 hours.
+"""
 
 from collections.abc import Iterator, Mapping
 from typing import Final

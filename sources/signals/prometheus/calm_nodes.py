@@ -1,4 +1,4 @@
-"""A Prometheus reader that asks for all nodes only once in `signals.calmStep` (docs/setup/large-clusters.md).
+"""A Prometheus reader that asks for all nodes only once in `signals.calmStep`.
 
 In the steps between two such surveys it asks the screens, and runs the policy's queries for the watched nodes alone.
 

@@ -1,4 +1,4 @@
-"""The latency histograms that Bayplan finds by itself, best first. docs/tasks/protect-a-service.md lists them."""
+"""The latency histograms that Bayplan finds by itself, best first. docs/reference/reasons.md lists them."""
 
 from dataclasses import dataclass
 from typing import Final

@@ -2,6 +2,9 @@
 
 A pod's latency is measured over 1, 2.5 or 5 minutes. The range is the shortest that spans two scrapes, and has so many
 requests that two slow ones cannot make the pod miss: 20 for p50, 50 for p95 and 250 for p99.
+
+A series is believed to be of the pod that its labels name. A team that can export another team's labels can therefore
+falsify that team's latency.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""Lists the names by which Bayplan recognises data stores, gateways, workers, state and scratch space."""
+"""Lists the names by which Bayplan recognises data stores, gateways, workers, state, scratch space and latencies."""
 
 from collections.abc import Iterable, Iterator
 
@@ -6,17 +6,19 @@ from policies.model.loading import load_preset
 from policies.values import data_stores, state_signs
 from policies.values.gateways import GATEWAYS
 from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
+from sources.signals.slo.known_histograms import KNOWN_HISTOGRAMS
 
 
 def sections() -> Iterator[str]:
     """Yield the blocks of all lists."""
     yield "## Names that Bayplan recognises"
-    yield "[Which pods move, and how](../setup/which-pods-move.md) explains what follows from each list."
+    yield "[Which pods move, and how](../setup/which-pods-move.md) explains what follows from the lists about pods."
     yield from _data_stores()
     yield from _gateways()
     yield from _workers()
     yield from _signs_of_state()
     yield from _scratch_volumes()
+    yield from _histograms()
 
 
 def _data_stores() -> Iterator[str]:
@@ -80,6 +82,16 @@ def _scratch_volumes() -> Iterator[str]:
         names = f" named {_quoted(match.names)}" if match.names else ""
         paths = f" at {_quoted(match.paths)}" if match.paths else ""
         items.append(f"* In any {owner}, volumes{names}{paths}")
+    yield "\n".join(items)
+
+
+def _histograms() -> Iterator[str]:
+    yield "### Latency histograms"
+    yield (
+        "For a [latency objective](../tasks/protect-a-service.md), Bayplan takes the first of these histograms that "
+        "measures one of the workload's pods. Micrometer exports its histogram only with `percentiles-histogram` on."
+    )
+    items = (f"* `{name}`: {_quoted(histogram.metrics)}" for name, histogram in KNOWN_HISTOGRAMS.items())
     yield "\n".join(items)
 
 

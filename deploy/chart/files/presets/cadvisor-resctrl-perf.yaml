@@ -3,6 +3,7 @@
 # Needs: cAdvisor as a DaemonSet of its own (the kubelet's has none of these) with the metric sets resctrl and sched,
 # built with libpfm and started with --perf_events_config; its series relabelled so that they carry `namespace`, `pod`,
 # `container` and `node`; resctrl mounted; hardware counters, which virtual machines often lack. node_exporter as usual.
+# It is tested only with made-up samples, so measure `zero` and `full` on your hardware before you enforce.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
 kind: Policy  # the document type
 scope:  # which pods Bayplan places and evicts
