@@ -36,6 +36,8 @@ class Installation(RecommendedShop):
         self.cluster.scraper.noise = 0.0
         Sources(self.cluster, monkeypatch, scrape_interval=scrape_interval)
         self.cluster.enrol("shop")
+        for node in _NODES:
+            self.edit(node, metadata={"labels": {"pool": "apps"}})  # the manual's examples select this pool
         self.deploy("batch", "n1", "n1", uses=4.2, annotations=PINNED)
         self.deploy("checkout", "n2", uses=6.5, annotations=PINNED | {LATENCY: "p99 <= 250ms"})
         self.use["checkout"] = replace(self.use["checkout"], latency=0.3)
