@@ -18,6 +18,7 @@ _Controller: TypeAlias = tuple[str, Owner | None]  # with its namespace
 
 
 class _Placement(NamedTuple):
+    pod: Pod
     controller: _Controller
     at: float
 
@@ -41,7 +42,7 @@ class SiblingTracker:
         with self._lock:
             self._expire(now)
             self._drop(pod.uid)
-            self._unseen[pod.uid] = _Placement(controller, now)
+            self._unseen[pod.uid] = _Placement(pod, controller, now)
             self._unseen_counts[controller] += 1
 
     def forget(self, uid: str) -> None:
@@ -56,7 +57,7 @@ class SiblingTracker:
         with self._lock:
             self._expire(now)
             unseen = self._count_unseen(pod)
-            in_flight = len(self._unseen) - (pod.uid in self._unseen)
+            in_flight = tuple(placement.pod for uid, placement in self._unseen.items() if uid != pod.uid)
         nodes = sibling_nodes(pod, self._replicas.bound_replicas(pod))
         return Siblings(nodes=nodes, unseen=unseen, in_flight=in_flight)
 

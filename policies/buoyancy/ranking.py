@@ -54,7 +54,8 @@ _LEAST_SHARE: Final = 0.001  # of a typical node; even an idle pod costs somethi
 _UNKNOWN_SHARE: Final = 0.05  # of a typical node; a pod without history may well use this much
 _SURE_SHARE: Final = 0.5  # of its request; only so much of a pod without history counts towards an unsafe node
 _CONTENDED_COST: Final = 1.0  # pods on an overloaded node; for contention that is not a sum of pods' usage
-_MOST_PACKED: Final = 1000  # pods whose use is remembered
+_MOST_REMEMBERED: Final = 1000  # pods whose use is remembered
+_LARGEST_BURST: Final = 128  # pods; more than a node usually holds, and adding them up would slow every call
 _ROUNDING: Final = 1e-5  # of a node
 
 
@@ -118,7 +119,7 @@ class RiskRanking:
         self._chances = self._model.weights(_SCENARIOS)
         self._sure_overload = sure_overload(self._model, _SCENARIOS)
         self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
-        self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
+        self._use_by_uid: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
         self._cpu = next((resource for resource in self._resources if resource.name == CPU), None)
         self._services: ServiceCosts | None = None
         if tolerances.services:
@@ -235,6 +236,33 @@ class RiskRanking:
         # Copying a row costs more than multiplying it.
         return weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
 
+    def room_for_burst(
+        self, pod: Pod, in_flight: Sequence[Pod], rows: NDArray[np.intp], leading: Flags, trailing: Flags
+    ) -> Flags:
+        """Return the leading nodes that are the better place for a pod even if all pods in flight have gone there.
+
+        Such a node stays further below its limits than any trailing node would with the pod alone.
+        """
+        has_room = np.zeros_like(leading)
+        if len(in_flight) <= _LARGEST_BURST:
+            excess_with_burst = self._excess([pod, *in_flight], rows.compress(leading))
+            excess_elsewhere = self._excess([pod], rows.compress(trailing))
+            has_room[leading] = excess_with_burst < np.fmin.reduce(excess_elsewhere)
+        return has_room
+
+    def _excess(self, pods: Sequence[Pod], rows: NDArray[np.intp]) -> Floats:
+        """Return how far some new pods take each node's peak over its nearest limit; NaN if not fully measured."""
+        use = np.sum([*map(self._remembered_use, pods)], axis=0)
+        excess = np.full(len(rows), -math.inf)
+        for resource in self._resources:
+            peak = resource.peak.take(rows) + use[resource.columns].max() * resource.share_per_unit.take(rows)
+            excess = np.maximum(excess, peak - self._model.limit)
+            if self._services is not None and resource is self._cpu:
+                services = {service_of(pod, self._tolerances) for pod in pods}
+                strictest = min(services, key=self._tolerances.own_limit)
+                excess = np.maximum(excess, peak - self._services.limits(strictest, rows))
+        return np.where(self._ceilings.take(rows) == UNRANKED, math.nan, excess)
+
     def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
         """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""
         if self._services is None:
@@ -265,7 +293,7 @@ class RiskRanking:
 
     def may_fit_at_peak(self, pod: Pod) -> Flags:
         """Return by row whether a node has room for the least that a pod uses, which `fits_at_peak` requires."""
-        use = self._use_when_packed(pod)
+        use = self._remembered_use(pod)
         fits: Flags = (self._ceilings >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
         for resource, room in zip(self._resources, self._peak_room, strict=True):
             fits &= room >= use[resource.columns].min()
@@ -281,10 +309,10 @@ class RiskRanking:
         fits: Flags = (self._ceilings.take(rows) >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
         if not fits.any():
             return fits
-        use = self._use_when_packed(pod)[None].repeat(len(rows), axis=0)
+        use = self._remembered_use(pod)[None].repeat(len(rows), axis=0)
         arrivals = [(at, coming[node]) for at, node in enumerate(nodes) if node in coming]
         for at, pods in arrivals:
-            use[at] += sum(map(self._use_when_packed, pods))
+            use[at] += sum(map(self._remembered_use, pods))
         for resource in self._resources:
             load = resource.load.take(rows, axis=0) + use[:, resource.columns] / resource.capacity.take(rows)[:, None]
             fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
@@ -297,13 +325,13 @@ class RiskRanking:
                 fits &= ~self._services.shuns(name_of(pod), rows)
         return fits
 
-    def _use_when_packed(self, pod: Pod) -> NDArray[np.float32]:
+    def _remembered_use(self, pod: Pod) -> NDArray[np.float32]:
         """Remember a pod's use, since every call until it is seen bound counts it again."""
-        known = self._packed_use.get(pod.uid)
+        known = self._use_by_uid.get(pod.uid)
         if known is None or known[0] is not pod:
-            if len(self._packed_use) >= _MOST_PACKED:
-                self._packed_use = {}
-            known = self._packed_use[pod.uid] = pod, self._use(pod)
+            if len(self._use_by_uid) >= _MOST_REMEMBERED:
+                self._use_by_uid = {}
+            known = self._use_by_uid[pod.uid] = pod, self._use(pod)
         return known[1]
 
     def _knows_peak(self, pod: Pod) -> bool:

@@ -67,6 +67,10 @@ class NodeRisks(NamedTuple):
         return NodeRisks(cost=self.cost + other.cost, danger=np.maximum(self.danger, other.danger))
 
 
+def _none_has_room(leading: Flags, _trailing: Flags) -> Flags:
+    return np.zeros_like(leading)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Spread:
     """Where a new pod's siblings are. Each array has an element for each candidate node.
@@ -78,6 +82,7 @@ class Spread:
         bound: all siblings that have a node, also those on other nodes than the candidates.
         unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
         in_flight: the same count for the pods of all workloads.
+        room_for_burst: given the leading and the trailing nodes, finds the leaders that could take all those pods.
         avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
         node_preference: the sum of the weights of the preferred node affinity terms that the node meets.
         has_pod_preferences: whether the pod prefers to be near or away from other pods than its own replicas.
@@ -90,6 +95,7 @@ class Spread:
     bound: int
     unseen: int = 0
     in_flight: int = 0
+    room_for_burst: Callable[[Flags, Flags], Flags] = _none_has_room
     avoided: Flags
     node_preference: Counts
     has_pod_preferences: bool = False
@@ -144,10 +150,9 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     prefers_some_nodes = spread.has_pod_preferences or _differ(spread.node_preference, among=usable)
     # In a burst, only kube-scheduler knows which nodes keep the spread.
     if not prefers_some_nodes and not spread.unseen:
-        by_cost = _scores_by_cost(risks.cost, spread, among=wanted)
-        # The costs lack the pods in flight. If few nodes lead, a whole burst would follow the same advice to them.
-        if np.count_nonzero(by_cost == HIGHEST_SCORE) > spread.in_flight:
-            scores = by_cost
+        best_spread = _best_spread(spread, among=wanted)
+        by_cost = _scores_by_cost(risks.cost, among=best_spread)
+        scores = _allow_for_pods_in_flight(by_cost, spread, among=best_spread)
     if rules_out_nodes and not spread.seeks_other_pods:
         piled = _single_points_of_failure(spread, among=wanted)
         if piled.any():
@@ -169,13 +174,13 @@ def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
     return np.asarray(nodes & (spread.node_preference == spread.node_preference.compress(nodes).max()))
 
 
-def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
+def _scores_by_cost(cost: Floats, *, among: Flags) -> Scores:
     """Let the cost choose among the nodes that spread the workload best.
 
     All other nodes score like the worst of those. So kube-scheduler's choice changes only to one of the best.
     """
     # With thousands of nodes, indexes are several times quicker than a mask.
-    choices = _best_spread(spread, among=among).nonzero()[0]
+    choices = among.nonzero()[0]
     choice_costs = cost.take(choices)
     lowest_cost = choice_costs.min()
     choice_scores = np.full(len(choices), HIGHEST_SCORE, np.int8)
@@ -184,6 +189,21 @@ def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
     scores = np.full(len(cost), choice_scores.min(), np.int8)
     scores[choices] = choice_scores
     return scores
+
+
+def _allow_for_pods_in_flight(by_cost: Scores, spread: Spread, *, among: Flags) -> Scores:
+    """Return the scores that are still good advice, although the costs lack the pods in flight.
+
+    If few nodes lead, a whole burst would follow the same advice to them. So a node then keeps its lead only if it has
+    room for the whole burst, as an empty node has in a drain. If none has, kube-scheduler decides.
+    """
+    leading = by_cost == HIGHEST_SCORE
+    if leading.all() or np.count_nonzero(leading) > spread.in_flight:
+        return by_cost
+    has_room = spread.room_for_burst(leading, among & ~leading)
+    if not has_room.any():
+        return np.full_like(by_cost, HIGHEST_SCORE)
+    return np.where(has_room, by_cost, by_cost.min())
 
 
 def _best_spread(spread: Spread, *, among: Flags) -> Flags:

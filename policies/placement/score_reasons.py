@@ -38,6 +38,9 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
             return "other nodes keep the replicas further apart"
         if risks.cost[at] > risks.cost[best]:
             return "it would be near overload, or near the load that a service tolerates"
+        is_less_preferred = spread.avoided[at] or spread.node_preference[at] < spread.node_preference[best]
+        if spread.in_flight and not is_less_preferred:
+            return "it may lack room for the other pods that are being scheduled"
         return "the pod prefers other nodes"
 
     return {name: reason_at(at) for at, name in enumerate(names) if scores[at] < HIGHEST_SCORE}

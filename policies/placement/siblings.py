@@ -4,6 +4,7 @@ Siblings are the other pods of its controller. As in kube-scheduler, the pods of
 """
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from typing import NamedTuple, TypeAlias
 
 import numpy as np
@@ -22,12 +23,12 @@ from policies.values.workload_kinds import traits_of
 class Siblings(NamedTuple):
     """The node of each bound sibling, and the number of siblings that were placed too recently to be seen bound.
 
-    `in_flight` counts such recent pods of all workloads.
+    `in_flight` holds such recent pods of all workloads.
     """
 
     nodes: Sequence[str] = ()
     unseen: int = 0
-    in_flight: int = 0
+    in_flight: Sequence[Pod] = ()
 
 
 SiblingsOf: TypeAlias = Callable[[Pod], Siblings]
@@ -81,7 +82,8 @@ def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Count
         zone=candidate_zones,
         bound=len(siblings.nodes),
         unseen=siblings.unseen,
-        in_flight=siblings.in_flight,
+        in_flight=len(siblings.in_flight),
+        room_for_burst=partial(ranking.room_for_burst, pod, siblings.in_flight, rows),
         avoided=_avoided_nodes(pod, ranking.layout).take(rows),
         node_preference=_node_preference(pod, ranking.layout).take(rows),
         has_pod_preferences=_has_pod_preferences(pod),

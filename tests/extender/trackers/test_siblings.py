@@ -42,8 +42,8 @@ def test_pod_that_passed_the_filter_is_unseen_to_its_siblings_only(memory):
     memory.siblings.passed_filter(FIRST, now=1.0)
     stranger = make_pod("cart-0", node=None, owner=Owner("StatefulSet", "cart"))
 
-    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=1)
-    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0, in_flight=2)
+    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=(FIRST,))
+    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0, in_flight=(FIRST, SECOND))
 
 
 def test_bound_sibling_counts_on_its_node(memory):
@@ -91,7 +91,7 @@ def test_second_pod_waits_for_the_binding_of_the_first(memory, monkeypatch):
 
 
 def test_second_pod_goes_on_if_the_first_is_not_bound_soon(memory):
-    assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=1)
+    assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=(FIRST,))
 
 
 def test_later_pods_of_a_burst_do_not_wait(memory):
