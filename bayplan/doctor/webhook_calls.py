@@ -46,8 +46,10 @@ def infer_cause(
     if container.option("--tls-client-ca"):
         return (
             "the call failed at once, so probably the API server has no client certificate from the webhook's CA",
-            f"give it one (docs/operate/security.md#restrict-who-may-call-the-webhooks), "
-            f"or empty `{values}.clientCA`; if it has one: {issuer}",
+            (
+                "give it one (docs/operate/security.md#restrict-who-may-call-the-webhooks), "
+                f"or empty `{values}.clientCA`; if it has one: {issuer}"
+            ),
         )
     return (
         "the call failed at once, so probably the certificate has expired or does not match the caBundle",
