@@ -1,0 +1,64 @@
+"""Each page has a budget of words. A page that is over it loses a fact, never the words of a sentence.
+
+CONTRIBUTING.md says where such a fact goes.
+"""
+
+from pathlib import Path
+
+import pytest
+
+DOCS = Path(__file__).parents[2] / "docs"
+LEEWAY = 1.1
+BUDGETS = {
+    "../README.md": 1000,
+    "README.md": 300,
+    "how-it-works.md": 1100,
+    "is-it-for-you.md": 1200,
+    "assess.md": 800,
+    "install.md": 1000,
+    "tasks/rebalance-nodes.md": 900,
+    "tasks/protect-a-service.md": 1000,
+    "tasks/make-room.md": 1100,
+    "tasks/drain-without-downtime.md": 900,
+    "tasks/run-fewer-nodes.md": 1400,
+    "tasks/fix-placement.md": 900,
+    "tasks/migrate-from-descheduler.md": 700,
+    "setup/configure.md": 1500,
+    "setup/which-pods-move.md": 1600,
+    "setup/application-teams.md": 600,
+    "setup/metrics-sources.md": 1300,
+    "setup/layouts.md": 1200,
+    "setup/platforms.md": 1900,
+    "setup/large-clusters.md": 600,
+    "operate/watch-and-stop.md": 1400,
+    "operate/troubleshoot.md": 1600,
+    "operate/upgrade.md": 1200,
+    "operate/security.md": 1600,
+    "reference/drains.md": 1200,
+    "reference/formats.md": 3300,
+    "reference/older-settings.md": 1200,
+    "reference/policy.md": 8800,
+    "reference/reasons.md": 8000,
+    "reference/commands.md": 5000,
+    "reference/chart-values.md": 1800,
+    "reference/metrics.md": 4600,
+    "reference/permissions.md": 2700,
+    "measurements/results.md": 1500,
+    "measurements/methods.md": 2500,
+    "measurements/speed.md": 1200,
+    "measurements/papers.md": 1800,
+    "architecture.md": 1800,
+    "design/load.md": 2300,
+    "design/moves.md": 2200,
+    "design/plans.md": 1800,
+    "testing.md": 1500,
+}
+
+
+def test_every_page_has_a_budget():
+    assert {page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md")} == {*BUDGETS} - {"../README.md"}
+
+
+@pytest.mark.parametrize("page", BUDGETS)
+def test_page_keeps_to_its_budget(page):
+    assert len((DOCS / page).read_text().split()) <= LEEWAY * BUDGETS[page]
