@@ -60,7 +60,7 @@ def test_a_pod_fits_an_idle_node_only_if_its_peak_is_known(workload, fits):
 
 
 def test_all_coming_pods_count_when_there_are_more_than_are_remembered(monkeypatch):
-    monkeypatch.setattr("policies.buoyancy.ranking._MOST_PACKED", 1)
+    monkeypatch.setattr("policies.buoyancy.ranking._MOST_REMEMBERED", 1)
     ranking = Extender({"n3": 0.1, "n4": 0.1}).board.ratings.ranking
     coming = {"n3": [pod("shop", name) for name in "abc"]}
 

@@ -294,7 +294,8 @@ def test_packing_becomes_consolidation_with_all_its_restrictions():
     assert [(one.max, one.window) for one in settings.limits if one.scope == "cluster"] == [(7, 300)]
     assert (written["scope"]["podSelector"], policy.eviction.evict_pods_with_claims) == (WEB, False)
     assert {"kube-system", "db"} <= {*policy.eviction.protected_namespaces}
-    assert all(text in report for text in (f"done otherwise {HIGH}:", "or webhook", "Deployment", "right to taint"))
+    for text in (f"done otherwise {HIGH}:", "or webhook", "Deployment", "consolidation.enabled: true"):
+        assert text in report
 
 
 def test_packing_and_other_plugins_share_a_limit():

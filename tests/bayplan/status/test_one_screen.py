@@ -110,7 +110,7 @@ def test_many_troubles_each_keep_their_title_and_say_how_much_is_hidden(calm):
 
     assert_fits_one_screen(lines)
     titles = [line.split()[0] for line in lines if line.endswith("(39 more with -o wide)")]
-    assert titles == ["Objectives:", "Overloaded", "Pending", "Held"]
+    assert titles == ["Objectives:", "Overloaded", "Pending", "Delayed"]
     assert lines[-1] == "There is more: run `bayplan status -o wide`"
     assert "\n".join(render(calm, wide=True)).count(WAIT) == 120
 

@@ -43,7 +43,7 @@ def test_pod_that_passed_the_filter_is_unseen_to_its_siblings_only(memory):
     stranger = make_pod("cart-0", node=None, owner=Owner("StatefulSet", "cart"))
 
     assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=(FIRST,))
-    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0, in_flight=(FIRST, SECOND))
+    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0, in_flight=(SECOND, FIRST))
 
 
 def test_bound_sibling_counts_on_its_node(memory):
