@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import repeat
-from typing import Final, NotRequired, TypedDict
+from typing import Final, NamedTuple, NotRequired, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -84,6 +84,18 @@ class _Resource:
     least_use: float
     load: Floats
     peak: Floats
+
+    @property
+    def unknown_use(self) -> float:
+        """What a pod without history may well use."""
+        return self.least_use / _LEAST_SHARE * _UNKNOWN_SHARE
+
+
+class _Excess(NamedTuple):
+    """How far each node's peak is over a limit, as a share. It is NaN if the node is not fully measured."""
+
+    over_overload: Floats
+    over_nearest_limit: Floats  # the overload limit, or the load that a service tolerates
 
 
 class RiskRanking:
@@ -185,7 +197,7 @@ class RiskRanking:
             return risks
         cores = use[self._cpu.columns]
         if not self._estimator.has_history(workload, CPU):
-            cores = np.maximum(cores, self._cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
+            cores = np.maximum(cores, self._cpu.unknown_use)
         return risks.plus(self._services.risks(service_of(pod, self._tolerances), rows, cores))
 
     def _overload_risks(self, workload: str, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
@@ -241,27 +253,39 @@ class RiskRanking:
     ) -> Flags:
         """Return the leading nodes that are the better place for a pod even if all pods in flight have gone there.
 
-        Such a node stays further below its limits than any trailing node would with the pod alone.
+        Such a node is not overloaded by them. It also stays further below its limits than any trailing node would with
+        the pod alone.
         """
         has_room = np.zeros_like(leading)
         if len(in_flight) <= _LARGEST_BURST:
-            excess_with_burst = self._excess([pod, *in_flight], rows.compress(leading))
-            excess_elsewhere = self._excess([pod], rows.compress(trailing))
-            has_room[leading] = excess_with_burst < np.fmin.reduce(excess_elsewhere)
+            with_burst = self._excess([pod, *in_flight], rows.compress(leading))
+            elsewhere = self._excess([pod], rows.compress(trailing))
+            is_better = with_burst.over_nearest_limit < np.fmin.reduce(elsewhere.over_nearest_limit)
+            has_room[leading] = is_better & (with_burst.over_overload <= 0)
         return has_room
 
-    def _excess(self, pods: Sequence[Pod], rows: NDArray[np.intp]) -> Floats:
-        """Return how far some new pods take each node's peak over its nearest limit; NaN if not fully measured."""
-        use = np.sum([*map(self._remembered_use, pods)], axis=0)
-        excess = np.full(len(rows), -math.inf)
+    def _excess(self, pods: Sequence[Pod], rows: NDArray[np.intp]) -> _Excess:
+        """Return how far some new pods take each node's peak over its limits."""
+        use = np.sum([*map(self._use_in_burst, pods)], axis=0)
+        over_overload = np.where(self._ceilings.take(rows) == UNRANKED, math.nan, -math.inf)
+        over_tolerated = np.full(len(rows), -math.inf)
         for resource in self._resources:
             peak = resource.peak.take(rows) + use[resource.columns].max() * resource.share_per_unit.take(rows)
-            excess = np.maximum(excess, peak - self._model.limit)
+            over_overload = np.maximum(over_overload, peak - self._model.limit)
             if self._services is not None and resource is self._cpu:
                 services = {service_of(pod, self._tolerances) for pod in pods}
                 strictest = min(services, key=self._tolerances.own_limit)
-                excess = np.maximum(excess, peak - self._services.limits(strictest, rows))
-        return np.where(self._ceilings.take(rows) == UNRANKED, math.nan, excess)
+                over_tolerated = peak - self._services.limits(strictest, rows)
+        return _Excess(over_overload=over_overload, over_nearest_limit=np.maximum(over_overload, over_tolerated))
+
+    def _use_in_burst(self, pod: Pod) -> NDArray[np.float32]:
+        """Return a pod's use. Without a request or a history it is unknown, and a burst of such pods is not free."""
+        use = self._remembered_use(pod)
+        for resource in self._resources:
+            if not pod.requests[resource.name] and not self._estimator.has_history(workload_of(pod), resource.name):
+                use = use.copy()
+                use[resource.columns] = resource.unknown_use
+        return use
 
     def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
         """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""

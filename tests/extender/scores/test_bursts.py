@@ -18,7 +18,7 @@ NEW = pod("shop", "new")
 def view_in_burst(cpu, *, in_flight, limits=None, millicores=1000):
     scene = extender(cpu, limits or {})
     tracker = SiblingTracker(ReplicaTracker(scene.cache))
-    requests = Resources({CPU: millicores, MEMORY: 1})
+    requests = Resources({CPU: millicores, MEMORY: 1} if millicores else {})
     for number in range(in_flight):
         tracker.passed_filter(replace(pod(f"drained{number}"), requests=requests), now=0.0)
     return PlacementView(
@@ -56,3 +56,13 @@ def test_only_a_leader_with_room_for_the_burst_keeps_its_lead():
 @pytest.mark.parametrize(("tolerates", "expected"), [(0.75, ["n1"]), (0.55, ["n1", "n4"])])
 def test_room_ends_at_the_load_that_a_service_tolerates(service, tolerates, expected):
     assert leaders({"n1": 0.1, "n4": 0.66}, in_flight=1, limits={service: tolerates}) == expected
+
+
+@pytest.mark.parametrize(("in_flight", "expected"), [(2, ["n3"]), (3, ["n3", "n1"])])
+def test_a_service_elsewhere_does_not_justify_overloading_the_leader(in_flight, expected):
+    assert leaders({"n3": 0.0, "n1": 0.5}, in_flight=in_flight, limits={"day": 0.55}) == expected
+
+
+@pytest.mark.parametrize(("in_flight", "expected"), [(2, ["n3"]), (20, ["n3", "n4"])])
+def test_pods_without_requests_or_history_are_not_free(in_flight, expected):
+    assert leaders({"n3": 0.0, "n4": 0.66}, in_flight=in_flight, millicores=0) == expected
