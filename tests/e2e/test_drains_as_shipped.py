@@ -245,7 +245,7 @@ def check_drain(installation):
     api, aged, single = installation.api, set(), {"labelSelector": "app=thumbnails"}
     before = api.get(PODS, **single)
     # Bayplan's own pods may be there too, and are killed here; they would take their metrics with them.
-    line = command(DRAIN, "kubectl drain").replace("node-3", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
+    line = command(DRAIN, "kubectl drain node-3").replace("node-3", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
 
     def is_drained():
         names = {one["status"].get("replacement", {}).get("name") for one in api.items(holds_path(NAMESPACE))}
