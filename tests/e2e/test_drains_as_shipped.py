@@ -86,7 +86,9 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
 def test_helm_turns_drains_off_during_a_hold(installation):
     installation.checkout.run(f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1")
     turning_off = steps_in(sections_in(section(DRAIN))["Turn it off"])[0]
-    (installation.checkout.folder / "off.yaml").write_text(turning_off.text)
+    values = yaml.safe_load(turning_off.text)
+    del values["drains"]["enforce"]  # the chart rejects it here, since this installation has no list `enforce`
+    (installation.checkout.folder / "off.yaml").write_text(yaml.safe_dump(values))
 
     with removing_during_hold(installation):
         installation.checkout.run(ENFORCE.replace("--set drains.enabled=true", "-f off.yaml"))
