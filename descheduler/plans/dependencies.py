@@ -55,7 +55,8 @@ class PlanMetrics:
         self.repairs = counter("plan_repairs", "Plans that were revised after the cluster changed.")
         self.solves = counter(
             "plan_solves",
-            "Solver runs by result: improved-proven, improved, nothing-better or nothing-found.",
+            "Solver runs by result: improved-proven, improved, nothing-better or nothing-found. "
+            "For consolidation, the result is proven or unproven.",
             "solver",
             "proof",
         )
