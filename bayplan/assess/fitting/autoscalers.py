@@ -61,7 +61,7 @@ def advise_on_autoscalers(inputs: AssessInputs, api: KubeApi, preset: Policy) ->
     if any(NODE_POOL in node.labels for node in inputs.cluster.nodes.values()):
         readable = inputs.surroundings.live or "NodePool.karpenter.sh" in inputs.surroundings.saved
         pools = _describe_all(inspect_node_pools(planned)) if readable else []
-        settings += pools or ["Karpenter's NodePools were not read: compare them with docs/tasks/run-fewer-nodes.md"]
+        settings += pools or ["Karpenter's NodePools were not read: follow step 2 of docs/tasks/run-fewer-nodes.md"]
     drains = []
     steering = []
     with suppress(*UNREADABLE):

@@ -100,7 +100,10 @@ def _check_deployed(
     try:
         threshold = float(flags.get(_THRESHOLD, DEFAULT_THRESHOLD))
     except ValueError:
-        yield note(f"the --{_THRESHOLD} of {name} cannot be read", "compare it with docs/tasks/run-fewer-nodes.md")
+        yield note(
+            f"the --{_THRESHOLD} of {name} cannot be read",
+            "check that it is above the share of a node that DaemonSets request",
+        )
         return
     counts_agents = flags.get("ignore-daemonsets-utilization", "false").lower() in _FALSE
     if counts_agents and (kept := _kept_by_daemon_sets(installation.cluster(), nodes, threshold)):
