@@ -49,21 +49,22 @@ def list_settings(path: str, section: Schema, values: Values, definitions: Schem
         built_in = default if values.built_in is None else values.built_in.get(key)
         value = default if values.chosen is None else values.chosen.get(key)
         suffix, inner = nested_section(field)
-        is_described_here = inner is not None and inner not in _LINKED
-        if not (is_described_here and not suffix):
-            yield Setting(
-                path=place,
-                schema=field,
-                required=key in section.get("required", ()),
-                value=value,
-                default=built_in,
-                by_name={name: entry.get(key) for name, entry in (values.entries or {}).items()},
-            )
-        if is_described_here and inner is not None:
-            inner_values = Values(entries=value if suffix == f".{NAME}" else None)
-            if not suffix:
-                inner_values = Values(chosen=value, built_in=built_in)
-            yield from list_settings(place + suffix, definitions[inner], inner_values, definitions)
+        setting = Setting(
+            path=place,
+            schema=field,
+            required=key in section.get("required", ()),
+            value=value,
+            default=built_in,
+            by_name={name: entry.get(key) for name, entry in (values.entries or {}).items()},
+        )
+        if inner is None or inner in _LINKED:
+            yield setting
+        elif suffix:  # a list or a map of sections
+            yield setting
+            entries = value if suffix == f".{NAME}" else None
+            yield from list_settings(place + suffix, definitions[inner], Values(entries=entries), definitions)
+        else:
+            yield from list_settings(place, definitions[inner], Values(chosen=value, built_in=built_in), definitions)
 
 
 def nested_section(field: Schema) -> tuple[str, str | None]:

@@ -36,8 +36,11 @@ def _entry(rail: Rail) -> list[str]:
     """Return a check's heading, meaning and advice. Paragraphs after the advice are for developers."""
     meaning, _, rest = rail.prose.partition(_ADVICE)
     advice = rest.partition("\n\n")[0]
-    joined = meaning.strip().replace("\n\n", " ", 1) if "\n\n* " not in meaning else meaning.strip()
-    paragraphs = [text if text.startswith("* ") else _on_one_line(text) for text in joined.split("\n\n")]
+    meaning = meaning.strip()
+    has_list = "\n\n* " in meaning
+    if not has_list:
+        meaning = meaning.replace("\n\n", " ", 1)  # the summary line opens the first paragraph
+    paragraphs = [text if text.startswith("* ") else _on_one_line(text) for text in meaning.split("\n\n")]
     return [f"### `{rail.name}`", *paragraphs, f"**{_ADVICE}** {_on_one_line(advice)}"]
 
 
