@@ -65,7 +65,7 @@ def conflicts(policy: _Settings) -> Iterator[Remark]:
         if name != EVERYWHERE and (barred := barring_setting(policy, name)):
             setting, how = barred
             message = f"{name!r} {how} {'.'.join(map(str, setting))}, so no pod may move there"
-            hint = "" if name == _OWN_NAMESPACE else "; to hold only its drains, name it in drains.enforce"
+            hint = "" if name == _OWN_NAMESPACE else "; to protect only its drains, name it in drains.enforce"
             yield Remark(at=("enforce", index), message=message + hint, about=(("enforce",), setting))
     if policy.drains.enforce is not None and policy.enforce is None:
         message = "adds to enforce, which is not set: write enforce: [] to hold drains and do nothing else"

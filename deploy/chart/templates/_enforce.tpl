@@ -38,7 +38,7 @@
   {{- range $name := without (.policy.enforce | default list) "*" -}}
     {{- range $how, $names := $barred -}}
       {{- if has $name $names -}}
-        {{- fail (printf "enforce: %s %s, so no pod may move there; to hold only its drains, name it in drains.enforce" $name $how) -}}
+        {{- fail (printf "enforce: %s %s, so no pod may move there; to protect only its drains, name it in drains.enforce" $name $how) -}}
       {{- end -}}
     {{- end -}}
     {{- if and $included (not (has $name $included)) -}}
