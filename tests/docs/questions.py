@@ -44,7 +44,7 @@ QUESTIONS = (
         source="kubernetes-sigs/descheduler#1805",
     ),
     Question(
-        text="Can Bayplan wait between evictions of the same Deployment's pods so they do not all go down together?",
+        text=("Can Bayplan wait between evictions of the same Deployment's pods so they do not all go down together?"),
         query="delay between evictions",
         pages=("setup/configure", "setup/which-pods-move"),
         source="kubernetes-sigs/descheduler#1712",
@@ -74,7 +74,7 @@ QUESTIONS = (
         source="kubernetes-sigs/descheduler#122",
     ),
     Question(
-        text="How does Bayplan treat preferred affinity rules, and can they make it evict the same pods repeatedly?",
+        text=("How does Bayplan treat preferred affinity rules, and can they make it evict the same pods repeatedly?"),
         query="preferred affinity eviction",
         pages=("tasks/fix-placement", "operate/troubleshoot", "reference/policy"),
         source="kubernetes-sigs/descheduler#1707",
@@ -87,8 +87,8 @@ QUESTIONS = (
     ),
     Question(
         text=(
-            "When a node is drained, can Bayplan bring up a ready replacement for my only replica before the old pod "
-            "stops?"
+            "When a node is drained, can Bayplan bring up a ready replacement for my only replica before the old "
+            "pod stops?"
         ),
         query="drain single replica downtime",
         pages=("tasks/drain-without-downtime",),
@@ -144,5 +144,141 @@ QUESTIONS = (
         query="custom CA certificate",
         pages=("setup/metrics-sources",),
         source="kedacore/keda#6100",
+    ),
+    Question(
+        text="One node is clearly busier than the rest, yet Bayplan moves nothing. How do I find out why?",
+        query="no pods evicted",
+        pages=("operate/troubleshoot", "tasks/rebalance-nodes"),
+        source="kubernetes-sigs/descheduler#90",
+    ),
+    Question(
+        text="How do I limit Bayplan to one node pool so that it ignores all my other nodes?",
+        query="limit to node pool",
+        pages=("setup/configure",),
+        source="kubernetes-sigs/descheduler#139",
+    ),
+    Question(
+        text=(
+            "My pods mount a scratch volume that is safe to lose. How do I let Bayplan move them despite their "
+            "local storage?"
+        ),
+        query="evict pods local storage",
+        pages=("setup/which-pods-move", "setup/application-teams"),
+        source="kubernetes-sigs/descheduler#141",
+    ),
+    Question(
+        text="Does Bayplan move StatefulSet pods too, or does it leave them alone?",
+        query="statefulset eviction",
+        pages=("setup/which-pods-move",),
+        source="kubernetes-sigs/descheduler#519",
+    ),
+    Question(
+        text=(
+            "How do I set the CPU and memory levels at which Bayplan treats a node as overloaded, and what do the"
+            " numbers mean?"
+        ),
+        query="cpu memory thresholds",
+        pages=("setup/configure", "how-it-works", "tasks/rebalance-nodes"),
+        source="kubernetes-sigs/descheduler#150",
+    ),
+    Question(
+        text="Can I run several replicas of Bayplan so that it keeps working when its own node fails?",
+        query="high availability leader election",
+        pages=("setup/layouts", "setup/configure"),
+        source="kubernetes-sigs/descheduler#720",
+    ),
+    Question(
+        text="I edited Bayplan's configuration. Does it pick up the change by itself, or must I restart it?",
+        query="reload config without restart",
+        pages=("setup/configure", "operate/security"),
+        source="kubernetes-sigs/descheduler#1258",
+    ),
+    Question(
+        text=(
+            "Production and test workloads share my nodes. How do I get Bayplan to move the less important pods first?"
+        ),
+        query="eviction order priority",
+        pages=("setup/which-pods-move", "reference/policy"),
+        source="kubernetes-sigs/descheduler#163",
+    ),
+    Question(
+        text=(
+            "Can I tell Bayplan to overlook certain taints, such as disk pressure, when it evicts pods that do "
+            "not tolerate their node?"
+        ),
+        query="ignore specific taints",
+        pages=("reference/policy",),
+        source="kubernetes-sigs/descheduler#772",
+    ),
+    Question(
+        text="My Deployments scale with a HorizontalPodAutoscaler. Will Bayplan's moves interfere with it?",
+        query="HPA compatibility",
+        pages=("setup/platforms", "is-it-for-you", "setup/which-pods-move"),
+        source="kubernetes-sigs/descheduler#620",
+    ),
+    Question(
+        text="Will Bayplan interrupt running Jobs, such as my CI builds, or can it wait for them to finish?",
+        query="do not evict jobs",
+        pages=("setup/which-pods-move", "tasks/drain-without-downtime"),
+        source="kubernetes-sigs/karpenter#701",
+    ),
+    Question(
+        text=(
+            "How do I install Bayplan in a cluster with no internet access, pulling its image from our own registry?"
+        ),
+        query="air gapped private registry",
+        pages=("setup/platforms", "install"),
+        source="aws/karpenter-provider-aws#6199",
+    ),
+    Question(
+        text="Can I choose the utilization percentage below which Bayplan considers emptying a node?",
+        query="consolidation utilization threshold",
+        pages=("tasks/run-fewer-nodes", "reference/policy"),
+        source="kubernetes-sigs/karpenter#1117",
+    ),
+    Question(
+        text=(
+            "I added a DaemonSet and its pods stay Pending on my full nodes. Can Bayplan move other pods away so "
+            "that they fit?"
+        ),
+        query="daemonset pod pending",
+        pages=("tasks/make-room",),
+        source="aws/karpenter-provider-aws#3374",
+    ),
+    Question(
+        text="Does a pod that Bayplan evicts get its whole termination grace period to shut down?",
+        query="termination grace period",
+        pages=("setup/which-pods-move", "setup/application-teams"),
+        source="aws/karpenter-provider-aws#5032",
+    ),
+    Question(
+        text="Can Bayplan and Cluster Autoscaler run in the same cluster without working against each other?",
+        query="run with cluster autoscaler",
+        pages=("setup/platforms", "is-it-for-you", "tasks/run-fewer-nodes"),
+        source="aws/karpenter-provider-aws#2543",
+    ),
+    Question(
+        text=("Is there a dashboard or a set of Prometheus metrics that shows what Bayplan has been doing over time?"),
+        query="grafana dashboard metrics",
+        pages=("operate/watch-and-stop",),
+        source="kedacore/keda#958",
+    ),
+    Question(
+        text="Does Bayplan have an image that runs on ARM nodes, such as my Raspberry Pi k3s cluster?",
+        query="arm64 support",
+        pages=("setup/platforms",),
+        source="kedacore/keda#779",
+    ),
+    Question(
+        text="How do I connect Bayplan to the monitoring stack built into OpenShift, through its Thanos querier?",
+        query="openshift thanos prometheus",
+        pages=("setup/metrics-sources", "setup/platforms"),
+        source="kedacore/keda#2566",
+    ),
+    Question(
+        text="I turned on scraping in the Bayplan chart, but its Grafana panels stay empty. What am I missing?",
+        query="dashboard shows no data",
+        pages=("operate/watch-and-stop",),
+        source="kedacore/keda#4198",
     ),
 )

@@ -19,7 +19,10 @@ from tests.nodes import guide
 
 pytestmark = [pytest.mark.long_installation, pytest.mark.needs(ENROLMENT), pytest.mark.timeout(600)]
 
-RELEASES = ("119573ae", "7c76374b", "4ea31606")  # from the last one without the extended fence to the newest
+# 119573ae logs its warm-up as a warning. It counts "evaluations", where this checkout counts "samples".
+WARNS_OF_WARM_UP = pytest.mark.expects_blind(" evaluation")
+# From the last release without the extended fence to the newest.
+RELEASES = (pytest.param("119573ae", marks=WARNS_OF_WARM_UP), "7c76374b", "4ea31606")
 GREETING = "this is the released code"
 RELEASE = "released"  # its folder, and its images' tag
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
