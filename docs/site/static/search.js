@@ -101,7 +101,7 @@ function search(terms) {
 
 // Returns the text from the sentence with the most terms onwards.
 function excerpt(section, terms) {
-  const sentences = section.text.split(/(?<=[.?:]) /);
+  const sentences = section.text.split(/(?<=[.?]) /);
   const matches = sentences.map((sentence) => new Set(termsOf(sentence).filter((term) => terms.has(term))).size);
   const text = sentences.slice(matches.indexOf(Math.max(...matches))).join(" ");
   return text.length > EXCERPT_LENGTH ? `${text.slice(0, EXCERPT_LENGTH)}…` : text;
