@@ -74,7 +74,7 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
     flags = f"-f {VALUES_FILE}"
     lines += [
         "Install it, and let it observe:",
-        f"  bayplan assess --layout descheduler --write-values {VALUES_FILE}",
+        f"  bayplan assess --layout descheduler --write-values {VALUES_FILE} --registry REGISTRY",
         f"  {_ADD_TO_VALUES}",
         f"  {helm_command('install', flags)}",
         f"To let it act, edit {VALUES_FILE}: list namespaces under `enforce`, and remove `mode: observe`. Then run:",
