@@ -57,8 +57,8 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.option(
     "--policy",
     type=POLICY_NAME,
-    help=f"Policy file or preset. Default: {PRESET} or, given a latency, {_SERVICES_PRESET}; enforcing, with "
-    "plans and, given an autoscaler, consolidation.",
+    help=f"Policy file or preset. Without it, Bayplan enforces the older preset {PRESET} with plans, or "
+    f"{_SERVICES_PRESET} if the scenario has a latency. A scenario with an autoscaler also gets consolidation.",
 )
 @_compare_option
 @_enforce_option

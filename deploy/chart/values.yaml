@@ -111,8 +111,9 @@ surge:
   # Grants the permission to patch pods, which Bayplan needs to start a new pod before it evicts the old one. An admission
   # policy narrows that permission. On with `recommended-v2`.
   enabled: null
-  # Which admission policy. `extended` permits more than `basic`, so that moves work with drains, autoscalers, Cilium and
-  # OpenShift. Empty means `extended` with `recommended-v2`. `basic` also switches drains off.
+  # The admission policy that narrows the permission to patch pods. `extended` permits more than `basic`, so that moves
+  # work with drains, autoscalers, Cilium and OpenShift. Empty means `extended` with `recommended-v2`. `basic` also
+  # switches drains off.
   fence: ""
 
 consolidation:

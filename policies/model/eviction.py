@@ -278,8 +278,8 @@ class Eviction(Section):
     )
     min_pod_age: Seconds = Field(
         default=300.0,  # early samples are not representative
-        description="How long a pod must be Ready before it may move. A node must be Ready as long before it receives "
-        "one.",
+        description="How long a pod must be Ready before it may move. A node must also be Ready for this long "
+        "before a pod may move to it.",
     )
     misplaced_for: Seconds | None = Field(
         default=None,  # three minutes outlast the restart of a node's agent

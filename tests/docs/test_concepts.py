@@ -49,7 +49,7 @@ def test_each_action_needs_exactly_the_modes_in_its_row(modes):
 
 @pytest.mark.parametrize("name", ["repairs", "clean-ups", "moves for load", "plans", "consolidation"])
 def test_actions_for_steered_pods_are_those_that_need_enrolment(name):
-    assert ACTIONS[name][0] == ("steered ones" if "enrolled" in everything_on()[name]["detail"] else "all")
+    assert ACTIONS[name][0] == ("labelled ones" if "enrolled" in everything_on()[name]["detail"] else "all")
 
 
 def test_list_turns_on_what_the_page_says():

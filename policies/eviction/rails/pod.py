@@ -99,7 +99,7 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
 
     The message says whether its namespace, its labels or its scheduler is the cause.
 
-    What to do: Add the namespace to `enforce`, or widen `scope`.
+    What to do: Widen `scope`, or the rule's own `scope`. To let the pod move, also list its namespace in `enforce`.
 
     The scheduler matters only for plans and rules that need the extender. With `scope.enrolment`, the replacement's
     scheduler counts, as long as admission is known to work. With `steering.by: webhook`, such a move also needs the

@@ -19,7 +19,7 @@ $ bayplan explain pod NAMESPACE/NAME
 ```
 
 Settings are those of [the policy](policy.md), so in `values.yaml` they go under `policy:`. \
-A value in brackets is that of the preset `recommended-v2`.
+The value in parentheses after a setting is that of the preset `recommended-v2`, where 0.35 means 35%.
 """
 
 
