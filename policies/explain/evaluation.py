@@ -106,7 +106,8 @@ class EvictionVerdict:
 
     `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
     `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
-    in which a rule found a problem with the pod's node or workload, but refused to evict anything.
+    in which a rule found a problem with the pod's node or workload, but refused to evict anything. With
+    `passes_rails`, a refusal comes from the later checks of the destination and the gain, which stop at the first.
     """
 
     proposed: bool | None
@@ -114,6 +115,7 @@ class EvictionVerdict:
     declined: tuple[Proposal, ...]
     refusals: tuple[Refusal, ...]
     destination: str | None
+    passes_rails: bool = False
     no_surge: str | None = None  # why its replacement would not start first
     surge_drawback: str | None = None  # why a plain eviction is preferred, although it could surge
 
@@ -136,14 +138,15 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     ref = context.ref(candidate)
     destination = None
     refusals = tuple(_refusals(case, context, candidate))
+    passes_rails = not refusals
     overload = next((proposal.overload for proposal in case.proposals if candidate in proposal.candidates), None)
-    if not refusals and case.standings is not None:
+    if passes_rails and case.standings is not None:
         alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
         troubled = context.troubled if case.analysis is None else case.analysis.contention.troubled
         (outcome,) = choose([alone], context, case.standings, troubled)
         refusals = tuple(refusal for _, refusal in outcome.refused)
         destination = None if outcome.victim is None else outcome.victim.destination
-    elif not refusals and overload is not None:
+    elif passes_rails and overload is not None:
         check = partial(_by_rails, case, context)
         answer = check_relief(
             Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
@@ -162,6 +165,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         declined=() if wanted else tuple(proposal for proposal in near if proposal.refusal is not None),
         refusals=refusals,
         destination=destination,
+        passes_rails=passes_rails,
         no_surge=no_surge,
         surge_drawback=None if no_surge else why_evict_instead(candidate, context),
     )

@@ -16,7 +16,13 @@ from pydantic.alias_generators import to_snake
 from policies.eviction.rails.failed_starts import check_failed_replacement
 from policies.eviction.rails.limits import evictions_in_window, kept_places, sized_limit
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
-from policies.explain.evaluation import EvictionCase, judge_eviction, unproposed_candidate
+from policies.explain.evaluation import (
+    NOT_PROPOSED,
+    EvictionCase,
+    EvictionVerdict,
+    judge_eviction,
+    unproposed_candidate,
+)
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
@@ -59,17 +65,17 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
     obstacles, the last entry is a combination that removes as many as possible.
     """
     case = _with_settled_proposals(case, uid)
-    before = judge_eviction(case, uid).obstacles
+    before = judge_eviction(case, uid)
     found = []
     for variation in _variations(case, uid):
         for text, _, after in _nearest(case, uid, variation, before):
             found.append(_change((text,), before, after))
     found.sort(key=lambda change: len(change.leaves))
-    if before and found and found[0].leaves:
+    if before.obstacles and found and found[0].leaves:
         texts = list[str]()
         left = before
         for variation in tuple(_variations(case, uid)):
-            if left and (steps := _nearest(case, uid, variation, left)):
+            if left.obstacles and (steps := _nearest(case, uid, variation, left)):
                 text, case, left = steps[-1]
                 texts.append(text)
         found += [_change(tuple(texts), before, left)] if len(texts) > 1 else []
@@ -85,24 +91,40 @@ def _with_settled_proposals(case: EvictionCase, uid: str) -> EvictionCase:
     return replace(case, settled={name: tuple(proposal for proposal in own if proposal.rule == name) for name in names})
 
 
-def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str]) -> EvictionChange:
-    return EvictionChange(changes=texts, lifts=tuple(sorted(before - after)), leaves=tuple(sorted(after)))
+def _change(texts: tuple[str, ...], before: EvictionVerdict, after: EvictionVerdict) -> EvictionChange:
+    lifts = tuple(sorted(_removed(before, after)))
+    return EvictionChange(changes=texts, lifts=lifts, leaves=tuple(sorted(after.obstacles)))
+
+
+def _removed(before: EvictionVerdict, after: EvictionVerdict) -> frozenset[str]:
+    """Return the obstacles that a change has removed, without those that are merely no longer checked."""
+    if before.proposed and not after.proposed:  # some checks apply only to a pod that a rule proposes
+        return frozenset()
+    gone = before.obstacles - after.obstacles
+    if not after.proposed:  # it may only have become unknown
+        gone -= {NOT_PROPOSED}
+    if before.passes_rails and after.refusals:  # any other refusal can hide that of a later check
+        gone -= {refusal.rail for refusal in before.refusals}
+    return gone
 
 
 def _nearest(
-    case: EvictionCase, uid: str, variation: _Variation, before: frozenset[str]
-) -> list[tuple[str, EvictionCase, frozenset[str]]]:
+    case: EvictionCase, uid: str, variation: _Variation, before: EvictionVerdict
+) -> list[tuple[str, EvictionCase, EvictionVerdict]]:
     """Use bisection to find the smallest value of a variation that removes or creates each obstacle."""
 
-    def ask(value: object) -> frozenset[str]:
-        return judge_eviction(variation.apply(case, value), uid).obstacles
+    def ask(value: object) -> EvictionVerdict:
+        return judge_eviction(variation.apply(case, value), uid)
+
+    def altered(value: object) -> frozenset[str]:
+        after = ask(value)
+        return _removed(before, after) if before.obstacles else after.obstacles
 
     def differs(name: str, value: object) -> bool:
-        return name in ask(value) ^ before
+        return name in altered(value)
 
     values = variation.values
-    farthest = ask(values[-1]) if values else before
-    names = before - farthest if before else farthest
+    names = altered(values[-1]) if values else frozenset()
     firsts = {bisect_left(values, True, hi=len(values) - 1, key=partial(differs, name)) for name in names}
     found = []
     for at in sorted(firsts):

@@ -1,10 +1,15 @@
 """`explain` lists changes that would let a pod move only if there is a reason to move it."""
 
+from pathlib import Path
 from types import SimpleNamespace
 
+from click.testing import CliRunner
+
+from bayplan.cli import main
 from bayplan.explain import printing
 from policies.explain.evaluation import NOT_PROPOSED
 
+SNAPSHOT = Path(__file__).parents[2] / "released/inputs/snapshot-4ea31606.json"
 USELESS = [{"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]}]
 
 
@@ -18,3 +23,22 @@ def test_wide_output_keeps_them():
     lines = [*printing._what_if(USELESS, SimpleNamespace(wide=True))]
 
     assert lines == ["if 80s pass: clears min-age; it still stays (limits, no reason to move it)"]
+
+
+def explain_saved(policy):
+    arguments = ["explain", "pod", "shop/search-e78c7331-0001d", f"--snapshot={SNAPSHOT}", f"--policy={policy}"]
+    return " ".join(CliRunner().invoke(main, arguments).stdout.split())
+
+
+def test_a_pod_without_a_useful_move_is_not_told_to_pause_or_opt_out(tmp_path):
+    policy = tmp_path / "policy.yaml"
+    policy.write_text('preset: recommended-v2\nenforce: ["*"]\nscope: {schedulerNames: [default-scheduler]}\n')
+
+    text = explain_saved(policy)
+
+    assert "(no-useful-move)" in text
+    assert "What would let it move none of the changes that were tested" in text
+
+
+def test_the_name_of_the_preset_leaves_the_pod_out_of_scope():
+    assert "(scope)" in explain_saved("recommended-v2")

@@ -103,6 +103,35 @@ def changed(case, **changes):
     return replace(case, context=replace(case.context, **changes))
 
 
+def without_a_destination(case):
+    nodes = {"n1": make_node("n1"), "n2": make_node("n2", taints=(Taint(key="gpu", value="", effect="NoSchedule"),))}
+    case = changed(case, cluster=replace(case.context.cluster, nodes=nodes))
+    return replace(case, standings=make_standings(n1=1.2, n2=0.1))
+
+
+def test_a_new_obstacle_does_not_count_as_removing_the_one_that_it_hides():
+    case = without_a_destination(make_case())
+
+    assert judge_eviction(case, UID).obstacles == {"no-destination"}
+    assert leaves(case) == {}
+
+
+def test_a_change_that_reveals_the_next_obstacle_is_kept():
+    found = leaves(without_a_destination(make_case(annotations={"bayplan.dev/no-evict": "true"})))
+
+    assert found == {"bayplan.dev/no-evict is removed from the pod": ("no-destination",)}
+
+
+def test_losing_the_reason_to_move_removes_no_obstacle():
+    given = Given(scores={"cpu": {"n1": steady(1.3)}}, pods=[make_pod(f"web-{at}") for at in range(3)])
+    context = EvictionContext(cluster=given.cluster(), policy=given.policy, observing=False)
+    use = {"cpu": make_grid({"default/web-0": [0.4]})}
+    case = EvictionCase(context=context, history=given.history(), pod_use=use, measured=("n1",))
+
+    assert judge_eviction(case, UID).obstacles == {"bystander"}
+    assert set(leaves(case).values()) == {()}
+
+
 @pytest.mark.parametrize(
     ("replicas", "read", "annotations", "obstacles"),
     [
