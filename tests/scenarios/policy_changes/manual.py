@@ -50,7 +50,7 @@ def described_changes():
     changes = [*yaml.safe_load(_IN_WORDS), *({"preset": name} for name in preset_names())]
     for pattern in _PAGES:
         for page in sorted(_ROOT.glob(pattern)):
-            changes += filter(None, map(_as_change, _snippets(page.read_text())))
+            changes += filter(None, map(as_change, _snippets(page.read_text())))
     by_text = {yaml.safe_dump(change): change for change in changes if merged(INSTALLED, change) != INSTALLED}
     # A solver of one's own is a program that does not exist here.
     return [change for _, change in sorted(by_text.items()) if "command" not in change.get("plan", {})]
@@ -67,7 +67,7 @@ def _snippets(page):
             yield f"{key}: {re.findall('[^,]+', listed[1]) if listed else value}"
 
 
-def _as_change(snippet):
+def as_change(snippet):
     """Return a snippet as a patch, or None if it is no part of a policy. `a.b: 1` stands for `a: {b: 1}`."""
     try:
         written = yaml.safe_load(snippet)
