@@ -100,7 +100,7 @@ def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
     typical = (median(frame.moment.slowest for frame in story.frames) for story in stories)
     yield "slowest frontend p99, run's median", *(f"{seconds * 1000:.0f} ms" for seconds in typical)
     yield "minutes above its 250 ms", *(f"{minutes(story, 'missed'):.1f}" for story in stories)
-    yield "busiest node's CPU use at the end", *(str(story.frames[-1].busiest or "unknown") for story in stories)
+    yield "busiest node's CPU usage at the end", *(str(story.frames[-1].busiest or "unknown") for story in stories)
     yield "minutes with an overloaded node", *(f"{overloaded_minutes(story):.1f}" for story in stories)
     yield "pending pods at the end", *(str(len(story.last.waiting)) for story in stories)
     yield "minutes with pending pods", *(f"{minutes(story, 'waiting'):.1f}" for story in stories)

@@ -75,7 +75,7 @@ def _gain_bars(gain: Gain) -> str:
         for name, seconds, colour in runs
     )
     return (
-        f'<div class="gain">{bars}</div><small>A model played the measured CPU use with and without Bayplan. It '
+        f'<div class="gain">{bars}</div><small>A model played the measured CPU usage with and without Bayplan. It '
         "assumes that Bayplan acts everywhere, that moves cost nothing, and that pods wanted no more than they "
         "got. Expect less from real moves.</small>"
     )

@@ -67,16 +67,16 @@ class Section:
 
 
 def describe_source(assessment: Assessment) -> str:
-    """Say what was looked at, and where use came from."""
+    """Say what was looked at, and where usage came from."""
     size = f"{format_count(len(assessment.use.nodes), 'node')} and {format_count(assessment.pods, 'pod')}"
     if assessment.basis == "prometheus":
-        return f"{size}. Use: {format_duration(assessment.seconds)} from Prometheus at {assessment.prometheus_url}"
+        return f"{size}. Usage: {format_duration(assessment.seconds)} from Prometheus at {assessment.prometheus_url}"
     if assessment.basis != "requests":
         service = "the descheduler" if assessment.judged_by.policy.steers_by_webhook else "extender"
         source = {"snapshot": "the snapshot", "extender": service}.get(assessment.basis, assessment.basis)
-        return f"{size}. Use: only the present, from {source}. For past days, pass --prometheus-url"
+        return f"{size}. Usage: only the present, from {source}. For past days, pass --prometheus-url"
     shown = ", so requests are shown" if assessment.knows_nodes else ""
-    return f"{size}. Use is not known{shown}. To measure it, pass --prometheus-url"
+    return f"{size}. Usage is not known{shown}. To measure it, pass --prometheus-url"
 
 
 def alerts(assessment: Assessment) -> list[Section]:

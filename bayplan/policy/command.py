@@ -317,8 +317,8 @@ def _overview(policy_: Policy) -> Table:
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",
         "objectives": _objectives(policy_),
-        "nodes refused": (
-            f"below {policy_.buoyancy.filter_below:.0%} headroom, "
+        "nodes filtered out": (
+            f"above {1 - policy_.buoyancy.filter_below:.0%} load, "
             f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"
         ),
         "rules": ", ".join(rule.name for rule in rules_for(policy_)) or "none",
@@ -326,8 +326,8 @@ def _overview(policy_: Policy) -> Table:
         "plans": _plans(policy_),
     }
     if policy_.steers_by_webhook:
-        rows["nodes refused"] = "none: the webhook steers only replacements"
-    unused = ("resources", "objectives", "nodes refused") if signals.source == "none" else ()
+        rows["nodes filtered out"] = "none: the webhook places only the replacements of moved pods"
+    unused = ("resources", "objectives", "nodes filtered out") if signals.source == "none" else ()
     for setting, value in rows.items():
         if setting not in unused:
             table.add_row(setting, value)

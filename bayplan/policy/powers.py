@@ -210,22 +210,22 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
         head += " (evictions are paused)"
     lines = [head]
     if absent := powers.get("absent"):
-        lines.append(f"  {'not found':<14}  listed, but there is no such namespace: {', '.join(absent)}")
+        lines.append(f"  {'not found':<19}  listed, but there is no such namespace: {', '.join(absent)}")
     for power in powers["powers"]:
         if power["mode"] != _OFF:
             now = powers.get("enrolled") if power["name"] in {"enrolment", "steering"} else None
             enrolled = "" if now is None else f"; enrolled now: {', '.join(now) or 'none'}"
             lines.append(
-                f"  {power['name']:<14}  {power['mode']:<7}  {', '.join(power['by'])}: {power['detail']}{enrolled}"
+                f"  {power['name']:<19}  {power['mode']:<7}  {', '.join(power['by'])}: {power['detail']}{enrolled}"
             )
     if off := [power["name"] for power in powers["powers"] if power["mode"] == _OFF]:
-        lines.append(f"  {_OFF:<14}  {', '.join(off)}")
+        lines.append(f"  {_OFF:<19}  {', '.join(off)}")
     if (granted := powers.get("rightsGranted")) is None:
-        return [*lines, f"  {'rights needed':<14}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
-    lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
+        return [*lines, f"  {'permissions needed':<19}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
+    lines.append(f"  {'permissions granted':<19}  {_describe_rights(granted)}")
     lines += _fence(powers)
     if lacking := _lacking_rights(powers):
-        lines.append(f"  {'rights lacking':<14}  {_describe_rights(lacking)}")
+        lines.append(f"  {'permissions lacking':<19}  {_describe_rights(lacking)}")
     return lines
 
 
@@ -253,8 +253,8 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
         admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
         summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
         return [
-            f"  {'restricted':<14}  {summary}",
-            *(f"  {'mismatch':<14}  {disagreement}" for disagreement in lists["disagreements"]),
+            f"  {'restricted':<19}  {summary}",
+            *(f"  {'mismatch':<19}  {disagreement}" for disagreement in lists["disagreements"]),
         ]
     granted = powers.get("rightsGranted")
     needed = powers["rightsNeeded"]
@@ -263,7 +263,7 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
     observes &= all(power["mode"] != "enforce" for power in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
-    return [f"  {'restricted':<14}  {_FENCED[fenced]}"]
+    return [f"  {'restricted':<19}  {_FENCED[fenced]}"]
 
 
 def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:

@@ -112,7 +112,7 @@ def _verdict(outcome: TrialOutcome) -> str:
 
 def _conclusion(outcome: TrialOutcome) -> str:
     if outcome.overload is None:
-        return "has an unknown effect on overload: the recording has no node usage for its signals"
+        return "has an unknown effect on overload: the recording has no node usage for this policy's metrics"
     before = outcome.overload.before
     after = outcome.overload.after
     verdict = _verdict(outcome)

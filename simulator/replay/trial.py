@@ -93,7 +93,7 @@ class ReplayTrial:
         recording = self._recording
         if self.missing_queries:
             yield (
-                f"not recorded: {', '.join(self.missing_queries)}. These signals are treated as missing and trigger "
+                f"not recorded: {', '.join(self.missing_queries)}. These metrics are treated as missing and trigger "
                 "no evictions. To include them, run `bayplan record` with this policy"
             )
         if empty := [name for name, series in self._series.items() if not series.row]:

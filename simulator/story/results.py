@@ -118,7 +118,7 @@ class _Panel:
 _PANELS: Final = (
     _Panel("pending pods", lambda seen: float(len(seen.moment.waiting)), 6.0, None, ""),
     _Panel(
-        "CPU use of the busiest node",
+        "CPU usage of the busiest node",
         lambda seen: 100 * seen.busiest.use if seen.busiest else None,
         120.0,
         100 * OVERLOADED_ABOVE,

@@ -42,7 +42,7 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
         (0, True, True, 0),
         (4, False, False, None),
     ]
-    (row,) = re.findall(r"CPU use at the end +(\d+)% \+ \d+% pressure +(\d+)%", result.output)
+    (row,) = re.findall(r"CPU usage at the end +(\d+)% \+ \d+% pressure +(\d+)%", result.output)
     assert [*map(int, row)] == [int(100 * end["use"] + 0.5) for end in reversed(ends)]
     printed = {*map(words_of, result.output.splitlines())}
     assert [line for line in readme_sample() if line not in printed] == [], "run `make demo`, and copy its lines"

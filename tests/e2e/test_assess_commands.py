@@ -130,4 +130,4 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
     checkout.edit_values(re.search(r"such as `(enforce: \[.+\])`", screen)[1])
     checkout.run(enforcing)
     status = checkout.run("bayplan status -o wide")
-    assert (f"What may act, in {SHOP};" in status, "rights lacking" in status) == (True, False)
+    assert (f"What may act, in {SHOP};" in status, "permissions lacking" in status) == (True, False)

@@ -133,6 +133,6 @@ def _legend(assessment: Assessment) -> str:
             keys.append(("idle", "requested but not used"))
         words = "The bars show the present use."
     if assessment.use.step:
-        words = "The strips show use over time, in UTC, and the bars below them show its average."
+        words = "The strips show usage over time, in UTC, and the bars below them show its average."
     swatches = " ".join(f'<span><i class="{name}"></i>{label}</span>' for name, label in keys)
     return f'<p>{words}</p><p class="legend">{swatches}</p>'

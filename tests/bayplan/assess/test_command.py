@@ -138,7 +138,7 @@ def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
 
     text = CliRunner().invoke(main, ["assess", str(file)], catch_exceptions=False).output
 
-    assert "only the present, from the snapshot" in text
+    assert "Usage: only the present, from the snapshot" in text
     assert "n1: CPU at 98%\n    default/search uses 3.8 cores" in text
 
 

@@ -33,8 +33,15 @@ def test_without_a_list_repairs_are_said_to_reach_every_namespace(tmp_path):
     assert "swaps enforce expectedOverload: by eviction.mode, not plan.mode; stop them with rules.expectedOv" in text
     assert (
         "bayplan-scheduler off plans, consolidation, drains "
-        "rights needed evict pods, patch pods, delete pods cluster-wide" in text
+        "permissions needed evict pods, patch pods, delete pods cluster-wide" in text
     )
+
+
+def test_the_summary_gives_the_threshold_of_the_filter_as_a_load(tmp_path):
+    text = check(tmp_path, ENFORCING + "buoyancy: {filterBelow: 0.2}")
+
+    (row,) = (line for line in text.splitlines() if "nodes filtered out" in line)
+    assert "above 80% load" in row
 
 
 def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tmp_path):

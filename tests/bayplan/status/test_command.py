@@ -202,12 +202,13 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
     assert "What may act, only in shop\nmoves for load enforce" in wide_status()
     assert "enrolled now: shop\n" in wide_status()
     assert wide_status().endswith(
-        "rights granted evict pods in shop; patch nodes cluster-wide\nrights lacking patch pods, delete pods in shop"
+        "permissions granted evict pods in shop; patch nodes cluster-wide\n"
+        "permissions lacking patch pods, delete pods in shop"
     )
     assert "Bayplan lacks permission to patch pods, delete pods in shop; run `bayplan doctor`" in status()
 
     api.answers["accessreviews"] = denied("create", "subjectaccessreviews")
-    assert wide_status().endswith("rights needed evict pods, patch pods, delete pods in shop")
+    assert wide_status().endswith("permissions needed evict pods, patch pods, delete pods in shop")
     assert status("-ojson")["mayAct"]["rightsGranted"] is None
 
 
@@ -237,13 +238,15 @@ def test_rights_and_fence_are_shown_by_the_list(api):
     api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
 
     assert (
-        "rights granted evict pods in shop\nrestricted to moves in shop; elsewhere to undoing\n"
+        "permissions granted evict pods in shop\nrestricted to moves in shop; elsewhere to undoing\n"
         "mismatch the policy moves pods in blog, but the admission policy bayplan-reach refuses that\n"
     ) in wide_status()
     assert "The admission policy differs: the policy moves pods in blog" in status()
 
 
-@pytest.mark.parametrize(("where", "line"), [("bayplan-system", "rights granted"), ("shop", "rights lacking")])
+@pytest.mark.parametrize(
+    ("where", "line"), [("bayplan-system", "permissions granted"), ("shop", "permissions lacking")]
+)
 def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
     text = "preset: recommended-v2\nsignals: {source: kubelet}\nplan: {keeper: true}\n"
     text += "scope: {namespaces: {include: [shop]}}"
@@ -336,7 +339,7 @@ def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
         "accessreviews": lambda body: {"status": {"allowed": body["spec"]["user"].endswith(account)}},
     }
 
-    assert f"rights {line} patch pods, patch pods/status cluster-wide for gates" in wide_status()
+    assert f"permissions {line} patch pods, patch pods/status cluster-wide for gates" in wide_status()
 
 
 @pytest.mark.parametrize(("enforce", "first"), [("[default]", "helped"), ("[]", "only observed")])

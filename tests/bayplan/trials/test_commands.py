@@ -99,13 +99,17 @@ def test_a_replay_says_whether_each_policy_helped():
 
 
 @pytest.mark.parametrize(
-    ("loads", "words"), [({"n1": 0.5}, "had no overload to remove"), ({}, "has an unknown effect on overload")]
+    ("loads", "words"),
+    [
+        ({"n1": 0.5}, "had no overload to remove"),
+        ({}, "has an unknown effect on overload: the recording has no node usage for this policy's metrics"),
+    ],
 )
 @pytest.mark.expects_blind("Ready nodes have fresh signals", "cpu.node: gave no series")
 def test_a_calm_cluster_is_told_from_one_that_was_not_measured(loads, words):
     record(Path("r.jsonl"), cluster(), past=15, values=VALUES | {"node_cpu": loads})
 
-    assert words in bayplan("replay r.jsonl --policy new.yaml").stdout
+    assert words in " ".join(bayplan("replay r.jsonl --policy new.yaml").stdout.split())
 
 
 @pytest.mark.slow

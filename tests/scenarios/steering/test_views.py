@@ -139,7 +139,7 @@ def test_policy_check_promises_no_refusals_and_no_enrolment(tmp_path):
 
     text = run("policy", "check", policy)
 
-    assert all(words in text for words in ("none: the webhook steers only", "in labelled namespaces", "and a gate"))
+    assert all(words in text for words in ("none: the webhook places only", "in labelled namespaces", "and a gate"))
     assert not any(words in text for words in ("enrol", "delete pods"))
 
 

@@ -40,3 +40,4 @@ def test_an_objective_that_was_not_recorded_is_named(tmp_path):
 
     with closing(trial.cluster):
         assert next(trial.warnings()).startswith("not recorded: p99 latency of default/web")
+        assert "These metrics are treated as missing" in next(trial.warnings())
