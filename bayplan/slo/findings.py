@@ -40,7 +40,9 @@ def _without_effect(probes: ObjectiveProbes) -> Iterator[Finding]:
     if policy.signals.source == "none":
         yield warning("no objective is measured: signals.source is none", "use a layout that measures load")
     elif any(rule.enabled and isinstance(rule, ObjectivesRule) for rule in policy.rules.values()):
-        yield warning("the rule `objectives` is idle: no CPU use is measured", "add an additive signals.resources.cpu")
+        yield warning(
+            "the rule `objectives` is idle: no CPU usage is measured", "add an additive signals.resources.cpu"
+        )
     else:
         yield (warning if lines else note)(
             "the rule `objectives` is off, so no neighbour moves for a service, and no pod is placed by its tolerance",

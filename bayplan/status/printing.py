@@ -364,12 +364,12 @@ def _refusal(refusal: _Json) -> str:
 
 def _budgets(budgets: Sequence[_Json] | None, now: float, *, wide: bool) -> Iterator[Section]:
     if budgets is None:
-        yield Section(title="Budgets: unknown")
+        yield Section(title="Rate limits: unknown")
         return
     # By default, only the budgets that hold back the next ordinary move.
     shown = [budget for budget in budgets if wide or budget["left"] <= budget.get("kept", 0)]
     if entries := [Entry((_limit(budget), budget["member"] or "", _left(budget, now))) for budget in shown]:
-        yield Section(title="Budgets" if wide else "Budgets in use", entries=entries)
+        yield Section(title="Rate limits" if wide else "Rate limits in use", entries=entries)
 
 
 def _limit(budget: _Json) -> str:

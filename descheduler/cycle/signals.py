@@ -78,7 +78,7 @@ from sources.signals.reader import (
 )
 
 _NO_PAST: Final = "nodes that are short of memory are skipped, because their pods' recent memory could not be read"
-_NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
+_NO_PAST_CPU: Final = "the recent CPU usage of pods could not be read, so throttling cannot be ruled out"
 _SHORT_OUTAGE: Final = 300.0  # seconds; arbitrary: longer than a restart of Prometheus
 _FIRST_RATE: Final = 180.0  # seconds until a new pod has surely been scraped twice
 _POLL: Final = 0.02  # seconds

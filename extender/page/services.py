@@ -105,5 +105,5 @@ class ServiceDescriber:
         lowest = min(limits.values())
         names = sorted(name for name, own in limits.items() if own == lowest)
         floor = f" (which needs {format_share(lowest)}, but gets no node to itself)" if lowest < limit else ""
-        message = f"{format_share(limit)} CPU use, set by {name_some(names)}{floor}"
+        message = f"{format_share(limit)} CPU usage, set by {name_some(names)}{floor}"
         return {"cpu": limit, "setBy": names, "message": message}

@@ -17,8 +17,6 @@ PAGES = sorted(page for pattern in PATTERNS for page in ROOT.glob(pattern))
 FROM_THE_CHART = INSTALLED | {"scope": {"schedulerNames": ["default-scheduler"]}}
 WEBHOOK = {"steering": {"by": "webhook"}}
 DRY_RUN = "so plans are only shown"  # the purpose of the block that causes this warning
-# The last block turns consolidation off, while `pack` remains from an earlier one.
-EXPECTED = {"run-fewer-nodes.md": ["no pod is packed: plan.consolidation.mode is not enforce"]}
 
 
 def warnings_of(policy):
@@ -46,4 +44,4 @@ def policies_of(page):
 def test_no_block_causes_a_warning(page):
     found = [warning for policy in policies_of(page) for warning in warnings_of(policy)]
 
-    assert found == EXPECTED.get(page.name, [])
+    assert found == []

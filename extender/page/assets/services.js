@@ -47,6 +47,6 @@ function NodeServices({ pods }) {
   const floor = lowest < objectives.sharedUpTo && ` (which needs ${share(lowest)}, but gets no node to itself)`;
   return (services.length > 0 || lowest < 1) && html`<h3>Services</h3>
     ${lowest < 1 &&
-    html`<p class="node-limit">Limit: ${share(Math.max(lowest, objectives.sharedUpTo))} CPU use, set by ${setters.join(", ")}${floor}</p>`}
+    html`<p class="node-limit">Limit: ${share(Math.max(lowest, objectives.sharedUpTo))} CPU usage, set by ${setters.join(", ")}${floor}</p>`}
     <ul>${services.map((one) => html`<${ServiceRow} service=${one} />`)}</ul>`;
 }

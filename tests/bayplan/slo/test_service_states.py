@@ -74,9 +74,9 @@ def test_an_old_report_shows_its_age(api):
     [
         ("pod default/web-0", f"{WEB_TEXT}\n    evidence: {EVIDENCE}"),
         ("workload default/web", WEB_TEXT),
-        ("pod default/batch-0", "the node's limit: 70% CPU use, set by default/web\n\n"),
+        ("pod default/batch-0", "the node's limit: 70% CPU usage, set by default/web\n\n"),
         ("pod default/api-1", "Objectives\n  default/api (met): p95 20 ms against 80"),
-        ("node n2", "for another 2 h\n  the node's limit: 50% CPU use, set by default/api (which needs 30%"),
+        ("node n2", "for another 2 h\n  the node's limit: 50% CPU usage, set by default/api (which needs 30%"),
     ],
 )
 def test_explain_names_the_service_and_who_limits_the_node(arguments, words):

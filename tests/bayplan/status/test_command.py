@@ -121,7 +121,7 @@ def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
     put_moves(api, one={"rule": "nodeTaints"}, other={})
 
     assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in wide_status()
-    assert status().endswith("Budgets in use\n1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h")
+    assert status().endswith("Rate limits in use\n1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h")
 
 
 def test_the_last_places_of_a_limit_are_said_to_be_for_urgent_moves(api):
@@ -283,7 +283,7 @@ def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
 
     text = status()
 
-    parts = ("State", "Overloaded nodes", "Moves", "Budgets", "Blocked moves")
+    parts = ("State", "Overloaded nodes", "Moves", "Rate limits", "Blocked moves")
     assert all(f"{part}: unknown" in text for part in parts)
     assert "moves: you may not list evictionrecords" in text
     assert "overloaded nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text

@@ -156,7 +156,7 @@ def test_pressure_that_is_not_measured_is_called_an_estimate(calm, source, kind)
 
 def test_what_never_changes_is_behind_wide():
     assert status() == "State: acting (eviction.mode is enforce)\nLast cycle: 20 s ago, nothing to move"
-    assert all(title in wide_status() for title in ("Runs as: ", "Budgets\n", "What may act", "permissions needed"))
+    assert all(title in wide_status() for title in ("Runs as: ", "Rate limits\n", "What may act", "permissions needed"))
 
 
 @pytest.mark.parametrize(
