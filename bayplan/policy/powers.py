@@ -1,4 +1,4 @@
-"""Says what a policy lets act, where, and with which rights. It reads nothing but the policy."""
+"""Says what a policy lets act, where, and with which permissions. It reads nothing but the policy."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -9,6 +9,7 @@ import socket
 from dataclasses import dataclass
 
 import pytest
+import yaml
 
 from controlplane.nodes.machine import execute
 from launching.cluster_objects import OWN
@@ -127,7 +128,10 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
 
     enforcing = screen.splitlines()[-1]
     assert "Bayplan only observes." in checkout.run(enforcing), "pasted unchanged, it must not enforce"
-    checkout.edit_values(re.search(r"such as `(enforce: \[.+\])`", screen)[1])
+    suggested = re.search(r"such as `(enforce: \[.+\])`", screen)[1]
+    namespaces = yaml.safe_load(suggested)["enforce"]
+    assert SHOP in namespaces
+    checkout.edit_values(suggested)
     checkout.run(enforcing)
     status = checkout.run("bayplan status -o wide")
-    assert (f"What may act, in {SHOP};" in status, "permissions lacking" in status) == (True, False)
+    assert (f"What may act, in {', '.join(namespaces)};" in status, "permissions lacking" in status) == (True, False)

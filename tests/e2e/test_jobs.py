@@ -72,6 +72,7 @@ def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     place(reader.cluster, Workload("cart", (2, 3, 4)))  # `standalone` can evict only from three replicas on
     reader.checkout.run(older_commands.DESCHEDULER, older_commands.ENFORCE)
     reader.upgrade()
+    wait_until(lambda: "No problems found." in reader.checkout.attempt("bayplan doctor")[1], "a clean doctor")
 
 
 @pytest.mark.long_installation

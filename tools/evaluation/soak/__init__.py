@@ -11,6 +11,9 @@ The auditor reports a *finding* for each of these:
 * a destination without headroom, or a wrong answer to a drain;
 * a pod outside `enforce` that Bayplan placed, changed, evicted or held.
 
+Seed 2 is known to fail. The auditor lets a pod stay detached for 900 s, whatever its workload. But Bayplan waits up to
+1,320 s for a pod that takes 480 s to start, and in that seed the registry fails during such a start.
+
 Each seed also runs under the preset alone, to show what optional features cost. An *emergency* is an overloaded or
 filling node. It waits from when it passes its limit until the move that relieves it begins.
 """
