@@ -41,8 +41,9 @@ def test_the_default_series_give_the_load_whatever_assess_chose(cloud):
 
 def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
     page = (CHART.parents[1] / "docs/tasks/migrate-from-descheduler.md").read_text()
-    old_values = re.search(r"(?s)```yaml\n(.*?)```", page)[1]
-    imported = CliRunner().invoke(main, ["policy", "import", "-"], input=old_values)
+    old_values = tmp_path / "old-values.yaml"
+    old_values.write_text(re.search(r"(?s)```yaml\n(.*?)```", page)[1])
+    imported = CliRunner().invoke(main, ["policy", "import", str(old_values)])
     (append,) = [sample.command for sample in samples_in(page) if "policyText" in sample.command]
     values = tmp_path / "values.yaml"
     values.write_text("preset: recommended-v2\nlayout: descheduler\nenforce: [shop]\n")

@@ -52,7 +52,7 @@ function pressureText({ load, use }) {
 
 function usageText(one) {
   if (one.full !== 1) return `${share(one.load)} (limit ${share(one.full)})`;
-  return share(one.load) + (pressureText(one) && ` (${share(one.use)} use${pressureText(one)})`);
+  return share(one.load) + (pressureText(one) && ` (${share(one.use)} usage${pressureText(one)})`);
 }
 
 const loadText = (node) => node.loads.map((one) => `${one.resource} ${usageText(one)}`).join(", ") || nodeGroup(node);
