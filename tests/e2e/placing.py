@@ -101,7 +101,9 @@ class Placing:
         given = {
             "prometheus": {"url": self.prometheus.url, "timeout": "5s"},
             "step": "1s",
-            "staleAfter": "5s",
+            # A changed policy restarts the extender's reader process, which takes seconds on a busy machine.
+            # If the last samples expired meanwhile, the extender would pass every node.
+            "staleAfter": "30s",
             "resources": {"cpu": resource("cpu", additive=True)},
         }
         return {

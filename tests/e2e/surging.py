@@ -45,7 +45,7 @@ def name_of(body):
 def surge_policy(placing, **eviction):
     """Return a policy that surges, with short times, on the gauges `node_cpu_use` and `pod_cpu_use`."""
     pods = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
-    signals = {"resources": {"cpu": resource("cpu", additive=True, **pods)}, "staleAfter": "30s"}
+    signals = {"resources": {"cpu": resource("cpu", additive=True, **pods)}}
     usual = {
         "mode": "enforce",
         "surge": {"enabled": True},

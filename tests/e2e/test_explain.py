@@ -68,9 +68,7 @@ def set_up(placing):
     (hot,) = scene.nodes(1)
     placing.measure(hot, cpu=1.2)
     cpu = resource("cpu", additive=True, pod="pod_cpu", podAge="time() - timestamp(pod_cpu)", podPer="allocatable")
-    policy = placing.policy(
-        signals={"resources": {"cpu": cpu}, "staleAfter": "20s", "minCoverage": "50%"}, descheduleAfter="2s"
-    )
+    policy = placing.policy(signals={"resources": {"cpu": cpu}, "minCoverage": "50%"}, descheduleAfter="2s")
     policy["eviction"] = {"minPodAge": "0s", "minReadyReplicas": 3}
     policy["slos"] = [
         {"name": "p99", "selector": {}, "indicator": "max(p99) by (namespace, pod)", "atMost": "1s", "window": "2s"}

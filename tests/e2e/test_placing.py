@@ -16,7 +16,7 @@ def test_congested_node_gets_no_pods_until_its_signals_are_stale(placing: Placin
     placing.measure(hot, cpu=CONGESTED)
     placing.measure(cold, cpu=0.1)
     placing.measure(cool, cpu=0.6)
-    extender = placing.start(placing.policy(), measured=3)
+    extender = placing.start(placing.policy(signals={"staleAfter": "10s"}), measured=3)
 
     by_score = {placing.place(f"by-score-{number}") for number in range(4)}
 

@@ -25,7 +25,7 @@ def policy(placing):
         "atMost": "200ms",
         "window": "2s",
     }
-    return placing.policy(signals={"resources": {"cpu": cpu}, "staleAfter": "30s"}, descheduleAfter="2s") | {
+    return placing.policy(signals={"resources": {"cpu": cpu}}, descheduleAfter="2s") | {
         "scope": {"namespaces": {"include": [placing.scene.namespace]}, "schedulerNames": ["default-scheduler"]},
         "steering": {"requireExtender": False},
         "slos": [objective],

@@ -36,7 +36,7 @@ def set_up(placing):
     for name, cores in zip(names, (3, 2, 1), strict=True):
         placing.figures.figures.gauge("pod_cpu", cores, {"namespace": scene.namespace, "pod": name})
     cpu = resource("cpu", additive=True, pod="pod_cpu", podAge="time() - timestamp(pod_cpu)", podPer="allocatable")
-    policy = placing.policy(signals={"resources": {"cpu": cpu}, "staleAfter": "20s"}, descheduleAfter="2s")
+    policy = placing.policy(signals={"resources": {"cpu": cpu}}, descheduleAfter="2s")
     policy |= {"scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"minPodAge": "0s"}}
     return policy, f"{scene.namespace}/{names[0]}", hot, cool
 
