@@ -1,7 +1,7 @@
 """For tests with a sampling kube-scheduler: nodes that have come to rest, and a pod that replaces another."""
 
 from controlplane import objects
-from controlplane.objects import PodShape
+from controlplane.objects import Object, PodShape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, RECORDS
 from policies.values.cluster import WorkloadRef
@@ -13,13 +13,27 @@ from tests.e2e.services import Extender
 
 def wait_for_quiet_nodes(scene: Scene) -> None:
     """Wait until no node has changed for a second. Each change would retry a refused pod with the next sample."""
-    seen: list[list[str]] = []
+    seen: list[list[Object]] = []
 
     def is_quiet() -> bool:
-        seen.append([node["metadata"]["resourceVersion"] for node in scene.api.items("/api/v1/nodes")])
+        seen.append([_what_retries_pods(node) for node in scene.api.items("/api/v1/nodes")])
         return len(seen) > 1 and seen[-1] == seen[-2]
 
     wait_until(is_quiet, "the nodes to stop changing", interval=1.0)
+
+
+def _what_retries_pods(node: Object) -> Object:
+    """Return the parts of a node whose change makes kube-scheduler retry a pod.
+
+    A heartbeat is not among them. With hundreds of nodes, there is one in every second.
+    """
+    return {
+        "labels": node["metadata"].get("labels"),
+        "annotations": node["metadata"].get("annotations"),
+        "spec": node["spec"],
+        "allocatable": node["status"].get("allocatable"),
+        "conditions": {condition["type"]: condition["status"] for condition in node["status"].get("conditions", ())},
+    }
 
 
 def replace_pod(scene: Scene, shape: PodShape, *, extender: Extender, destination: str) -> None:

@@ -26,7 +26,9 @@ from controlplane.waiting import wait_until
 
 SchedulerConfiguration = Path | Mapping[str, Any]
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-_NO_CRON_JOBS = ("--controllers=*,-cronjob-controller",)
+# Once a cluster has passed 100 or 500 nodes, the TTL controller annotates each older node at its next heartbeat. That
+# makes kube-scheduler retry Pending pods at random moments. Only a real kubelet reads the annotation.
+_CONTROLLERS_WITH_KWOK = ("--controllers=*,-cronjob-controller,-ttl-controller",)
 # The API server reads static tokens only when it starts, so the tenants' administrators are made in advance.
 _MAX_TENANTS = 1000
 
@@ -211,7 +213,7 @@ class ControlPlane:
         kubeconfig = str(self.admin_kubeconfig)
         if self.options.controllers:
             # KWOK would only pretend to run a CronJob's pod, in the middle of whichever test is under way.
-            flags = (*(_NO_CRON_JOBS if self.options.kwok else ()), *self.options.controller_flags)
+            flags = (*(_CONTROLLERS_WITH_KWOK if self.options.kwok else ()), *self.options.controller_flags)
             self._launch(kube_controller_manager(self.run, self.binaries, kubeconfig=kubeconfig, flags=flags))
         if self.options.kwok:
             self._launch(kwok(self.run, self.binaries, kubeconfig=kubeconfig, flags=self.options.kwok_flags))
