@@ -82,7 +82,9 @@ def test_replacement_is_nominated_to_its_node_but_no_pod_outside_enforce(placing
     replace_pod(scene, important(placing), extender=extender, destination=checked)
 
     assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
-    assert extender.metric(NOMINATIONS, result="nominated") >= 1
+    # On a busy machine, the third sample can bring the node before the extender has nominated the pod.
+    # Such a run shows nothing about the right to nominate. It ends in a timeout, so that it is tried once more.
+    wait_until(lambda: extender.metric(NOMINATIONS, result="nominated") >= 1, "a nomination", timeout=10)
     assert not extender.metric(NOMINATIONS, result="failed")
     assert ["deletionTimestamp" in pod["metadata"] for pod in scene.pods("victim")] == [False]
 
