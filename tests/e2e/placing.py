@@ -3,7 +3,7 @@
 It knows how things are started and measured, and nothing of what is decided.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -137,11 +137,11 @@ class Placing:
         self._stack.callback(extender.program.kill)
         extender.start()
 
-    def schedule(self, configuration: Mapping[str, Any]) -> None:
+    def schedule(self, configuration: Mapping[str, Any], *, flags: Sequence[str] = ()) -> None:
         """Start a scheduler that ends with this scene, in the place of the one before."""
         if SCHEDULER not in self.scene.plane.programs:
             self._stack.callback(self.scene.plane.stop_scheduler, SCHEDULER)
-        self.scene.plane.start_scheduler(SCHEDULER, configuration)
+        self.scene.plane.start_scheduler(SCHEDULER, configuration, flags=flags)
 
     def wait_measured(self, extender: Extender, count: int) -> None:
         """Wait until an extender knows this many nodes in full."""

@@ -3,7 +3,7 @@
 The extender has the rights that the chart grants for `extender.nominate` and `enforce`.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from typing import Any
 
@@ -21,6 +21,7 @@ from tests.e2e.planning import Lot, Planning, small
 from tests.e2e.sampled import replace_pod, wait_for_quiet_nodes
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Extender
+from tests.e2e.versions import EARLY_RETRIES
 from tests.nodes.guide import readme_yaml
 
 pytestmark = pytest.mark.alone
@@ -29,6 +30,9 @@ STEERING = {"reserveDestination": True, "sampleNodes": True}
 FENCED_RIGHT = {"bayplan-extender-nominate", "bayplan-reach", "bayplan-reach-extender-nominate"}
 LEAVING = {"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}
 NOMINATIONS = "bayplan_extender_nominations_total"
+# An idle kube-scheduler retries a pod within milliseconds, so the third sample may bring its node before the extender
+# can nominate it. With these flags it waits out the pod's backoff, as a busy scheduler does.
+FULL_BACKOFF = ["--feature-gates=SchedulerPopFromBackoffQ=false"] if EARLY_RETRIES.present else []
 
 
 @pytest.fixture
@@ -56,14 +60,14 @@ def readme_configuration(extender: Extender) -> dict[str, Any]:
     return configuration | {"profiles": [{"schedulerName": SCHEDULER}], "parallelism": 1}
 
 
-def start_cluster(placing: Placing) -> tuple[Extender, str]:
+def start_cluster(placing: Placing, *, scheduler_flags: Sequence[str] = ()) -> tuple[Extender, str]:
     """Return the extender, and the node that kube-scheduler examines last. The first node has a pod to preempt."""
     scene = placing.scene
     (full,) = scene.nodes(1)
     fill(placing, full, "victim", "low")
     policy = placing.policy() | {"steering": STEERING, "enforce": [scene.namespace]}
     extender = placing.extend(placing.services.extender(policy, on=placing.host(), kubeconfig=placing.rights()))
-    placing.schedule(readme_configuration(extender))
+    placing.schedule(readme_configuration(extender), flags=scheduler_flags)
     scene.nodes(OTHERS)
     (last,) = scene.nodes(1)
     wait_for_quiet_nodes(scene)
@@ -77,21 +81,19 @@ def important(placing: Placing) -> objects.PodShape:
 @pytest.mark.usefixtures("right_to_nominate")
 def test_replacement_is_nominated_to_its_node_but_no_pod_outside_enforce(placing: Placing) -> None:
     scene = placing.scene
-    extender, checked = start_cluster(placing)
+    extender, checked = start_cluster(placing, scheduler_flags=FULL_BACKOFF)
 
     replace_pod(scene, important(placing), extender=extender, destination=checked)
 
     assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
-    # On a busy machine, the third sample can bring the node before the extender has nominated the pod.
-    # Such a run shows nothing about the right to nominate. It ends in a timeout, so that it is tried once more.
-    wait_until(lambda: extender.metric(NOMINATIONS, result="nominated") >= 1, "a nomination", timeout=10)
+    assert extender.metric(NOMINATIONS, result="nominated") >= 1
     assert not extender.metric(NOMINATIONS, result="failed")
     assert ["deletionTimestamp" in pod["metadata"] for pod in scene.pods("victim")] == [False]
 
     with closing(Scene(scene.plane)) as unlisted:
         with Observer(scene.api, f"/api/v1/namespaces/{unlisted.namespace}/pods") as observer:
-            # The next sample begins where the last one ended, so it lacks the nodes just before that.
-            middle = f"{scene.name}-2-{OTHERS - 50}"
+            # The next sample begins where the first one ended, at about node 144. So it lacks node 100.
+            middle = f"{scene.name}-2-100"
             replace_pod(unlisted, important(placing), extender=extender, destination=middle)
             unlisted.wait_ready("web", 1)
         states = [change.body for change in observer.changes]
@@ -124,7 +126,7 @@ def test_planned_pod_reaches_a_node_that_its_first_sample_lacks(plans: Planning)
     (full,) = scene.nodes(1, small())
     scene.nodes(OTHERS, NodeShape(cpu="300m", taints=(LEAVING,)))
     plans.lay_out(Lot(name="moved", cpu="250m", nodes=[full]))
-    plans.placing.schedule(readme_configuration(extender))
+    plans.placing.schedule(readme_configuration(extender), flags=FULL_BACKOFF)
     (target,) = scene.nodes(1, small("300m"))
     extender.program.wait_ready()
     descheduler.program.wait_ready()
@@ -136,6 +138,5 @@ def test_planned_pod_reaches_a_node_that_its_first_sample_lacks(plans: Planning)
     assert plans.told_of(plan)[0] == "Completed"
     plans.wait_on("moved", target)
     plans.wait_on("late", full)
-    # The plan's own eviction and binding retry the pod, so a later sample may have its node before the nomination.
     assert extender.metric("bayplan_extender_refused_nodes_total", reason="sample")
     assert not extender.metric(NOMINATIONS, result="failed")

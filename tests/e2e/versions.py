@@ -23,6 +23,7 @@ class Feature:
 PRESSURE = Feature("pressure from the kubelet", "1.34")
 DEVICES = Feature("resource.k8s.io/v1", "1.34")
 NOMINATION_WAKES = Feature("a retry when a nomination ends", "1.33")
+EARLY_RETRIES = Feature("SchedulerPopFromBackoffQ", "1.33")
 ENROLMENT = Feature("MutatingAdmissionPolicy v1", "1.36")
 DECLARED_FEATURES = Feature("NodeDeclaredFeatures", "1.36")
 BALANCE_GAIN = Feature("scoring by the gain in balance", "1.36")

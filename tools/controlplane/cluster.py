@@ -5,7 +5,7 @@ import copy
 import hashlib
 import secrets
 import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -167,14 +167,16 @@ class ControlPlane:
             wait_until(lambda: waiting <= self._nodes_that_take_pods(), f"{count} nodes to become schedulable")
         return names
 
-    def start_scheduler(self, name: str, configuration: SchedulerConfiguration, *, token: str | None = None) -> Program:
+    def start_scheduler(
+        self, name: str, configuration: SchedulerConfiguration, *, token: str | None = None, flags: Sequence[str] = ()
+    ) -> Program:
         """Start one more stock scheduler (or replace the one of this name) and wait until it is ready.
 
         With a `token` it has that account's rights, and elects a leader as configured.
         """
         if name in self.programs:
             self.programs.pop(name).kill()
-        program = self._scheduler(name, configuration, token)
+        program = self._scheduler(name, configuration, token, flags)
         self.programs[name] = program
         program.start()
         program.wait_ready()
@@ -226,11 +228,19 @@ class ControlPlane:
         self.programs[program.command.name] = program
         program.start()
 
-    def _scheduler(self, name: str, configuration: SchedulerConfiguration, token: str | None = None) -> Program:
+    def _scheduler(
+        self, name: str, configuration: SchedulerConfiguration, token: str | None = None, flags: Sequence[str] = ()
+    ) -> Program:
         given = yaml.safe_load(configuration.read_text()) if isinstance(configuration, Path) else configuration
         kubeconfig = str(self.kubeconfig(name, token) if token else self.scheduler_kubeconfig)
         return kube_scheduler(
-            self.run, self.binaries, name=name, kubeconfig=kubeconfig, configuration=given, elect=bool(token)
+            self.run,
+            self.binaries,
+            name=name,
+            kubeconfig=kubeconfig,
+            configuration=given,
+            elect=bool(token),
+            flags=flags,
         )
 
     def _nodes_that_take_pods(self) -> set[str]:

@@ -121,7 +121,7 @@ def kube_controller_manager(
     return run.program(Command(name="kube-controller-manager", arguments=arguments, ready=ready))
 
 
-def kube_scheduler(
+def kube_scheduler(  # noqa: PLR0913  # all but the first two are passed by name
     run: RunSandbox,
     binaries: Binaries,
     *,
@@ -129,6 +129,7 @@ def kube_scheduler(
     kubeconfig: str,
     configuration: Mapping[str, Any],
     elect: bool = False,
+    flags: Sequence[str] = (),
 ) -> Program:
     """Return a stock kube-scheduler. A run may have several, each with its own `name`, log and port."""
     port, certificates = run.port(name), run.subfolder(name)
@@ -142,6 +143,7 @@ def kube_scheduler(
         f"--authentication-kubeconfig={kubeconfig}",
         f"--authorization-kubeconfig={kubeconfig}",
         "--authorization-always-allow-paths=/healthz,/readyz,/livez,/metrics",
+        *flags,
     ]
     # The extender is on this machine: a proxy of the environment must not come between them.
     environment = {"NO_PROXY": "127.0.0.1,localhost"}
