@@ -203,8 +203,7 @@ class BackgroundWork:
         memory = self._memory
         watch = self._workers.watch
         memory.pins.step(synced=knows_cluster(watch), now=self._server_clock.monotonic())
-        may_skip_samples = bool(memory.compiled_policies.current.policy.steering.sample_nodes)
-        memory.detours.preferences.step(wanted=may_skip_samples and watch.synced)
+        memory.detours.preferences.step(wanted=watch.synced)
 
     def _freeze_heap(self, stop: threading.Event) -> None:
         """Periodically run the garbage collector and `gc.freeze()` the surviving objects.

@@ -46,7 +46,7 @@ from policies.values.cluster import Node
 from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from sources.kube.decode.pods import decode_lean_pod, decode_lean_pod_with_constraints
+from sources.kube.decode.pods import decode_lean_pod_with_constraints
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
@@ -151,8 +151,7 @@ class ExtenderHandler:
         state = self._state
         # kube-scheduler may have offered only a sample of the nodes. If the pod belongs on a node outside the sample,
         # it is refused the whole sample. We call that a detour.
-        may_skip_sample = state.compiled_policies.current.policy.steering.sample_nodes
-        if may_skip_sample and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
+        if decision := state.detours.filter(pod, names, view, now=state.clock.monotonic()):
             return decision, None
         # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
         if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
@@ -207,8 +206,7 @@ class ExtenderHandler:
     @property
     def decode_filtered_pod(self) -> PodDecoder:
         """The decoder that reads as much of a pod as the policy needs for filtering."""
-        samples = self._state.compiled_policies.current.policy.steering.sample_nodes
-        return decode_lean_pod_with_constraints if samples else decode_lean_pod
+        return decode_lean_pod_with_constraints
 
     def gather(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
         """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""

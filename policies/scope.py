@@ -106,11 +106,11 @@ class PodScope:
         return why_not_opted_in(pod, cluster) if self.listing is None or opts_out(pod, cluster) else None
 
     def _unlisted(self, pod: Pod) -> bool:
-        return self.listing is not None and not self.as_if_listed and not self.listing.lists(pod.namespace)
+        return self.listing is not None and not self.as_if_listed and not self.listing.acts_in(pod.namespace)
 
     def _scheduler(self, pod: Pod) -> str:
         policy = self.listing if self.as_if_listed else None
-        if policy and self.cluster is not None and policy.enrols and policy.only_observes(pod.namespace):
+        if policy and self.cluster is not None and policy.enrols and not policy.acts_in(pod.namespace):
             return scheduler_by_enrolment(pod, self.cluster, assumed=True) or pod.scheduler_name
         return pod.scheduler_name if self.cluster is None else next_scheduler(pod, self.cluster)
 
@@ -310,7 +310,7 @@ def opted_in_namespaces(cluster: Cluster, policy: Policy) -> list[str]:
     """Return the sorted names of the existing namespaces that are in `enforce` or, without that list, labelled."""
     if policy.enforce is None:
         return labelled_namespaces(cluster)
-    return sorted(filter(policy.lists, cluster.namespace_labels))
+    return sorted(filter(policy.acts_in, cluster.namespace_labels))
 
 
 def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
@@ -355,7 +355,7 @@ def why_not_opted_in(pod: Pod, cluster: Cluster, policy: Policy | None = None) -
     if opts_out(pod, cluster):
         return f"its workload opts out with the label {ENROLL}=false"
     if policy is not None and policy.enforce is not None:
-        return None if policy.lists(pod.namespace) else policy.why_observing(pod.namespace)
+        return None if policy.acts_in(pod.namespace) else policy.why_observing(pod.namespace)
     labelled = cluster.namespace_labels.get(pod.namespace, {}).get(ENROLL) == "true"
     return None if labelled else f"{pod.namespace} lacks the label {ENROLL}=true"
 

@@ -173,7 +173,7 @@ class SimulatedCluster:
 
     def _is_listed(self, namespace: str) -> bool | None:
         policy = self._policy.current.policy
-        return None if policy.enforce is None else policy.lists(namespace)
+        return None if policy.enforce is None else policy.acts_in(namespace)
 
     def set_second_scheduler(self, *, running: bool) -> None:
         """Start or stop bayplan-scheduler. While it is stopped, its Lease is not renewed.

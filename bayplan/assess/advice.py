@@ -16,7 +16,6 @@ from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
 from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
-from policies.model.metrics_server import KEEPING_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
 
@@ -85,7 +84,7 @@ def gains_from_drains(assessment: Assessment) -> bool:
 
 
 def _lines_without_prometheus(layout: LayoutChoice, preset: str) -> Iterator[str]:
-    if layout.signals.metrics_server and (preset == KEEPING_PRESET or not layout.signals.or_kubelets):
+    if layout.signals.metrics_server and (preset == PRESET or not layout.signals.or_kubelets):
         yield f"# {printable(layout.signals.why_kubelets)}, so load is read from metrics-server."
         yield "source: metrics-server"
         return

@@ -28,7 +28,6 @@ from policies.eviction.rails.work_in_progress import may_have_work_sign
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
 from policies.model.policy import Policy, with_prometheus
-from policies.model.presets import builds_on
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.registry import rules_for
 from policies.slo.latency_objectives import find_unreadable_goals
@@ -56,7 +55,7 @@ def default_choice() -> ChosenPolicy:
 def _preset_to_write(chosen: ChosenPolicy) -> str:
     """Return the preset of the advised policy: the user's own if it is a recommended one, else the earlier one."""
     name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
-    return name if name and builds_on(name, EARLIER_PRESET) else EARLIER_PRESET
+    return PRESET
 
 
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for
@@ -155,7 +154,7 @@ def assess_cluster(
 
 def _needs_all_nodes(policy: Policy, writes: str) -> bool:
     """Older presets do not nominate a node that a sample lacks, and consolidation draws new pods to a few nodes."""
-    return writes != PRESET or not policy.steering.sample_nodes or policy.plan.consolidation.mode == "enforce"
+    return writes != PRESET or policy.plan.consolidation.mode == "enforce"
 
 
 class _Assessor:

@@ -120,7 +120,7 @@ def choose_layout(
     too_old = why_not_installable(version, of_kubelets=not inputs.server_version)
     inputs = replace(inputs, server_version=version)
     api = inputs.surroundings.api(cluster.now)
-    preset = load_preset("recommended").policy
+    preset = load_preset("recommended-v2").policy
     signals = choose_signals(inputs, api, preset, namespace=namespace)
     platform = find_platform(api, cluster, version, namespace=namespace)
     pods = _pods_to_serve(cluster)

@@ -19,7 +19,7 @@ _MOST_REASONS = 5
 def check_devices(installation: InstallationReader) -> Iterator[Finding]:
     """Report missing rights, and the pods whose devices cannot be counted. A cluster without such pods needs none."""
     policy = installation.policy
-    if "devices" not in policy.plan.also_for:
+    if not policy.plan.makes_room:
         return
     scope = PodScope.of(policy.scope, installation.namespace)
     asking = (pod for pod in live_pods(installation.cluster(NODES, PODS).pods.values()) if pod.devices)

@@ -62,7 +62,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
 def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     """Report a surge fence that is not the extended one, and a webhook that may rewrite its configuration."""
     if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
-        finding = error if installation.policy.eviction.mode == "enforce" else warning
+        finding = error if installation.policy.acts else warning
         yield finding(
             "drains need the extended admission policy (`surge.fence=extended`), which is not installed",
             "with Kustomize, add deploy/components/surge and deploy/components/surge-extended",

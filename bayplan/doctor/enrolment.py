@@ -55,7 +55,7 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
 def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
     cluster = installation.cluster()
     policy = installation.policy
-    if ignored := [name for name in labelled_namespaces(cluster) if not policy.lists(name)]:
+    if ignored := [name for name in labelled_namespaces(cluster) if not policy.acts_in(name)]:
         seen = f"{ENROLL} has no effect on {first_and_count(ignored)}: only `enforce` says where Bayplan acts"
         yield note(seen, f"to act there, {opt_in_step(policy, ignored)}")
     if policy.enrols and (listed := opted_in_namespaces(cluster, policy)):

@@ -18,7 +18,6 @@ from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, cluster_flags, he
 from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import load, load_preset
-from policies.model.presets import builds_on
 from policies.rules.registry import rules_for
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.messages import RemarkCause, cause_of
@@ -126,7 +125,7 @@ def _upgrade(installation: InstallationReader, flags: str) -> str:
 
 def _held_back(installation: InstallationReader) -> _Idle | None:
     policy = installation.policy
-    if not (policy.enforce or policy.drains.enforce) or policy.eviction.mode == "enforce":
+    if not (policy.enforce or policy.drains.enforce) or policy.acts:
         return None
     reason = "eviction.mode is observe, which overrides the list enforce"
     purpose = "To let it act where the list says"
@@ -134,7 +133,7 @@ def _held_back(installation: InstallationReader) -> _Idle | None:
 
 
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
-    names = (*(installation.policy.enforce or ()), *(installation.policy.drains.enforce or ()))
+    names = (*(installation.policy.enforce), *(installation.policy.drains.enforce))
     if not names or {*installation.absent_namespaces(installation.policy)} != {*names}:
         return None
     reason = f"no listed namespace exists ({', '.join(names)})"
@@ -148,7 +147,7 @@ def _unused(installation: InstallationReader) -> _Idle | None:
     can_enrol = is_installed(installation)
     if (can_enrol and policy.enrols) or _is_scheduler_named(installation):
         return None
-    by_webhook = lacks_enrolment(installation) or builds_on(installation.loaded.preset, "recommended")
+    by_webhook = lacks_enrolment(installation) or installation.loaded.preset == _PRESET
     settings = []
     if can_enrol:
         settings.append("policy.scope.enrolment=true")

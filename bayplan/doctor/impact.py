@@ -75,7 +75,7 @@ def _activities(installation: InstallationReader) -> dict[str, set[str]]:
     always = {DESCHEDULER, RECORDS}
     placing = {STEERING if installation.steers_by_webhook else EXTENDER} if policy.steering.require_extender else set()
     activities: dict[str, set[str]] = {}
-    drains_somewhere = policy.moves_pods or (policy.eviction.mode == "enforce" and policy.drains.enforce)
+    drains_somewhere = policy.moves_pods or (policy.acts and policy.drains.enforce)
     # A webhook that is scaled to 0 is set up for drains, and has an outage.
     if drains_somewhere and installation.runs_as_loop and why_not_held(installation) in {None, NO_REPLICA}:
         activities[_DRAINS] = {*always, WEBHOOK, HOLDS}

@@ -279,7 +279,7 @@ class InstallationReader:
 
     def absent_namespaces(self, policy: Policy) -> list[str]:
         """Return the names in `enforce` and `drains.enforce` that are known not to be namespaces."""
-        names = {*(policy.enforce or ()), *(policy.drains.enforce or ())} - {EVERYWHERE}
+        names = {*(policy.enforce), *(policy.drains.enforce)} - {EVERYWHERE}
         absent = []
         with suppress(ApiError):
             for name in sorted(names):

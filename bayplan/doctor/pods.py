@@ -135,11 +135,11 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     context = preview_context(cluster, policy, observing=policy.enforce == (), own_namespace=installation.namespace)
     # The question is whether a pod could ever move, so workers are taken to be idle.
     context = context.with_recent_cpu(dict.fromkeys(cluster.pods, RecentCpu(peak=0.0)))
-    pods = [pod for pod in _live(installation) if pod.node and (not policy.enforce or policy.lists(pod.namespace))]
+    pods = [pod for pod in _live(installation) if pod.node and (not policy.enforce or policy.acts_in(pod.namespace))]
     # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
-    observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
+    observed = replace(context, observing=not policy.acts, hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         enforced = f"in enforce mode only {others} evict them" if others else "never evicted in enforce mode"
         whose = "that the webhook does not cover" if policy.steers_by_webhook else "of other schedulers"

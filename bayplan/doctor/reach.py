@@ -110,7 +110,7 @@ def _denies(installation: InstallationReader, name: str) -> bool:
 
 def check_reach(installation: InstallationReader) -> Iterator[Finding]:
     """Report a fence that refuses what the policy asks for, and note one that admits more."""
-    observing = installation.policy.eviction.mode == "observe"
+    observing = not installation.policy.acts
     yield from _check_existence(installation)
     try:
         reach = read_reach(installation)
@@ -147,7 +147,7 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
     """Report the namespaces about which the policy's lists and the fence's disagree."""
     # "*" is judged like a name, and stands for the namespaces that neither side names.
     names = {EVERYWHERE, *reach.enforced, *reach.drained, *policy.scope.namespaces.include}
-    names.update(policy.enforce or (), policy.drains.enforce or ())
+    names.update(policy.enforce, policy.drains.enforce)
     moved, held = ({*filter(test, names)} for test in (policy.acts_in, policy.holds_drains_in))
     may_move, may_hold = ({*filter(test, names)} for test in (reach.admits_moves, reach.admits_drains))
     for doing, refused in (("moves pods", moved - may_move), ("protects drains", held - moved - may_hold)):
@@ -157,7 +157,7 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
             )
     if wider := (may_move - moved) | (may_hold - held - moved):
         seen = f"the admission policy {REACH} admits more than the policy asks for in {_places(wider)}"
-        if policy.eviction.mode == "observe" and (policy.enforce or policy.drains.enforce):
+        if not policy.acts and (policy.enforce or policy.drains.enforce):
             yield note(seen, "empty the lists in place of eviction.mode: observe")
         else:
             yield warning(seen, _FOLLOW)
@@ -173,7 +173,7 @@ def _places(names: set[str]) -> str:
 def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     for name in installation.absent_namespaces(policy):
-        setting = "enforce" if name in (policy.enforce or ()) else "drains.enforce"
+        setting = "enforce" if name in (policy.enforce) else "drains.enforce"
         fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
         yield warning(f"{setting}: the namespace {name} does not exist", fix)
 

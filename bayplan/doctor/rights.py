@@ -92,7 +92,7 @@ def surge_namespaces(policy: Policy) -> tuple[str, ...]:
     included = policy.scope.namespaces.include
     named = (
         namespace
-        for namespace in policy.drains.enforce or ()
+        for namespace in policy.drains.enforce
         if policy.drains.enabled and namespace not in {EVERYWHERE, *included}
     )
     return (*included, *named) if included else ("",)

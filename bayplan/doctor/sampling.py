@@ -53,7 +53,7 @@ def _check_profile(
     seen = f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes} nodes"
     search_all = configuration.fix(change)
     is_recognised = searched in {SAMPLE_SIZE, default_sample_size(nodes)}
-    if not (installation.policy.steering.sample_nodes and is_recognised):
+    if not is_recognised:
         if _has_plans_at_risk(installation):
             harm = "so it may miss a plan's target nodes, causing the plan to time out"
             yield error(f"{seen}, {harm}", f"{search_all}\n{_NOMINATE}")

@@ -142,7 +142,7 @@ def served_namespaces(installation: InstallationReader, labels: Mapping[str, Map
     """Return the namespaces in which replacements should be steered, given the labels of each."""
     policy = installation.policy
     if policy.enforce is not None:
-        return sorted(name for name in labels if policy.lists(name) and name != installation.namespace)
+        return sorted(name for name in labels if policy.acts_in(name) and name != installation.namespace)
     labelled = {
         name for name, its in labels.items() if its.get(ENROLL) == "true" and policy.scope.namespaces.cover(name)
     }

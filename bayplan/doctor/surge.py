@@ -44,7 +44,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         granted = {right for right in needed if is_allowed(installation, account, right)}
         missing = dict.fromkeys(f"{right.verb} {right.resource}" for right in needed if right not in granted)
         if missing and surges:
-            finding = error if policy.eviction.mode == "enforce" else warning
+            finding = error if policy.acts else warning
             yield finding(f"{loss}: {account} is not allowed to {', '.join(missing)}", _INSTALL)
         rollouts = (NeededRight("list", "rollouts.argoproj.io", namespace) for namespace in namespaces)
         if policy.eviction.surge.covers(ROLLOUT) and not all(
@@ -74,7 +74,7 @@ def check_fence(installation: InstallationReader) -> Iterator[Finding]:
     if installation.find(OPENSHIFT_PATH) and not all(
         is_allowed(installation, _FENCED_ACCOUNT, right) for right in deleting
     ):
-        finding = error if policy.eviction.mode == "enforce" else warning
+        finding = error if policy.acts else warning
         yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)
     elif installation.find(CILIUM_PATH):
         yield warning(

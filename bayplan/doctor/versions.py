@@ -6,7 +6,7 @@ from typing import Final
 
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import SCHEDULER, InstallationReader
-from policies.model.presets import builds_on
+from policies.model.presets import DEFAULT_PRESET
 
 SUPPORTED: Final = range(32, 38)  # minor versions
 _ENROLS_FROM: Final = 36
@@ -39,7 +39,7 @@ def check_cluster_version(installation: InstallationReader) -> Iterator[Finding]
 
 def _would_enrol(installation: InstallationReader) -> bool:
     try:
-        wanted = installation.policy.scope.enrolment or builds_on(installation.loaded.preset, "recommended")
+        wanted = installation.policy.scope.enrolment or installation.loaded.preset == DEFAULT_PRESET
     except CannotCheckError:  # the check `policy` reports that
         return False
     return wanted and any(container.service == SCHEDULER for container in installation.containers)

@@ -234,7 +234,7 @@ def explain_plan(inputs: Inputs, name: str) -> Json:
 def _policy(inputs: Inputs, namespace: str | None = None) -> Json:
     state = {key: inputs.report[key] for key in ("state", "cause", "updatedAt") if key in inputs.report}
     chosen = inputs.chosen
-    policy: Json = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.eviction.mode}
+    policy: Json = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.mode}
     policy["reportedMode"] = (inputs.report.get("lastRun") or {}).get("mode")
     policy["fullAt"] = full_shares(chosen.policy)
     policy["steeredBy"] = chosen.policy.steering.by
@@ -299,7 +299,7 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
     verdict = judge_eviction(as_judged_in(case, pod.namespace), pod.uid)
     policy = case.context.policy
     return {
-        **({} if policy.enforce is None else {"observed": policy.only_observes(pod.namespace)}),
+        **({} if policy.enforce is None else {"observed": not policy.acts_in(pod.namespace)}),
         "pod": str(pod),
         "node": pod.node,
         "verdict": _outcome(verdict),

@@ -13,7 +13,7 @@ from policies.values.pods import Pod
 
 def as_judged_in(case: EvictionCase, namespace: str) -> EvictionCase:
     """Return the case for a namespace's pods: those that are observed are judged as if they were listed."""
-    if case.context.observing or not case.context.policy.only_observes(namespace):
+    if case.context.observing or case.context.policy.acts_in(namespace):
         return case
     return replace(case, context=replace(case.context, observing=True))
 
@@ -35,14 +35,14 @@ def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
     drains = "; it protects drains there" if policy.holds_drains_in(namespace) else ""
     if barred := barring_setting(policy, namespace):
         return f"Bayplan moves no pod in {namespace}, which {barred[1]} {path_text(barred[0])}{drains}"
-    if policy.lists(namespace):
+    if policy.acts_in(namespace):
         return f"Bayplan only observes {namespace}: eviction.mode is observe, which overrides the list enforce"
     return f"Bayplan only observes moves in {namespace}: add it to the list enforce to have them made{drains}"
 
 
 def why_plans_are_shown(pod: Pod, policy: Policy) -> str | None:
     """Return the setting by which a plan for a waiting pod would not be carried out, or None."""
-    if policy.enforce is not None and not (policy.lists(pod.namespace) or tie_of(pod, policy)):
+    if policy.enforce is not None and not (policy.acts_in(pod.namespace) or tie_of(pod, policy)):
         return f"plans for it are only shown while {policy.why_observing(pod.namespace)}"
     if policy.carries_out_plans:
         return None

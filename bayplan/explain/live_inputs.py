@@ -200,9 +200,7 @@ class LiveInputs:
             self._objects.read_nodes([name])
         else:
             self._objects.read_workload(namespace, name)
-        if "devices" in self.loaded.policy.plan.also_for and any(
-            pod.devices for pod in self._objects.cluster().pods.values()
-        ):
+        if self.loaded.policy.plan.makes_room and any(pod.devices for pod in self._objects.cluster().pods.values()):
             self._objects.read_devices()
         cluster = self._objects.cluster()
         for what, cause in cluster.unreadable.items():

@@ -16,7 +16,7 @@ def explain_sampling(pod: Pod, policy: Policy, placement: Mapping[str, Any]) -> 
     if NOT_IN_SAMPLE in pod.unscheduled:
         target = pod.nominated_node or "other nodes"
         return [f"the pod fits, but has skipped a sample of {SAMPLE_SIZE} nodes to try {target}"]
-    if not policy.steering.sample_nodes or policy.consolidates or len(placement["nodes"]) <= SAMPLE_SIZE:
+    if policy.consolidates or len(placement["nodes"]) <= SAMPLE_SIZE:
         return []
     return [f"kube-scheduler may weigh only {SAMPLE_SIZE} of these nodes, and miss the best (steering.sampleNodes)"]
 

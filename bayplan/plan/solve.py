@@ -197,7 +197,7 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
     if snapshot.partial:
         _withhold(as_json(ComputedPlan(), ()), "No plan is made", snapshot.partial, output=output)
         return
-    if policy.steers_by_webhook and not policy.plan.also_for:
+    if policy.steers_by_webhook and not policy.plan.makes_room:
         echo("warning: steering.by is webhook, so such a plan needs other-schedulers in plan.alsoFor", err=True)
     stop = stop_on_signals()
     bench = DryRunner(

@@ -312,7 +312,7 @@ def _overview(policy_: Policy) -> Table:
     lists = lists_of(policy_)
     table = Table("setting", "value", title="Summary")
     rows = {
-        "acts" if lists else "mode": (describe_lists(lists) if lists else eviction.mode)
+        "acts" if lists else "mode": (describe_lists(lists) if lists else loaded.policy.mode)
         + (", paused" if eviction.paused else ""),
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",

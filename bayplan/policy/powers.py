@@ -78,8 +78,8 @@ def lists_of(policy: Policy) -> dict[str, Any] | None:
     """Return the lists that say where a policy acts, and whether a mode overrides them. None if it has none."""
     if policy.enforce is None:
         return None
-    drains = [*(policy.drains.enforce or ())] if policy.drains.enabled else []
-    overridden = bool(policy.enforce or drains) and policy.eviction.mode == "observe"
+    drains = [*(policy.drains.enforce)] if policy.drains.enabled else []
+    overridden = bool(policy.enforce or drains) and not policy.acts
     return {"enforce": [*policy.enforce], "drains": drains, "overridden": overridden}
 
 
@@ -99,10 +99,10 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
 def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
     """Return where a right is needed, or nothing for everywhere. Those that also undo are needed in the whole scope."""
     included = policy.scope.namespaces.include
-    listed = policy.enforce or ()
+    listed = policy.enforce
     if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
         return listed
-    drained = (namespace for namespace in policy.drains.enforce or () if namespace != EVERYWHERE)
+    drained = (namespace for namespace in policy.drains.enforce if namespace != EVERYWHERE)
     return [*dict.fromkeys((*included, *drained))] if included and right is _DETACH else included
 
 
@@ -151,7 +151,7 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     yield _at_admission(policy)
     yield _power(
         "drains",
-        policy.eviction.mode,
+        policy.mode,
         ["drains.enabled"] if policy.drains.enabled else [],
         "other callers' evictions wait while a second copy of the pod starts",
     )

@@ -38,7 +38,7 @@ from descheduler.process.rejected_policy import report_rejected_policy
 from descheduler.process.service import CrdsMissing, Process
 from descheduler.reporting.decisions import CycleResult
 from policies.model.document import PolicyErrors
-from policies.model.policy import Policy, needs_loop
+from policies.model.policy import Policy
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
 from sources.metrics_server.past import UsagePast
@@ -48,7 +48,6 @@ from sources.signals import reader
 from sources.signals.factory import open_signals
 from sources.signals.prober import probe_in_child
 from sources.signals.reader import InventoryProvider, OpenReader
-from sources.signals.unmeasured import EmptyReader
 
 if TYPE_CHECKING:
     from descheduler.plans.solve.request_solver import PlanningResult
@@ -178,8 +177,6 @@ def _setting(
 
 
 def _open_for_one_run(api: KubeApi, policy: Policy, inventory: InventoryProvider) -> OpenReader:
-    if policy.signals.source == "kubelet" or policy.signals.keeps_usage:
-        return EmptyReader(policy.signals.step, lost=needs_loop(policy.signals))
     return open_signals(policy, inventory, api=api)
 
 

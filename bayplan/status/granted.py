@@ -90,6 +90,6 @@ def steered_namespaces(installation: InstallationReader, policy: Policy) -> list
 def _opted_in(installation: InstallationReader, policy: Policy | None) -> list[str]:
     if policy is not None and policy.enforce is not None:
         names = (raw["metadata"]["name"] for raw in list_raw(installation.api, "/api/v1/namespaces").items)
-        return [*filter(policy.lists, names)]
+        return [*filter(policy.acts_in, names)]
     labelled = list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items
     return [raw["metadata"]["name"] for raw in labelled]

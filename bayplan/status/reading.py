@@ -110,7 +110,7 @@ class StatusReader:
             return None  # `helm uninstall` keeps the report
         records = self._part("moves", self._records)
         fenced = is_fenced_to_observe(installation)
-        if fenced and policy and policy.eviction.mode == "enforce" and state["state"] in {State.ACTING, State.RESTING}:
+        if fenced and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
         left_out = self._inputs.loaded.left_out_of_single_runs if single else None

@@ -22,10 +22,9 @@ from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.drains import Drains
-from policies.model.enforcing import enforcing_in
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import dump, load_preset
-from policies.model.policy import Policy
+from policies.model.policy import Policy, enforcing_in
 from policies.values.formatting import name_some
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes

@@ -136,7 +136,7 @@ def _warnings(outcome: TrialOutcome) -> Iterator[str]:
     if outcome.policy is not None and not outcome.policy.moves_pods:
         yield f"{outcome.policy.why_observing()}, so no pod moves; --enforce shows what enforcing would do"
     elif outcome.policy is not None and outcome.policy.observes_others:
-        yield f"pods move only in {', '.join(outcome.policy.enforce or ())}; --enforce takes in every namespace"
+        yield f"pods move only in {', '.join(outcome.policy.enforce)}; --enforce takes in every namespace"
     by_count: dict[int, list[str]] = {}
     for name, count in outcome.troubles.items():
         if name != "signals" and name.removeprefix("signal/") not in outcome.missing_queries:

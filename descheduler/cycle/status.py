@@ -86,7 +86,7 @@ def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, 
 
 
 def _describe_observing(policy: Policy) -> str:
-    held = policy.drains.enforce if policy.drains.enabled and policy.eviction.mode == "enforce" else None
+    held = policy.drains.enforce if policy.drains.enabled and policy.acts else None
     return policy.why_observing() + (f"; drains are protected in {_describe_list(held)}" if held else "")
 
 
@@ -230,7 +230,7 @@ def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     policy = context.policy
     scope = context.scope
     if policy.observes_others:
-        return set(opted_in_namespaces(context.cluster, policy) or policy.enforce or ())
+        return set(opted_in_namespaces(context.cluster, policy) or policy.enforce)
     named = policy.scope.namespaces.include
     every = bool(policy.unsteered_rules)
     pods = context.cluster.pods.values()

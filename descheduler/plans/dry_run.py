@@ -13,8 +13,7 @@ from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import preview_context
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.known_load import KnownLoad, Samples
-from policies.model.enforcing import enforcing_in
-from policies.model.policy import Policy
+from policies.model.policy import Policy, enforcing_in
 from policies.plans.end_state import end_state
 from policies.plans.kept_room import moves_left, why_not_quiet
 from policies.plans.observed import as_if_listed, describe_unlisted, unlisted_in

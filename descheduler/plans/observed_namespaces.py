@@ -41,7 +41,7 @@ class UnlistedFindings:
             self._seated = frozenset()
             return []
         served = (
-            entry for entry in plan.entries if not entry.disrupts and (entry.tie or policy.lists(entry.namespace))
+            entry for entry in plan.entries if not entry.disrupts and (entry.tie or policy.acts_in(entry.namespace))
         )
         self._seated = frozenset(entry.uid for entry in served)
         self._policy_hash = loaded.hash

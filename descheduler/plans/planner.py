@@ -166,7 +166,7 @@ class Planner:
 
     def _check_leader(self, policy: Policy) -> PlanningResult | None:
         # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
-        if policy.eviction.mode == "enforce" and not self.ready():
+        if policy.acts and not self.ready():
             return PlanningResult(outcome=STANDBY)
         return None
 

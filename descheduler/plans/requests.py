@@ -269,7 +269,7 @@ def waiting_in_scope(pods: Mapping[str, Pod], policy: Policy) -> tuple[Pod, ...]
 
 
 def _is_served(pod: Pod, policy: Policy) -> bool:
-    return not observes_beside(policy) or policy.lists(pod.namespace) or tie_of(pod, policy) is not None
+    return not observes_beside(policy) or policy.acts_in(pod.namespace) or tie_of(pod, policy) is not None
 
 
 def _holds_room(pod: Pod | None) -> bool:

@@ -64,7 +64,7 @@ class CycleRunner:
 
     def _is_spare(self, loaded: LoadedPolicy) -> bool:
         """Return whether this process, which does not lead, would add nothing by running a cycle."""
-        if loaded.policy.eviction.mode == "enforce":
+        if loaded.policy.acts:
             return True  # only the leader may evict
         # An observer is useful if it tries out another policy than the leader's.
         return bool(self.elector.other) and self.is_reported(loaded.hash)
@@ -132,7 +132,7 @@ class CycleRunner:
             ApiError: the policy is in enforce mode, and the Lease's holder cannot be determined.
         """
         loaded = self.policy()
-        if not self.elector.take(self.stop.wait) and loaded.policy.eviction.mode == "enforce":
+        if not self.elector.take(self.stop.wait) and loaded.policy.acts:
             if self.elector.trouble is not None:
                 raise self.elector.trouble
             # An earlier run may hold the Lease for minutes, for a move or a plan. If the second scheduler goes down

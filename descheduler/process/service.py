@@ -134,7 +134,7 @@ class Process:
     def _run_uninstalled(self) -> CycleResult:
         """Show what would move in a cluster that lacks Bayplan's CRDs."""
         loaded = self.setting.policy.current
-        if loaded.policy.eviction.mode == "enforce":
+        if loaded.policy.acts:
             observe_setting = "eviction.mode: observe" if loaded.policy.enforce is None else "enforce: []"
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
@@ -308,7 +308,7 @@ class Process:
             "standby": standby,
             "policy": policy.current.hash,
             "policyTrouble": policy.trouble,
-            "mode": policy.current.policy.eviction.mode,
+            "mode": policy.current.policy.mode,
             "unreadable": {} if watch is None else watch.troubles(),
             "signals": failures,
             "signalCauses": {query: cause_of(why) or RemarkCause.SIGNALS for query, why in failures.items()},
@@ -322,7 +322,7 @@ class Process:
 
     def _stands_by(self) -> bool:
         skipped_last_cycle = self._loop_runner is not None and self._loop_runner.stands_by()
-        needs_lease = skipped_last_cycle or self.setting.policy.current.policy.eviction.mode == "enforce"
+        needs_lease = skipped_last_cycle or self.setting.policy.current.policy.acts
         return needs_lease and not self.elector.leads()
 
     def describe_nodes(self) -> dict[str, Any]:

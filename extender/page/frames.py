@@ -88,7 +88,7 @@ class FrameReader:
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
         objectives = self._objectives(records, now)
         slack = _lowest(workload["slack"] for workload in slacks.workloads)
-        mode = report.last_run.get("mode", policy.eviction.mode)
+        mode = report.last_run.get("mode", policy.mode)
         daily = report.daily
         return {
             "at": now,
@@ -189,7 +189,7 @@ class FrameReader:
 
 
 def _is_listed_since(record: EvictionRecord, policy: Policy) -> bool:
-    return record.state is RecordState.OBSERVED and policy.observes_others and policy.lists(record.namespace)
+    return record.state is RecordState.OBSERVED and policy.observes_others and policy.acts_in(record.namespace)
 
 
 def _reach(policy: Policy, *, observing: bool) -> Json | None:

@@ -48,7 +48,7 @@ class RoomTracker:
         policy = self._compiled_policies.current.policy
         cache = self._cache
         entries = policy.plan.keep_room
-        placeholder_room = policy.eviction.placeholders_keep_room
+        placeholder_room = policy.eviction.placeholder_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed
         if not self._tracking:
             self._index = None

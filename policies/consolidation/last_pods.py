@@ -48,7 +48,7 @@ def is_only_observed(pod: Pod, context: EvictionContext) -> bool:
     namespace = pod.namespace
     if policy.enforce is None or context.observing or namespace == context.own_namespace:
         return False
-    return not policy.lists(namespace) and barring_setting(policy, namespace) is None
+    return not policy.acts_in(namespace) and barring_setting(policy, namespace) is None
 
 
 def find_drain_obstacles(pod: Pod, context: EvictionContext) -> Iterator[DrainObstacle]:

@@ -97,7 +97,9 @@ class Remedies:
 
     def _is_only_unlisted(self, pod: Pod) -> bool:
         context = self._context
-        return not context.policy.lists(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(pod)
+        return not context.policy.acts_in(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(
+            pod
+        )
 
     def _lacks_label(self, pod: Pod) -> bool:
         policy = self._context.policy

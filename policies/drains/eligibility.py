@@ -46,12 +46,12 @@ def find_drain_halt(policy: Policy, controls: Controls, namespace: str | None = 
 
 def is_observed(policy: Policy, namespace: str) -> bool:
     """Return whether the mode or the lists make a namespace's holds mere records."""
-    return policy.eviction.mode == "observe" or (policy.enforce is not None and not policy.holds_drains_in(namespace))
+    return not policy.acts or (policy.enforce is not None and not policy.holds_drains_in(namespace))
 
 
 def why_observed(policy: Policy, namespace: str) -> str:
     """Name the setting by which a namespace's holds are only observed."""
-    listed = policy.enforce is None or {namespace, EVERYWHERE} & {*policy.enforce, *(policy.drains.enforce or ())}
+    listed = policy.enforce is None or {namespace, EVERYWHERE} & {*policy.enforce, *(policy.drains.enforce)}
     return "eviction.mode is observe" if listed else f"{namespace} is in neither enforce nor drains.enforce"
 
 

@@ -38,7 +38,7 @@ def _halts(policy: Policy, controls: Controls) -> Iterator[Halt]:
         yield Halt(State.PAUSED, str(controls.pause or "eviction.paused is set in the policy"))
     if controls.rejection is not None:
         yield Halt(State.POLICY_REJECTED, f"the newest policy was rejected: {controls.rejection}")
-    if policy.eviction.mode == "observe":
+    if not policy.acts:
         yield Halt(State.OBSERVING, policy.why_observing())
     outages = (stop for stop in controls.lasting_stops if stop.rail in rails_with(Trait.OUTAGE))
     yield from (Halt(State.STOPPED, str(stop)) for stop in outages)

@@ -212,6 +212,6 @@ def kept_room(context: EvictionContext, pods: Iterable[Pod] | None = None) -> Ke
         policy.plan.keep_room,
         nodes,
         counted,
-        placeholder_room=policy.eviction.placeholders_keep_room,
+        placeholder_room=policy.eviction.placeholder_room,
         node_terms=scheduler_node_terms(policy),
     ).kept()

@@ -19,7 +19,9 @@ def listed_proposals(proposals: Iterable[Proposal], policy: Policy) -> Iterator[
     """Yield the proposals from which real moves are chosen."""
     for proposal in proposals:
         if proposal.candidates:
-            if listed := tuple(candidate for candidate in proposal.candidates if policy.lists(candidate.pod.namespace)):
+            if listed := tuple(
+                candidate for candidate in proposal.candidates if policy.acts_in(candidate.pod.namespace)
+            ):
                 yield replace(proposal, candidates=listed)
         elif not _is_about_unlisted(proposal, policy):
             yield proposal
@@ -33,7 +35,9 @@ def unlisted_proposals(proposals: Iterable[Proposal], real: Iterable[Outcome], p
             if _is_about_unlisted(proposal, policy):
                 yield proposal
         elif moved.isdisjoint((candidate.pod.uid, proposal.rule) for candidate in proposal.candidates) and (
-            others := tuple(candidate for candidate in proposal.candidates if not policy.lists(candidate.pod.namespace))
+            others := tuple(
+                candidate for candidate in proposal.candidates if not policy.acts_in(candidate.pod.namespace)
+            )
         ):
             yield replace(proposal, candidates=others)
 
@@ -42,7 +46,7 @@ def is_observed_node(node: str, context: EvictionContext) -> bool:
     """Return whether no real move could take a pod off this node."""
     policy = context.policy
     return not any(
-        policy.lists(pod.namespace) and not context.scope.always_exempt(pod)
+        policy.acts_in(pod.namespace) and not context.scope.always_exempt(pod)
         for pod in context.view.pods_on.get(node, ())
     )
 
@@ -52,9 +56,9 @@ def listed_refusals(outcomes: Iterable[Outcome], context: EvictionContext) -> It
     policy = context.policy
     for outcome in outcomes:
         if not is_observed_node(outcome.proposal.node or "", context):
-            listed = tuple(pair for pair in outcome.refused if policy.lists(pair[0].pod.namespace))
+            listed = tuple(pair for pair in outcome.refused if policy.acts_in(pair[0].pod.namespace))
             yield replace(outcome, refused=listed)
 
 
 def _is_about_unlisted(proposal: Proposal, policy: Policy) -> bool:
-    return proposal.workload is not None and not policy.lists(proposal.workload.namespace)
+    return proposal.workload is not None and not policy.acts_in(proposal.workload.namespace)

@@ -229,7 +229,7 @@ def _would_move(situation: Situation, records: Sequence[EvictionRecord]) -> _Nex
     if not recent or any(record.state is not RecordState.OBSERVED for record in recent):
         return None
     newest = max(recent, key=lambda record: record.at)
-    if not policy.only_observes(newest.namespace):
+    if policy.acts_in(newest.namespace):
         return None
     why = policy.why_observing(newest.namespace)
     return _Next(f"Bayplan would move {newest.namespace}/{newest.pod}, but only observes ({why}).")
@@ -238,7 +238,7 @@ def _would_move(situation: Situation, records: Sequence[EvictionRecord]) -> _Nex
 def _next_move(situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]) -> _Next | None:
     """Return what the moves and the blocked moves for one subject say about its future, if there are any."""
     policy = situation.policy
-    real_blocks = [block for block in blocked if block.pod and not policy.only_observes(block.pod.partition("/")[0])]
+    real_blocks = [block for block in blocked if block.pod and policy.acts_in(block.pod.partition("/")[0])]
     is_working = situation.reported.state not in _HALTS and not situation.awaits_policy
     would_move = _would_move(situation, records) if is_working and not real_blocks else None
     return _under_way(records) or would_move or _halt(situation) or _why_blocked(situation, real_blocks or blocked)
@@ -325,7 +325,7 @@ def _next_for_busy_node(policy: Policy, resource: str) -> _Next:
 
 def _in_namespaces(policy: Policy) -> str:
     """Return ` in shop` if Bayplan acts in some namespaces only."""
-    names = policy.enforce or ()
+    names = policy.enforce
     if not policy.observes_others:
         return ""
     return f" in {names[0]}" if len(names) == 1 else " in enforced namespaces"
@@ -517,7 +517,7 @@ def _why_never_planned(situation: Situation, pod: Pod) -> str | None:
         return "plan.trigger is off"
     if why := why_out_of_reach(pod, policy, PodScope.under(policy, situation.own_namespace, observing=True)):
         return why
-    if policy.only_observes(pod.namespace):
+    if not policy.acts_in(pod.namespace):
         return f"it only observes ({policy.why_observing(pod.namespace)})"
     return None if policy.carries_out_plans else "it only shows plans (plan.mode is observe)"
 

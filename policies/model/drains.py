@@ -14,11 +14,10 @@ class Drains(Section):
         description="Delays evictions in the namespaces of `enforce`, and only records them elsewhere. It does not "
         "depend on `eviction.surge.enabled`.",
     )
-    enforce: tuple[NamespaceOrAll, ...] | None = Field(
-        default=None,
+    enforce: tuple[NamespaceOrAll, ...] = Field(
+        default=(),
         description='Further namespaces in which Bayplan helps with drains only. `"*"` means all that are in scope '
-        "and not protected. You may also name a protected one, such as `kube-system`. The top-level `enforce` must be "
-        "set.",
+        "and not protected. You may also name a protected one, such as `kube-system`.",
     )
     namespace_selector: Selector = Field(
         default_factory=Selector, description="Helps with drains only in namespaces with these labels."

@@ -1,4 +1,4 @@
-"""The `eviction` and `steering` sections: mode, budgets, replica floors, debounce and cool-down."""
+"""The `eviction` and `steering` sections: budgets, replica floors, debounce and cool-down."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, Literal
@@ -167,7 +167,7 @@ class MoveCost(Section):
     """The cost of moving a pod, relative to a stateless pod, which costs 1. The highest applicable value is used."""
 
     stateful_set: int = Field(
-        default=1,
+        default=4,
         ge=1,
         le=100,
         strict=True,
@@ -175,7 +175,7 @@ class MoveCost(Section):
         "cheapest move that helps. Plans count the cost against `plan.price`.",
     )
     claims: int = Field(
-        default=1,
+        default=3,
         ge=1,
         le=100,
         strict=True,
@@ -216,8 +216,7 @@ class Surging(Section):
     )
     argo_rollouts: Flag = Field(
         default=False,  # their single replicas would begin to move
-        description="Does so for Argo Rollouts with a plain canary strategy too. Needs the chart's `surge.fence` to "
-        "be `extended`.",
+        description="Does so for Argo Rollouts with a plain canary strategy too.",
     )
 
     def covers(self, kind: WorkloadKind) -> bool:
@@ -250,11 +249,6 @@ class ScalableOwner(Section):
 class Eviction(Section):
     """Which pods Bayplan may evict, and how often."""
 
-    mode: Literal["observe", "enforce"] = Field(
-        default="observe",
-        description="Leave this alone, and use the list `enforce`: Bayplan then acts in those namespaces. If you "
-        "write `observe` here yourself, it overrides the list.",
-    )
     paused: Flag = Field(
         default=False,
         description="Blocks all of Bayplan's evictions, for example in an incident. Scheduling and reports go on.",
@@ -301,7 +295,7 @@ class Eviction(Section):
         description="The cool-down after an eviction.",
     )
     rest_after: Count = Field(
-        default=0,
+        default=5,
         description="After this many moves in a row that did not help, a rule backs off for 30 minutes. `0` means "
         "never.",
     )
@@ -334,10 +328,10 @@ class Eviction(Section):
         description="A move must remove this share of the node's excess load, together with the pods that can follow "
         "within an hour. A pod that uses a quarter of its node always qualifies. Needs `netGain`.",
     )
-    placeholder_room: Flag | None = Field(
-        default=None,  # a move into such capacity preempts a second pod
+    placeholder_room: Flag = Field(
+        default=False,  # a move into such capacity preempts a second pod
         description="Counts the requests of overprovisioning pods (idle, unprotected, of negative priority) as free "
-        "capacity. If it is not set, only `plan.keepRoom` does so.",
+        "capacity, also for `plan.keepRoom`.",
     )
     max_unusable_nodes: Share = Field(
         default=0.35,  # one node in three is an ordinary drain
@@ -369,7 +363,7 @@ class Eviction(Section):
     )
     move_cost: MoveCost = Field(default=MoveCost(), description="Which pods Bayplan prefers to move.")
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
-        default="always",
+        default="opt-in",
         description="With `opt-in`, a StatefulSet moves for load, latency or consolidation only if you annotate it "
         'with `bayplan.dev/move-for-load: "true"`.',
     )
@@ -412,11 +406,6 @@ class Eviction(Section):
     def misplaced_wait(self) -> float:
         """The seconds of `misplacedFor`, or of its default."""
         return min(_MISPLACED_FOR, self.min_pod_age) if self.misplaced_for is None else self.misplaced_for
-
-    @property
-    def placeholders_keep_room(self) -> bool:
-        """Whether the room that placeholders hold counts towards `plan.keepRoom`."""
-        return self.placeholder_room is not False
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate limits."""
@@ -461,15 +450,9 @@ class Steering(Section):
         "available.",
     )
     reserve_destination: Flag = Field(
-        default=False,
+        default=True,  # the paper leaves the choice to kube-scheduler
         description="Sends the new pod to the chosen node; the extender also keeps other pods off that node "
         "meanwhile. If false, kube-scheduler chooses.",
-    )
-    # In the layout `base`, the chart then sets `percentageOfNodesToScore: 1`, unless consolidation is enforced.
-    sample_nodes: Flag = Field(
-        default=False,
-        description="Lets kube-scheduler offer the extender only a sample of the nodes. Bayplan nominates the chosen "
-        "node if the sample lacks it. Your cluster's own scheduler needs the chart's `extender.nominate` for that.",
     )
     require_extender: Flag = Field(
         default=True,  # kube-scheduler alone ignores load. Plans always need a running replica.

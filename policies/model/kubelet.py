@@ -10,7 +10,7 @@ from policies.model.fields import FilePath, Flag, Remark, Seconds, Section
 MAX_NODES: Final = 500  # every replica asks every kubelet; docs/measurements/speed.md has the cost
 IO: Final = "io"  # nothing but a pressure, so a kubelet without PSI cannot measure it
 
-# As in the preset recommended, with the name of a figure in place of each query. A policy may drop queries.
+# As in the preset, with the name of a figure in place of each query. A policy may drop queries.
 RESOURCES: Final[dict[str, dict[str, Any]]] = {
     "cpu": {
         **dict.fromkeys(("node", "pod", "workload", "history"), "usage"),

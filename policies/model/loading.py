@@ -12,8 +12,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
-from functools import lru_cache, reduce
-from operator import getitem
+from functools import lru_cache
 from types import NoneType
 from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
 
@@ -22,7 +21,7 @@ from pydantic import ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from policies.model import enforcing, lists, single_runs
+from policies.model import lists, removed, single_runs
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -30,10 +29,8 @@ from policies.model.document import (
     use_core_schema,
     value_at,
 )
-from policies.model.drains import Drains
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
 from policies.model.merging import PRESET, MergedPolicy
-from policies.model.objectives import Objectives
 from policies.model.policy import Policy
 from policies.model.presets import preset_text
 from policies.model.rules.base import RuleSettings
@@ -62,45 +59,6 @@ _NUMBER: Final = re.compile(r"-?[0-9]{0,18}\.[0-9]+|-?[0-9]{1,18}")
 
 _Root = TypeVar("_Root", bound=Section)
 
-_LATER_SETTINGS: Final = (
-    ("adapt_to_single_runs",),
-    ("drains", "exempt_callers"),
-    ("drains", "full_capacity"),
-    ("drains", "held_callers"),
-    ("drains", "quiet"),
-    ("eviction", "descheduler_annotations"),
-    ("eviction", "evict_pods_with_host_paths"),
-    ("eviction", "like_rolling_update"),
-    ("eviction", "max_failed_workloads"),
-    ("eviction", "min_relief"),
-    ("eviction", "move_cost"),
-    ("eviction", "protected_storage_classes"),
-    ("eviction", "rest_after"),
-    ("eviction", "stateful_sets_for_load"),
-    ("eviction", "surge"),
-    ("signals", "calm_step"),
-    ("plan", "also_for"),
-    ("plan", "consolidation", "keep_zones"),
-    ("plan", "consolidation", "last_pods"),
-    ("plan", "consolidation", "pack"),
-    ("plan", "consolidation"),
-    ("plan", "for_negative_priority"),
-    ("plan", "keeper"),
-    ("plan", "repairs"),
-    ("plan", "violations"),
-    ("plan", "wait_for_autoscaler"),
-    ("plan", "wait_for_jobs"),
-    ("plan", "wait_for_slow_pods"),
-    ("scope", "enrolment"),
-    ("signals", "count_unmeasurable_nodes"),
-    ("signals", "estimate_pressure"),
-    ("signals", "kubelet"),
-    ("steering", "by"),
-    ("steering", "gates"),
-    ("steering", "require_extender"),
-    ("steering", "reserve_destination"),
-    ("steering", "sample_nodes"),
-)
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 
 
@@ -247,13 +205,13 @@ class LoadedPolicy:
     preset: str | None = None
 
     @property
-    def left_out_of_single_runs(self) -> str | None:
-        """A line on what a single run leaves out, or None if it takes the policy as it is."""
-        return single_runs.describe_left_out(self.policy) if self.policy.adapt_to_single_runs else None
+    def left_out_of_single_runs(self) -> str:
+        """A line on what a single run leaves out."""
+        return single_runs.describe_left_out(self.policy)
 
     def for_single_run(self) -> "LoadedPolicy":
         """Return the policy as a single run follows it. The hash stays the file's, which the other services report."""
-        return replace(self, policy=single_runs.for_single_run(self.policy)) if self.left_out_of_single_runs else self
+        return replace(self, policy=single_runs.for_single_run(self.policy))
 
 
 def load(text: str, *, file: str) -> LoadedPolicy:
@@ -264,24 +222,17 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     """
     merged = MergedPolicy(text, file=file, keys_at=_keys_at, default_list=_default_list)
     document = merged.document
+    dropped = [*removed.drop_removed_settings(document)]
     _restore_types(merged)
-    policy = enforcing.with_modes(validate_document(document, Policy), held_back=_told_to_observe(document))
+    policy = validate_document(document, Policy)
     remarks = [*all_warnings(policy), *_mistaken_units(policy, document)]
-    if policy.adapt_to_single_runs:
-        remarks = [remark for remark in remarks if remark.only_with != "single-run"]
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
-        warnings=(*merged.warnings, *_placed(remarks, document)),
+        warnings=(*merged.warnings, *dropped, *_placed(remarks, document)),
         broken=_placed(policy.broken(), document),
         preset=merged.preset,
     )
-
-
-def _told_to_observe(document: YamlDocument) -> list[str]:
-    """Return the sections in which the user wrote `mode: observe`. A preset's settings have no lines."""
-    places = ((name, "mode") for name in enforcing.SECTIONS_WITH_MODE)
-    return [at[0] for at in places if at in document.lines and value_at(document.data, at) == "observe"]
 
 
 def _mistaken_units(policy: Policy, document: YamlDocument) -> Iterable[Remark]:
@@ -485,30 +436,5 @@ def yaml_text(settings: Mapping[str, Any]) -> str:
 
 def content_hash(policy: Policy) -> str:
     """Return a short hash of the policy's content; comments, order and explicit defaults do not change it."""
-    settings = policy_to_dict(policy)
-    # A setting that earlier releases lack is left out at its default, so that an upgrade keeps the hash.
-    for *sections, name in _LATER_SETTINGS:
-        values = reduce(getattr, sections, policy)
-        field = type(values).model_fields[name]
-        if getattr(values, name) == field.default:
-            del reduce(getitem, sections, settings)[field.alias or name]
-    settings["rules"] = {
-        name: rule.model_dump(mode="json", by_alias=True, exclude_defaults=True) | {"type": rule.type}
-        for name, rule in policy.rules.items()
-    }
-    if not policy.rules:
-        del settings["rules"]
-    if policy.drains == Drains():
-        del settings["drains"]
-    if policy.objectives == Objectives():
-        del settings["objectives"]
-    if not policy.scheduler.profiles:
-        del settings["scheduler"]["profiles"]
-    if not policy.scope.exclude_nodes:
-        del settings["scope"]["excludeNodes"]
-    if not policy.eviction.discard_empty_dirs.matching:
-        del settings["eviction"]["discardEmptyDirs"]["matching"]
-    if not policy.eviction.discard_empty_dirs.injected:
-        del settings["eviction"]["discardEmptyDirs"]["injected"]
-    canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
+    canonical = json.dumps(policy_to_dict(policy), sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]

@@ -9,7 +9,7 @@ import copy
 from collections.abc import Callable, Collection, Iterator
 from typing import Any, Final
 
-from policies.model import kubelet, lists, switches
+from policies.model import kubelet, lists, removed, switches
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -18,11 +18,12 @@ from policies.model.document import (
     value_at,
 )
 from policies.model.fields import Location, shown
-from policies.model.metrics_server import KEEPING_PRESET, KEPT_RESOURCES
-from policies.model.presets import builds_on, preset_names, preset_text
+from policies.model.metrics_server import KEPT_RESOURCES
+from policies.model.presets import preset_names, preset_text
 
 PRESET: Final = "preset"
 PATCH_KIND: Final = "PolicyPatch"
+_RESOURCES_BY_SOURCE: Final = {"kubelet": kubelet.RESOURCES, "metrics-server": KEPT_RESOURCES}
 
 
 class MergedPolicy:
@@ -81,26 +82,12 @@ class MergedPolicy:
 
         Resources and `slos` suit one source only. Another source gets its own resources, and no `slos`.
         """
-        settings = self._read_preset(name)
+        settings: dict[str, Any] = parse_yaml_documents(preset_text(name), file=name)[0].data
         sources = (value_at(document.data, ("signals", "source")) for document in documents)
         chosen = [source for source in sources if source is not None]
         if chosen and chosen[-1] != settings["signals"]["source"]:
-            settings["signals"]["resources"] = self._resources_of(str(chosen[-1]), name)
+            settings["signals"]["resources"] = copy.deepcopy(_RESOURCES_BY_SOURCE.get(str(chosen[-1]), {}))
             settings["slos"] = []
-        return settings
-
-    def _resources_of(self, source: str, name: str) -> dict[str, Any]:
-        if source == "metrics-server" and builds_on(name, KEEPING_PRESET):
-            return copy.deepcopy(KEPT_RESOURCES)
-        if source == "kubelet":
-            return copy.deepcopy(kubelet.RESOURCES)
-        preset = self._read_preset(source) if source in preset_names() else {}
-        return value_at(preset, ("signals", "resources")) or {}
-
-    def _read_preset(self, name: str) -> dict[str, Any]:
-        """Return all settings of a preset, which may itself name a preset."""
-        merged = MergedPolicy(preset_text(name), file=name, keys_at=self._keys_at, default_list=self._default_list)
-        settings: dict[str, Any] = merged.document.data
         return settings
 
     def _losses(self, inherited: dict[Location, list[Any]]) -> Iterator[PolicyProblem]:
@@ -156,7 +143,7 @@ class MergedPolicy:
             at = (*above, key)
             if at in patch.blank:
                 # A section whose lines are all commented out must not drop the preset's section.
-                message = "expected a value, got nothing: remove this line, or write a value such as off or []"
+                message = f"expected a value, got nothing: remove this line, or {self._instead_of_blank(at, patch)}"
                 self.document.problems.append(patch.problem(at, message))
             elif value is None:
                 self._drop(base, patch, at)
@@ -171,6 +158,11 @@ class MergedPolicy:
                 if isinstance(value, list):
                     lines = self.document.lines
                     self.document.lines = {place: lines[place] for place in lines if place[: len(at)] != at}
+
+    def _instead_of_blank(self, at: Location, patch: YamlDocument) -> str:
+        if self._default_of(at, patch) is not None:
+            return "write a list; [] is the empty one"
+        return "write off to switch it off" if switches.is_switch(at) else "give it a value"
 
     def _is_list_in_braces(self, at: Location, patch: YamlDocument) -> bool:
         """Return whether a list of namespaces is written as `{shop,search}`, which YAML reads as a mapping."""
@@ -192,6 +184,8 @@ def _take_preset(document: YamlDocument) -> str | None:
     if PRESET not in document.data:
         return None
     name = document.data.pop(PRESET)
+    if name in removed.REMOVED_PRESETS:
+        raise PolicyErrors([*document.problems, document.problem((PRESET,), removed.describe_removed_preset(name))])
     if name not in preset_names():
         message = f"expected one of {', '.join(preset_names())}, got {shown(name)}"
         raise PolicyErrors([*document.problems, document.problem((PRESET,), message)])

@@ -1,8 +1,6 @@
-"""The resources that `signals.source: metrics-server` measures under the preset recommended-v2."""
+"""The resources that `signals.source: metrics-server` measures."""
 
 from typing import Any, Final
-
-KEEPING_PRESET: Final = "recommended-v2"  # earlier presets keep the resources of the preset metrics-server
 
 # As in the preset, with the name of a figure in place of each query. A policy may drop queries.
 KEPT_RESOURCES: Final[dict[str, dict[str, Any]]] = {

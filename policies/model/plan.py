@@ -277,7 +277,7 @@ class Plan(Section):
         "for `stableFor`, or as soon as a pod is unschedulable. `off` does not stop swaps or consolidation.",
     )
     mode: Literal["observe", "enforce"] = Field(
-        default="observe",
+        default="enforce",
         description="With `observe`, plans are only shown, even in the namespaces of `enforce`. This does not affect "
         "swaps or consolidation.",
     )
@@ -341,11 +341,6 @@ class Plan(Section):
         default=False,  # such pods are meant to wait, often for an autoscaler
         description="Makes room for Pending pods of negative priority too.",
     )
-    also_for: tuple[Literal["other-schedulers", "daemon-sets", "resizes", "devices"], ...] = Field(
-        default=(),
-        description="Makes room for these too: pods that no extender sees, DaemonSet pods, deferred in-place resizes, "
-        "and pods that claim whole DRA devices.",
-    )
     price: CountOrAny = Field(
         default=8,
         description="The most moves that a plan may make to schedule one more pod, weighted by `eviction.moveCost`. A "
@@ -360,14 +355,17 @@ class Plan(Section):
         default=60.0,  # twice Kubernetes' default
         description="Plans move no pod with a longer termination grace period, which would delay the whole plan.",
     )
-    wait_for_slow_pods: Seconds = Field(default=0.0, description="Raises `maxGrace` to this in plans for Pending pods.")
+    wait_for_slow_pods: Seconds = Field(
+        default=600.0,  # a pod that waits is better scheduled late than never
+        description="Raises `maxGrace` to this in plans for Pending pods.",
+    )
     wait_for_jobs: Seconds = Field(
-        default=0.0,
+        default=900.0,  # time to save a checkpoint and to restart
         description="How long a plan may wait for a Job's pod to end and be replaced. Only Jobs with the annotation "
         "`bayplan.dev/checkpoints` move. With `0s`, none does.",
     )
     wait_for_autoscaler: Seconds = Field(
-        default=0.0,  # more needs the component `plan-autoscalers`
+        default=600.0,  # time for a node to join
         description="How long Bayplan leaves a Pending pod to Cluster Autoscaler or Karpenter while they add a node "
         "for it.",
     )
@@ -436,9 +434,14 @@ class Plan(Section):
         return wanted or self.consolidation.enabled
 
     @property
+    def makes_room(self) -> bool:
+        """Whether plans make room for pods that wait: Pending ones, and those whose resize is deferred."""
+        return self.trigger != "off"
+
+    @property
     def asks_autoscalers(self) -> bool:
         """Whether pending pods may be left to an autoscaler."""
-        return self.trigger != "off" and self.wait_for_autoscaler > 0
+        return self.makes_room and self.wait_for_autoscaler > 0
 
     def serves(self, priority: int) -> bool:
         """Return whether pending pods of this priority are eligible for a plan."""

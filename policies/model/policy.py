@@ -46,8 +46,6 @@ _MINUTE: Final = 60.0
 INTERVALS_PER_WINDOW: Final = 3.4
 _OF_NODES: Final = ("node", "pressure")
 
-# Marks the warnings that concern only a descheduler that runs once.
-NOT_WITH_ONCE: Final = "with --once no pod is evicted"
 _PLANS_THAT_CAN_WAIT: Final = {VIOLATIONS: Urgency.REPAIR, KEEP_ROOM: Urgency.OPTIONAL, CONSOLIDATION: Urgency.OPTIONAL}
 _PLANS_WITH_OWN_LIMITS: Final = {CONSOLIDATION: "plan.consolidation"}
 
@@ -61,16 +59,10 @@ class Policy(Section):
     kind: Literal["Policy"] = Field(
         description="The kind of document. You need it only without `preset`.", examples=["Policy"]
     )
-    enforce: tuple[NamespaceOrAll, ...] | None = Field(
-        default=None,
+    enforce: tuple[NamespaceOrAll, ...] = Field(
+        default=(),
         description="The namespaces in which Bayplan places and moves pods. It only observes the others. `[]` is a "
-        'dry run, and `["*"]` means all that are in scope and not protected. If it is not set, `eviction.mode`, '
-        "`plan.mode` and the label `bayplan.dev/enroll` decide.",
-    )
-    adapt_to_single_runs: bool = Field(
-        default=False,
-        description="Lets a CronJob run (`--once`) skip the features that need a running process. If false, a run "
-        "that lacks the history of load exits with 7.",
+        'dry run, and `["*"]` means all that are in scope and not protected.',
     )
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
     scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
@@ -98,43 +90,42 @@ class Policy(Section):
         default_factory=Drains, description="Delays the evictions of a node drain until the new pods are Ready."
     )
 
-    def lists(self, namespace: str) -> bool:
-        """Return whether `enforce` takes in a namespace, whatever the modes say. False without that list."""
-        return self._is_among(namespace, self.enforce or ())
-
     def acts_in(self, namespace: str) -> bool:
-        """Return whether pods of a namespace are really moved. Without `enforce`, a move may also need the label."""
-        names = (EVERYWHERE,) if self.enforce is None else self.enforce
-        return self.eviction.mode == "enforce" and self._is_among(namespace, names)
-
-    def only_observes(self, namespace: str) -> bool:
-        """Return whether the mode or the list `enforce` makes a move in a namespace an observed one."""
-        return self.eviction.mode == "observe" or (self.enforce is not None and not self.lists(namespace))
+        """Return whether pods of a namespace are really placed and moved. Any other is only observed."""
+        return self._is_among(namespace, self.enforce)
 
     def why_observing(self, namespace: str | None = None) -> str:
-        """Name the setting by which a namespace is only observed, or by which all are."""
-        if namespace is not None and self.enforce is not None and not self.lists(namespace):
-            return f"{namespace} is not in enforce"
-        return "enforce is empty" if self.enforce == () else "eviction.mode is observe"
+        """Say why a namespace is only observed, or why all are."""
+        return "enforce is empty" if namespace is None else f"{namespace} is not in enforce"
 
     def holds_drains_in(self, namespace: str) -> bool:
         """Return whether drains are really held in a namespace, provided that `drains.namespaceSelector` matches."""
-        names = self.drains.enforce or ()
+        names = self.drains.enforce
         listed = namespace in names or self._is_among(namespace, names) or self.acts_in(namespace)
-        return self.drains.enabled and self.eviction.mode == "enforce" and listed
+        return self.drains.enabled and listed
 
     def _is_among(self, namespace: str, names: tuple[str, ...]) -> bool:
         return (namespace in names or EVERYWHERE in names) and enforcing.barring_setting(self, namespace) is None
 
     @property
+    def acts(self) -> bool:
+        """Whether `enforce` or `drains.enforce` names a namespace. If neither does, this is a dry run."""
+        return bool(self.enforce or self.drains.enforce)
+
+    @property
+    def mode(self) -> Literal["observe", "enforce"]:
+        """The word for `acts` in reports and in JSON."""
+        return "enforce" if self.acts else "observe"
+
+    @property
     def moves_pods(self) -> bool:
         """Whether Bayplan makes moves of its own anywhere. If not, it may still hold drains."""
-        return self.eviction.mode == "enforce" and self.enforce != ()
+        return bool(self.enforce)
 
     @property
     def observes_others(self) -> bool:
         """Whether pods are moved in the namespaces that `enforce` names, while others are observed."""
-        return self.moves_pods and self.enforce is not None and EVERYWHERE not in self.enforce
+        return self.moves_pods and EVERYWHERE not in self.enforce
 
     @property
     def history_span(self) -> float:
@@ -155,7 +146,7 @@ class Policy(Section):
 
     @property
     def carries_out_plans(self) -> bool:
-        """Whether plans are executed, which needs `enforce` in both `eviction.mode` and `plan.mode`."""
+        """Whether plans are executed, and not only shown."""
         return self.moves_pods and self.plan.mode == "enforce"
 
     @property
@@ -189,17 +180,17 @@ class Policy(Section):
     @property
     def expects_rivals(self) -> bool:
         """Whether its only plans are made for a cluster in which other pods ignore reserved room."""
-        return "other-schedulers" in self.plan.also_for and self._plans_asked_for() == ["trigger"]
+        return self._plans_asked_for() == ["trigger"]
 
     @property
     def consolidates(self) -> bool:
-        """Whether nodes are emptied, which needs `enforce` in both `eviction.mode` and `plan.consolidation.mode`."""
+        """Whether nodes are really emptied."""
         return self.moves_pods and self.plan.consolidation.mode == "enforce"
 
     @property
     def samples_nodes(self) -> bool:
         """Whether the scheduler that calls the extender should sample. Consolidation draws pods to a few nodes."""
-        return self.steering.sample_nodes and not self.consolidates and not self.steers_by_webhook
+        return not self.consolidates and not self.steers_by_webhook
 
     @property
     def packs(self) -> bool:
@@ -287,7 +278,7 @@ class Policy(Section):
 
     @property
     def enrols(self) -> bool:
-        """Whether the pods of labelled namespaces go to the second scheduler."""
+        """Whether the pods of the namespaces in `enforce` go to the second scheduler."""
         return self.scope.enrolment and not self.steers_by_webhook
 
     @property
@@ -350,13 +341,12 @@ class Policy(Section):
     def _plans_that_hold_room(self) -> Iterator[Remark]:
         message = "these plans need the extender to reserve room for them, but steering.by is webhook"
         for key in self._plans_asked_for():
-            if key != "consolidation" and not (key == "trigger" and self.plan.also_for):
-                hint = "; add other-schedulers to plan.alsoFor" if key == "trigger" else ""
-                yield Remark(at=("plan", key), message=message + hint, about=(("steering", "by"), ("plan", key)))
+            if key not in {"consolidation", "trigger"}:
+                yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
 
     def _plans_asked_for(self) -> list[str]:
         plan = self.plan
-        asking = {"trigger": plan.trigger != "off", "relief": plan.relief, "violations": plan.violations}
+        asking = {"trigger": plan.makes_room, "relief": plan.relief, "violations": plan.violations}
         asking |= {"consolidation": plan.consolidation.enabled, "keepRoom": bool(plan.keep_room)}
         return [key for key, asks in asking.items() if asks]
 
@@ -384,11 +374,7 @@ class Policy(Section):
         """Warn about settings whose effect is cancelled or amplified by another section."""
         yield from enforcing.warnings(self)
         yield from self._hard_limits()
-        yield from self._no_history()
         yield from self._without_effect()
-        if self.drains.enabled:
-            message = "a single run starts no replacements for drains: run the descheduler as a Deployment"
-            yield Remark(at=("drains", "enabled"), message=message, only_with="single-run")
         yield from self._lines_without_effect()
         if self.reads_prometheus:
             yield from self._placeholders()
@@ -472,31 +458,13 @@ class Policy(Section):
                 "so a single evaluation can cause an eviction",
             )
 
-    def _no_history(self) -> Iterator[Remark]:
-        why = needs_loop(self.signals)
-        if self.signals.source == "kubelet" or self.signals.keeps_usage:
-            yield Remark(at=("signals", "source"), message=why, only_with="single-run")
-            return
-        if self.signals.source != "metrics-server":
-            return
-        consecutive = self.eviction.consecutive
-        lasting = self.buoyancy.deschedule_after
-        if consecutive > 1:
-            yield Remark(
-                at=("eviction", "consecutive"), message=f"set to {consecutive}, but {why}", only_with="single-run"
-            )
-        if lasting > 0:
-            yield Remark(
-                at=("buoyancy", "descheduleAfter"),
-                message=f"set to {duration_text(lasting)}, but {why}",
-                only_with="single-run",
-            )
-
     def _without_effect(self) -> Iterator[Remark]:
         memory = self.signals.resources.get("memory")
         for name, rule in self.rules.items():
             if rule.type == "memory" and rule.enabled and memory is not None and memory.pod_per != "allocatable":
-                message = "has no effect: signals.resources.memory is not the working set; see the preset recommended"
+                message = (
+                    "has no effect: signals.resources.memory is not the working set; see the preset recommended-v2"
+                )
                 yield Remark(at=("rules", name), message=message)
         if not self.needs_steering and not self.unsteered_rules and not self.drains.enabled:
             message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
@@ -546,14 +514,6 @@ class Policy(Section):
             yield Remark(at=at, message=message, chosen=True)
         if self.plan.relief and not self.signals.resources:
             yield Remark(at=("plan", "relief"), message="has no effect without signals.resources: load is not measured")
-
-
-def needs_loop(signals: Signals) -> str:
-    """Return the message that a source without a history of its own is of no use to a single run."""
-    message = f"keeps no history, so the descheduler must run as a Deployment: {NOT_WITH_ONCE}"
-    if signals.keeps_usage:
-        return f"{signals.source} {message} for load"
-    return f"the kubelet {message} for load" if signals.source == "kubelet" else f"{signals.source} {message}"
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:
@@ -666,6 +626,12 @@ def _uses_rate_window(query: str) -> bool:
 
 def _default(section: type[Signals | Buoyancy], field: str) -> object:
     return section.model_fields[field].default
+
+
+def enforcing_in(policy: Policy, *namespaces: str) -> Policy:
+    """Return the policy with another list `enforce`, and with its plans carried out."""
+    plan = policy.plan.model_copy(update={"mode": "enforce"})
+    return policy.model_copy(update={"enforce": namespaces, "plan": plan})
 
 
 def with_prometheus(policy_: Policy, **changes: object) -> Policy:

@@ -1,13 +1,10 @@
-"""The built-in presets: policies that ship with the package, and that a short policy names in `preset`.
-
-A preset is a whole policy, or names another preset and has only what differs from it.
-"""
+"""The built-in presets: policies that ship with the package, and that a short policy names in `preset`."""
 
 from importlib import resources
 from itertools import takewhile
+from typing import Final
 
-from policies.model.document import parse_yaml_documents
-
+DEFAULT_PRESET: Final = "recommended-v2"
 _FOLDER = resources.files("policies") / "presets"
 
 
@@ -32,10 +29,3 @@ def preset_purpose(name: str) -> str:
     """Return what a preset is for: the first paragraph of its opening comment."""
     lines = takewhile(lambda line: line.startswith("# "), preset_text(name).splitlines())
     return " ".join(line.removeprefix("# ") for line in lines)
-
-
-def builds_on(name: str | None, base: str) -> bool:
-    """Return whether the preset `name` is `base`, or is derived from it."""
-    while name is not None and name != base:
-        name = parse_yaml_documents(preset_text(name), file=name)[0].data.get("preset")
-    return name == base

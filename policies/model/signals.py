@@ -29,7 +29,6 @@ from policies.model.queries import expand
 from policies.model.query_corrections import apply_corrections
 
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
-_METRICS_SERVER: Final = ("cpu", "memory")
 DEFAULT_RATE_WINDOW: Final = 60.0  # seconds; the policy or a long scrape interval may override it
 QUERY_FIELDS: Final = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
 
@@ -50,7 +49,9 @@ class BasicAuth(Section):
 class Prometheus(Section):
     """How Bayplan reaches Prometheus, or a compatible server such as Thanos, Mimir or VictoriaMetrics."""
 
-    url: Url = Field(default="http://prometheus:9090", description="The http or https URL. `host:port` means http.")
+    url: Url = Field(
+        default="http://prometheus.monitoring:9090", description="The http or https URL. `host:port` means http."
+    )
     selector: Matchers | None = Field(
         default=None,
         description="Selects this cluster's series if the server holds several clusters, such as "
@@ -247,7 +248,7 @@ class Signals(Section):
     )
     # Above 0, plans for pending pods are prepared on demand, and nodes take their turns at swaps in a shuffled order.
     calm_step: Seconds = Field(
-        default=0.0,
+        default=60.0,
         le=120,
         description="How often Bayplan queries nodes that are far from every threshold, workload usage, and "
         "objectives that are met; at most `2m`. It still notices rising pressure or memory within one `step`. Above "
@@ -267,16 +268,6 @@ class Signals(Section):
     )
     min_coverage: Share = Field(
         default=0.8, description="Bayplan moves no pod for load unless this share of the nodes has fresh metrics."
-    )
-    estimate_pressure: Flag = Field(
-        default=False,
-        description="With `source: kubelet`, judges a node that reports no pressure (PSI) by its usage. If false, "
-        "that node counts as unmeasured.",
-    )
-    count_unmeasurable_nodes: Flag = Field(
-        default=True,
-        description="Counts Fargate, virtual-kubelet and Windows nodes without metrics against `minCoverage`. Bayplan "
-        "moves no pod from or to them in either case.",
     )
     node_label: tuple[SeriesLabel, ...] = Field(
         default=("node", "instance", "kubernetes_node"),
@@ -317,7 +308,7 @@ class Signals(Section):
                 about=(("staleAfter",), ("step",)),
             )
         for name, resource in self.resources.items():
-            for remark in (_kept_conflicts if self.keeps_usage else _CONFLICTS[self.source])(name, resource):
+            for remark in _CONFLICTS[self.source](name, resource):
                 at: tuple[str, ...] = ("resources", name)
                 yield remark.within(at)
 
@@ -362,9 +353,8 @@ class Signals(Section):
 
     @property
     def keeps_usage(self) -> bool:
-        """Whether a history is kept from metrics-server. The resources then name its figures, as in recommended-v2."""
-        named = (signal.node == KEPT_RESOURCES.get(name, {}).get("node", "") for name, signal in self.resources.items())
-        return self.source == "metrics-server" and any(named)
+        """Whether Bayplan keeps a history of the usage that metrics-server reports."""
+        return self.source == "metrics-server"
 
     @property
     def with_history(self) -> tuple[str, ...]:
@@ -384,8 +374,8 @@ class Signals(Section):
         return self.source != "none" and "cpu" in self.resources and self.measure_pods("cpu")
 
     def measure_pods(self, resource: str) -> bool:
-        """Return whether per-pod usage of a resource is measured; metrics-server needs no query for it."""
-        return (self.source == "metrics-server" and not self.keeps_usage) or self.resources[resource].pod is not None
+        """Return whether per-pod usage of a resource is measured."""
+        return self.resources[resource].pod is not None
 
 
 def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
@@ -403,13 +393,10 @@ def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remar
 
 
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
-    if name not in _METRICS_SERVER:
-        yield Remark(at=(), message=f"metrics-server does not measure {name!r}, only {' and '.join(_METRICS_SERVER)}")
-    for query in resource.queries():
-        yield Remark(
-            at=(ResourceSignal.model_fields[query].alias or query,),
-            message="metrics-server does not support queries: remove this one, or set source: prometheus",
-        )
+    if name not in KEPT_RESOURCES:
+        yield Remark(at=(), message=f"metrics-server does not measure {name!r}, only {' and '.join(KEPT_RESOURCES)}")
+        return
+    yield from _figure_conflicts(resource, KEPT_RESOURCES[name], source="metrics-server")
 
 
 def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
@@ -417,12 +404,6 @@ def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
         yield Remark(at=(), message=f"the kubelet does not measure {name!r}, only {', '.join(RESOURCES)}")
         return
     yield from _figure_conflicts(resource, RESOURCES[name], source="kubelet")
-
-
-def _kept_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
-    if name not in KEPT_RESOURCES:
-        return _metrics_server_conflicts(name, resource)
-    return _figure_conflicts(resource, KEPT_RESOURCES[name], source="metrics-server")
 
 
 def _figure_conflicts(resource: ResourceSignal, figures: Mapping[str, object], *, source: str) -> Iterator[Remark]:

@@ -1,4 +1,4 @@
-"""What a single run, as a CronJob's, leaves out of a policy with `adaptToSingleRuns`."""
+"""What a single run, as a CronJob's, leaves out of a policy."""
 
 from policies.model.policy import Policy
 

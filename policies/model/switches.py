@@ -52,6 +52,15 @@ def expand(settings: dict[str, Any], *, is_patch: bool) -> None:
                     del mapping[key]
 
 
+def is_switch(at: Location) -> bool:
+    """Return whether the setting at a location can be `off`."""
+    patterns = ((*above, key) for above, keys in SWITCHES.items() for key in keys)
+    return any(
+        len(pattern) == len(at) and all(wanted in {ANY, part} for wanted, part in zip(pattern, at, strict=True))
+        for pattern in patterns
+    )
+
+
 def _mappings_at(value: object, at: Location) -> Iterator[dict[str, Any]]:
     if not isinstance(value, dict):
         return

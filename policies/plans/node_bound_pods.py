@@ -9,7 +9,6 @@ larger size. An `Infeasible` resize gets no plan.
 """
 
 from collections.abc import Iterable
-from typing import Final
 
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Node
@@ -19,13 +18,11 @@ from policies.values.pods import Pod
 from policies.values.resources import Resources, total
 from policies.values.workload_kinds import traits_of
 
-_WORDS: Final = {Tie.DAEMON_SET: "daemon-sets", Tie.RESIZE: "resizes"}  # in `plan.alsoFor`
-
 
 def tie_of(pod: Pod, policy: Policy) -> Tie | None:
     """Return what ties a waiting pod to its node, if the policy makes room for such pods."""
     tie = _tie(pod)
-    return tie if tie is not None and _WORDS[tie] in policy.plan.also_for else None
+    return tie if policy.plan.makes_room else None
 
 
 def why_tie_is_ignored(pod: Pod, policy: Policy) -> str | None:
@@ -34,7 +31,7 @@ def why_tie_is_ignored(pod: Pod, policy: Policy) -> str | None:
     if tie is None or tie_of(pod, policy):
         return None
     what = "its resize is deferred" if tie is Tie.RESIZE else "DaemonSet pod"
-    return f"{what}, and plan.alsoFor lacks {_WORDS[tie]}"
+    return f"{what}, and plan.trigger is off"
 
 
 def _tie(pod: Pod) -> Tie | None:

@@ -39,7 +39,7 @@ def observes_beside(policy: Policy) -> bool:
 def unlisted_in(plan: Plan, policy: Policy) -> list[str]:
     """Return the namespaces that `enforce` lacks for a plan. A tied pod is not touched, so its own is not needed."""
     names = {entry.namespace for entry in plan.entries if not entry.tie and policy.enforce is not None}
-    return sorted(filterfalse(policy.lists, names))
+    return sorted(filterfalse(policy.acts_in, names))
 
 
 def describe_unlisted(names: Sequence[str]) -> str:

@@ -52,7 +52,7 @@ def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
         return why or (None if pod.node else _why_unknown_scheduler(pod, policy))
     if policy.enforce is not None and (barred := barring_setting(policy, pod.namespace)):
         return f"{pod.namespace} {barred[1]} {path_text(barred[0])}"
-    if "other-schedulers" in policy.plan.also_for:
+    if policy.plan.makes_room:
         return scope.explained(pod, any_scheduler=True) or _why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
         return "no extender would reserve its room, and plan.alsoFor lacks other-schedulers"

@@ -258,7 +258,7 @@ def examined_objectives(analysis: SignalAnalysis) -> Sequence[Objective]:
 
 def examines_misses_in(analysis: SignalAnalysis, namespace: str) -> bool:
     """Return whether this cycle looks for cures of a namespace's misses."""
-    unlisted = analysis.policy.observes_others and not analysis.policy.lists(namespace)
+    unlisted = analysis.policy.observes_others and not analysis.policy.acts_in(namespace)
     return analysis.examines_unlisted_misses if unlisted else analysis.examines_misses
 
 

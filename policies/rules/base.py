@@ -55,7 +55,7 @@ class RuleInput:
         """Return whether this run of a rule that `rations` is for the troubles of a namespace."""
         if not self.policy.observes_others:
             return True
-        return not self.only_unlisted if self.policy.lists(namespace) else self.context.observing
+        return not self.only_unlisted if self.policy.acts_in(namespace) else self.context.observing
 
     def covers(self, pod: Pod) -> bool:
         """Return whether a pod is within the running rule's scope."""

@@ -64,12 +64,12 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     recent = [record for record in lately if record.effective_at > since and was_proposed_for_load(record)]
     observed = [record for record in recent if record.state is RecordState.OBSERVED and not record.hypothetical]
     # A listed pod's step is not followed, and half of a swap would gain too much.
-    halves = (record for record in observed if _has_partner(record) and not policy.only_observes(record.namespace))
+    halves = (record for record in observed if _has_partner(record) and policy.acts_in(record.namespace))
     halved = {node for record in halves for node in (record.node, record.destination)}
     moves = [record for record in recent if record.counts] + [
         record
         for record in observed
-        if policy.only_observes(record.namespace)
+        if not policy.acts_in(record.namespace)
         and not (_has_partner(record) and halved & {record.node, record.destination})
     ]
     # Real moves sort last, so that an observed move never displaces one.
@@ -105,7 +105,7 @@ def present_use(use: PodUse, node: float) -> float:
 
 def _can_be_told(move: FollowedMove, readings: Readings) -> bool:
     pod = readings.running(move.pod)
-    if pod is None or (move.observed and not readings.policy.only_observes(pod.namespace)):
+    if pod is None or (move.observed and readings.policy.acts_in(pod.namespace)):
         return False
     return readings.cluster.now - move.measured_at < FOLLOW_FOR
 

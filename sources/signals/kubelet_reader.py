@@ -305,7 +305,7 @@ class KubeletReader:
     def _note_missing_psi(self, nodes: Mapping[str, Node], *, since: float) -> None:
         """Find the nodes that go by use. A gap in a node's pressure is a lost signal until it fills the history."""
         self._pressure_seen = {name: at for name, at in self._pressure_seen.items() if at >= since}
-        if not self._signals.estimate_pressure or not self._pressures or self._signals.resources.keys() == {IO}:
+        if not self._pressures or self._signals.resources.keys() == {IO}:
             return
         # Where no kubelet has PSI, a silent one is not expected to. It stays unmeasured, for lack of use.
         known = nodes if self._logs and not self._pressure_seen else self._logs
@@ -347,8 +347,7 @@ class KubeletReader:
         lacking = sorted(name for name, sample in newest if sample is not None and np.isnan(sample.node[needed]).any())
         if len(lacking) <= tolerated:
             return None
-        fix = "" if self._signals.estimate_pressure else "; to go by use there, set signals.estimatePressure: true"
-        return with_cause(_NO_PSI.format(nodes=first_and_count(lacking)) + fix, RemarkCause.NO_PRESSURE)
+        return with_cause(_NO_PSI.format(nodes=first_and_count(lacking)), RemarkCause.NO_PRESSURE)
 
     def _is_fresh(self, node: str, at: float) -> bool:
         log = self._logs.get(node)

@@ -89,8 +89,6 @@ class Targets:
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
         """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
-        if policy.signals.count_unmeasurable_nodes:
-            return self
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out)
 

@@ -21,6 +21,7 @@ from policies.eviction.rails.pod import VETO_KEYS
 from policies.model.eviction import EmptyDirs
 from policies.model.loading import load_preset
 from policies.model.objectives import parse_goal
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.catalog import RULE_TYPES
 from policies.plans.purposes.registry import PURPOSES
 from policies.rules.load import overloaded_nodes
@@ -239,7 +240,7 @@ def _scratch_space() -> EmptyDirs:
 
     They are left unmasked so that a policy still matches them.
     """
-    return load_preset("recommended").policy.eviction.discard_empty_dirs
+    return load_preset(DEFAULT_PRESET).policy.eviction.discard_empty_dirs
 
 
 @cache

@@ -180,7 +180,7 @@ def test_policy_is_valid_observes_and_names_the_scheduler_that_asks(layout: str)
 
     loaded = load(text, file="policy.yaml")
 
-    assert loaded.policy.eviction.mode == "observe"
+    assert not loaded.policy.acts
     assert loaded.policy.scope.scheduler_names == ("bayplan-scheduler" if own else "default-scheduler",)
 
 

@@ -85,7 +85,7 @@ def test_every_layout_renders_on_the_oldest_version_and_observes(assess, layout)
     text, objects, policy = render(assess([*of_all, *prometheus("web"), *single_replica()], *options))
 
     ports = {one["port"] for one in objects["NetworkPolicy", "bayplan-egress"]["spec"]["egress"][0]["ports"]}
-    assert (policy.eviction.mode, policy.drains.enabled) == ("observe", True)
+    assert (policy.mode, policy.drains.enabled) == ("observe", True)
     assert (5353 in ports, 10902 in ports) == (True, layout is not Layout.ALONE)
     assert ("runAsUser" in text, "kind: ResourceQuota" in text) == (False, True)
     if layout is Layout.HOST:

@@ -105,7 +105,7 @@ def install(plane, checkout, screen):
     """Run the printed commands, and return what is refused of the installation."""
     checkout.run(*printed_commands(screen))
     text = plane.admin.get(f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy")["data"]["policy.yaml"]
-    assert load(text, file="installed").policy.eviction.mode == "observe"
+    assert not load(text, file="installed").policy.acts
     return refusals(checkout, checkout.run(f"helm get manifest bayplan -n {NAMESPACE}"), NAMESPACE)
 
 

@@ -48,8 +48,8 @@ def test_chart_and_services_agree_on_lists_and_modes(chart, sets, values, names,
 
     seen, policy = json.loads(objects["ConfigMap", None, "effective"]["data"]["text"]), installed_policy(objects).policy
     assert seen["enforce"] == [*policy.enforce] == names
-    assert seen.get("drains", {}).get("enforce", []) == [*(policy.drains.enforce or ())]
-    assert seen["eviction"]["mode"] == policy.eviction.mode == mode
+    assert seen.get("drains", {}).get("enforce", []) == [*(policy.drains.enforce)]
+    assert seen["eviction"]["mode"] == policy.mode == mode
     assert seen["plan"]["mode"] == policy.plan.mode
 
 

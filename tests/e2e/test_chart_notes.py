@@ -212,7 +212,7 @@ def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(ser
     objects = by_identity(switched["manifest"])
     loaded = installed_policy(objects)
     assert (lines_of(switched)[0], loaded.preset, evicting(objects)) == (OBSERVES, "recommended-v2", set())
-    assert (loaded.policy.eviction.mode, loaded.policy.signals.source) == ("observe", "kubelet")
+    assert (loaded.policy.mode, loaded.policy.signals.source) == ("observe", "kubelet")
     assert (loaded.policy.enrols, loaded.policy.steers_by_webhook) == (ENROLMENT.present, not ENROLMENT.present)
     assert loaded.policy.signals.estimate_pressure or PRESSURE.present
     assert ("Role", NAMESPACE, "bayplan-page") in objects

@@ -54,4 +54,4 @@ def test_every_arm_runs_in_every_round_and_opens_one():
 def test_the_policy_is_valid(objective):
     policy = load(yaml.safe_dump(bayplan_policy("http://127.0.0.1:1", objective=objective)), file="latency").policy
 
-    assert (policy.eviction.mode, len(policy.slos)) == ("enforce", objective)
+    assert (policy.mode, len(policy.slos)) == ("enforce", objective)

@@ -78,7 +78,7 @@ class SurgeRunner(Undoer):
 
         It also tries to detach the pod as a dry run. Only enforce mode insists on the right to do so.
         """
-        return self._obstacles.find(pod, patching=not self._policy().policy.only_observes(pod.namespace), fresh=fresh)
+        return self._obstacles.find(pod, patching=self._policy().policy.acts_in(pod.namespace), fresh=fresh)
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
@@ -283,7 +283,7 @@ class SurgeRunner(Undoer):
         context = live_context(
             cluster,
             policy,
-            observing=policy.only_observes(record.namespace),
+            observing=not policy.acts_in(record.namespace),
             records=records,
             own_namespace=self._controls.namespace,
             controls=self._controls.read(policy),

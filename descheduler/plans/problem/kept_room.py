@@ -48,7 +48,7 @@ def build_for_room(
 def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) -> dict[str, Resources]:
     """Return, by node, the requests of placeholder pods that hold spare capacity but cannot be preempted."""
     held: dict[str, Resources] = {}
-    if context.policy.eviction.placeholders_keep_room:
+    if context.policy.eviction.placeholder_room:
         free = {pod.uid for pod in find_placeholders(context, is_idle=measured.is_idle)}
         for pod in filter(looks_like_placeholder, context.cluster.pods.values()):
             if pod.node is not None and not pod.ended and pod.uid not in free:

@@ -191,7 +191,7 @@ def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refu
     if not pod.devices:
         return None
     uses = f"uses DRA devices: {', '.join(pod.devices)}"
-    if "devices" not in policy.plan.also_for:
+    if not policy.plan.makes_room:
         return Refusal(DEVICE_CLAIMS, uses)
     if why := why_devices_uncounted(pod, policy):
         return Refusal(DEVICE_CLAIMS, why)
@@ -203,7 +203,7 @@ def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
     counted = has_devices(pod.requests)
     if not (pod.devices or pod.device_problem or counted):
         return None
-    if "devices" not in policy.plan.also_for:
+    if not policy.plan.makes_room:
         names = ", ".join(pod.devices) or "extended resources"
         return f"has device claims, and device availability is not tracked: {names} (plan.alsoFor lacks `devices`)"
     untried = pod.node is None and pod.unschedulable_since is None  # kube-scheduler waits for the claims

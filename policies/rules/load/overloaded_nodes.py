@@ -155,8 +155,7 @@ def _check_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> 
     signals = analysis.policy.signals
     measurable = analysis.saturation.row
     excluded = excluded_nodes(nodes, analysis.policy)
-    counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else measurable
-    ready = [name for name in counted if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
+    ready = [name for name in measurable if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
     share = coverage(analysis.saturation, among=ready)
     if not below(share, signals.min_coverage):
         return None

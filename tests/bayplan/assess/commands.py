@@ -30,7 +30,7 @@ def assess(tmp_path, monkeypatch):
         (file := tmp_path / "saved.json").write_text(json.dumps(raw_dump(objects)))
         words = ["assess", str(file), "-ojson", "--past=1h", *options]
         found = json.loads(CliRunner().invoke(main, words, catch_exceptions=False).stdout)
-        assert load(found["policy"], file="p").policy.eviction.mode == "observe"
+        assert not load(found["policy"], file="p").policy.acts
         return found | {"next": "\n".join(found["next"]), "warnings": "\n".join(found["layout"]["warnings"])}
 
     return run

@@ -145,7 +145,7 @@ def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
 def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(assess):
     text = assess(TROUBLED, "--write-policy", "mine.yaml")
 
-    assert load(Path("mine.yaml").read_text(), file="mine.yaml").policy.eviction.mode == "observe"
+    assert not load(Path("mine.yaml").read_text(), file="mine.yaml").policy.acts
     assert "--set-file policyText=mine.yaml" in text
     assert "mine.yaml exists" in assess(TROUBLED, "--write-policy", "mine.yaml", code=2)
 

@@ -41,7 +41,7 @@ def imported(*documents, **options):
     result = run(*documents, **options)
     assert result.exit_code == 0, result.stderr
     policy = load(result.stdout, file="new.yaml").policy
-    assert policy.eviction.mode == "observe"
+    assert not policy.acts
     return yaml.safe_load(result.stdout), policy, " ".join(result.stderr.split())
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.moves.rereading import ListedClusters
-from policies.model.enforcing import enforcing_in
+from policies.model.policy import enforcing_in
 from policies.rules.registry import RULES
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import Site, policy

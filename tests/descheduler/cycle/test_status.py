@@ -7,7 +7,7 @@ import pytest
 
 from descheduler.reporting.reporter import encode_state
 from extender.caches import decode_report
-from policies.model.enforcing import enforcing_in
+from policies.model.policy import enforcing_in
 from policies.values.status import CauseKind, State, Status
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, timestamp

@@ -55,7 +55,7 @@ def test_what_was_only_observed_holds_nobody() -> None:
     observed = make_record(pod_uid="uid-pod3", pod="pod3", workload=None, state=RecordState.OBSERVED)
     snapshot = Snapshot(cluster=paper_cluster(), records=(observed,))
     policy = make_policy()
-    assert policy.eviction.mode == "observe"
+    assert not policy.acts
 
     computed = bench(Script(), policy, snapshot).attempt(threading.Event())
 

@@ -49,7 +49,7 @@ def make_context(given):
     policy = Policy.model_validate(merged(_POLICY, given.pop("policy", {})))
     cluster, changes = replace(cluster, **given.pop("cluster", {})), given.pop("context", {})
     assert not given, f"unknown keys: {list(given)}"
-    return make_situation(cluster, policy=policy, observing=policy.eviction.mode == "observe", **changes)
+    return make_situation(cluster, policy=policy, observing=not policy.acts, **changes)
 
 
 def make_surroundings(context, **answers):

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.benefit import MeasuredUse
-from policies.model.enforcing import enforcing_in
+from policies.model.policy import enforcing_in
 from policies.totals.following import MOST_FOLLOWED, Readings, recent_moves
 from policies.totals.gains import count_gains
 from policies.values.evictions import Benefit, Landing, RecordState
@@ -59,7 +59,7 @@ class _Meter:
         )
         followed, rows = count_gains(self.followed, readings)
         self.followed, self.measured = decode_followed(json.loads(json.dumps(encode_followed(followed)))), {}
-        assert {row.observed for row in rows} <= {self.policy.only_observes("default")}
+        assert {row.observed for row in rows} <= {not self.policy.acts_in("default")}
         return {name: one for name, one in next(iter(rows.values()), Counter()).items() if one}
 
 
