@@ -12,7 +12,3 @@ To add a command, give it a line in `cli.py` and in `docs/reference/`. Print thr
 control characters. Read files with `sources/input_files.py`, and write them with `sources/output_files.py`. Choose the
 policy with `policy/choice.py`, and reach its signals with `cluster/signals.py`.
 """
-
-from policies import _compat
-
-_compat.install()

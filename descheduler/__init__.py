@@ -9,7 +9,3 @@ may evict. The service lets it do so only while it is the leader. Read `cycle/cy
 * `moves/` carries out a single move, and `ledger/` keeps its record.
 * `reporting/` tells operators what happened.
 """
-
-from policies import _compat
-
-_compat.install()

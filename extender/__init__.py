@@ -12,7 +12,3 @@ evict a pod, or do I/O during a request. Read `handler.py` first.
 * `idling.py` lets the background loops sleep while nothing happens.
 * `page/` draws the page that docs/operate/watch-and-stop.md#open-the-web-ui describes.
 """
-
-from policies import _compat
-
-_compat.install()

@@ -337,8 +337,6 @@ class ExtenderHandler:
         """The lock that keeps the plan and its claims unchanged while a view is in use."""
         return self._state.plans.lock
 
-    turn = lock  # the released name
-
     def _view(
         self,
         pod: Pod,

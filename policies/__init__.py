@@ -18,7 +18,3 @@ imports only from the lines below it.
 * `model/` defines the policy, and loads the files in `presets/`.
 * `values/` defines pods, nodes, signals, records and plans.
 """
-
-from policies import _compat
-
-_compat.install()

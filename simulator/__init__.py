@@ -24,7 +24,3 @@ It differs from a real cluster in these ways:
   `minReadySeconds`. Scaling during a rollout is not proportional, and quotas have no scopes.
 * ImageLocality, shared devices, gang scheduling, multiple profiles and the scheduler's Events are not simulated.
 """
-
-from policies import _compat
-
-_compat.install()

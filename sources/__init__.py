@@ -11,7 +11,3 @@ Read `kube/api.py` first: it is the interface through which Bayplan reaches Kube
 Every background task runs under `supervise` in `runtime.py`. `crashes.py` decides when a task keeps failing, and
 `liveness.py` then fails the liveness probe.
 """
-
-from policies import _compat
-
-_compat.install()

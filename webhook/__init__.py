@@ -7,7 +7,3 @@ what a cache may not show yet. Read `routes.py` first: it lists the webhooks, wh
 To add a webhook, write a `Reviewer` (see `reviewer.py`), and give it a row in `routes.py` and a command in
 `bayplan/services/webhook.py`.
 """
-
-from policies import _compat
-
-_compat.install()

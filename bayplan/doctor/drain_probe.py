@@ -11,7 +11,6 @@ from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warn
 from bayplan.doctor.installation import REAPPLY, WEBHOOK, InstallationReader, Raw
 from bayplan.doctor.reach import names_in
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
-from policies._compat import messages as earlier
 from policies.scope import protected_namespaces
 from policies.values.drains import PROBE_POD
 from policies.values.messages import IdleCause, cause_of, decode_message
@@ -20,6 +19,7 @@ from sources.kube.decode.fields import label_selector
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"
+_PROBE_ANSWER: Final = "probe answered: "  # the webhooks of earlier releases give their cause only after these words
 _NAMESPACES_TRIED: Final = 20  # arbitrary; each costs a request
 _UNLESS_NAMED: Final = re.compile(r"!\(request\.namespace in (\[.*?\])\) \|\| request\.namespace in (.*)", re.DOTALL)
 _SELECT: Final = "change the policy through Helm, or patch the webhook's namespaceSelector with Kustomize"
@@ -109,7 +109,7 @@ def _send_probe(installation: InstallationReader, namespace: str) -> str | None:
     except StatusError as refusal:
         if ours := next((cause for cause in refusal.causes if cause.reason in {*IdleCause}), None):
             return decode_message(ours.message, ours.reason, IdleCause)
-        _, answered, state = refusal.message.partition(earlier.PROBE_ANSWER)
+        _, answered, state = refusal.message.partition(_PROBE_ANSWER)
         if answered:
             return decode_message(state, None, IdleCause)
         raise CannotCheckError(

@@ -11,7 +11,6 @@ from bayplan.doctor.history import check_history
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, NEW_POLICY, PROMETHEUS, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.policy.live_check import probe_signals
-from policies._compat.reports import was_about_signals
 from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_prometheus
 from policies.scope import left_out_nodes
@@ -71,7 +70,14 @@ _FOR_ANY_SOURCE: Final = frozenset({RemarkCause.KUBELETS_UNREADABLE, RemarkCause
 def about_signals(remark: str, policy: Policy) -> bool:
     """Return whether a problem listed in the extender's `/readyz` concerns a query or its data source."""
     cause = cause_of(remark)
-    return was_about_signals(remark, policy) if cause is None else cause is not RemarkCause.OTHER
+    return _names_signals(remark, policy) if cause is None else cause is not RemarkCause.OTHER
+
+
+def _names_signals(remark: str, policy: Policy) -> bool:
+    """Return whether a remark without a cause names one of a policy's queries, or their source."""
+    names = ("signals", "slo/", *(f"{name}." for name in policy.signals.resources))
+    sources = ("Prometheus", "metrics-server", "kubelet", "signals.prometheus", policy.signals.prometheus.url)
+    return remark.startswith(names) or any(word in remark for word in sources)
 
 
 def _is_skew(message: str) -> bool:

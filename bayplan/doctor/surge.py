@@ -8,8 +8,7 @@ from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
 from descheduler.reporting import reporter
-from policies._compat import messages as earlier
-from policies.values.messages import PatchCause, cause_of, decode_message
+from policies.values.messages import PatchCause, cause_of, decode_message, patch_failure_in
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
 from sources.kube.surge.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, REACH, is_extended
@@ -95,7 +94,7 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
     report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
     for decision in report.get("status", {}).get("lastRun", {}).get("decisions", ()):
         texts = decision.get("message", ""), decision.get("reason", "")
-        why = (texts[0] or texts[1]) if "patchCause" in decision else earlier.patch_failure_in(texts)
+        why = (texts[0] or texts[1]) if "patchCause" in decision else patch_failure_in(texts)
         if why:
             cause = cause_of(decode_message(why, decision.get("patchCause"), PatchCause))
             fix = _EXTEND if cause is PatchCause.OWNERS_REFUSED else _EXEMPT

@@ -45,7 +45,6 @@ from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_budgets, describe_rule_budgets
-from policies._compat import messages as earlier
 from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
@@ -372,8 +371,14 @@ def _describe_faults(search: FaultSearch | None) -> Json:
     return {"faults": [fault.as_json() for fault in search.faults], "unreachablePods": search.unreachable_pods}
 
 
+def _counts_in(summary: str) -> dict[str, int]:
+    """Return `evictable` and `candidates` of a run, which earlier releases stored only in these words."""
+    found = re.match(r"([0-9]{1,9}) of ([0-9]{1,9}) evictable", summary)
+    return {"evictable": int(found[1]), "candidates": int(found[2])} if found else {}
+
+
 def _last_run(run: Json) -> Json:
-    known = run if "candidates" in run else {**run, **earlier.counts_in(str(run.get("summary")))}
+    known = run if "candidates" in run else {**run, **_counts_in(str(run.get("summary")))}
     keys = ("at", "mode", "policyHash", "summary", "candidates", "evictable", "troubles")
     return {key: known.get(key) for key in keys}
 

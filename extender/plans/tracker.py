@@ -129,8 +129,6 @@ class PlanTracker:
         """The lock to hold for a whole decision, from the call to `plan_view` until the result is recorded."""
         return self._lock
 
-    turn = lock  # the released name
-
     def plan_view(self, pod: Pod, *, most_held: int, now: float) -> PodPlanView | None:
         """Return a pod's view of the plan in force, or None without a plan."""
         force = self._force

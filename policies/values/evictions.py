@@ -5,7 +5,6 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum, StrEnum
 from typing import Final, Protocol, Self
 
-from policies._compat import messages as earlier
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.surges import FINAL_PHASES, Cause, Surge
@@ -16,6 +15,7 @@ CLOCKS_APART: Final = 2.0
 SETTLES_AFTER: Final = 70.0
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
+_STORED_HYPOTHETICAL: Final = "only if placed by "  # all that marks it in the records of earlier releases
 DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period
 REQUEST_PREFIX: Final = "request."  # in evidence; the rest of such a key is the user's word, which snapshots mask
 _LARGE_SHARE: Final = 0.25  # a pod that uses this much of its node is a cause of any overload
@@ -503,5 +503,5 @@ class EvictionRecord(_Facts):
     def hypothetical(self) -> bool:
         """Whether this is an observed eviction of another scheduler's pod, which enforce mode would not evict."""
         return self.state is RecordState.OBSERVED and (
-            self.is_hypothetical or self.reason.startswith(earlier.HYPOTHETICAL)
+            self.is_hypothetical or self.reason.startswith(_STORED_HYPOTHETICAL)
         )

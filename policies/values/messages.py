@@ -1,13 +1,39 @@
 """Messages that carry a typed cause, so that no code has to read their words.
 
-They are strings, because released interfaces pass them as such. Formatting one drops its cause, and so does JSON: use
-`prefixed`, and store the cause in a field of its own.
+They are strings. Formatting one drops its cause, and so does JSON: use `prefixed`, and store the cause in a field of
+its own.
 """
 
 import re
+from collections.abc import Collection
 from enum import StrEnum
+from typing import Final
 
-from policies._compat import messages as earlier
+# The words in which earlier releases stored each cause. They must not follow today's messages.
+_STORED_WORDS: Final = {
+    # Remarks in /readyz
+    "withheld": "are served only on loopback",
+    "unchecked": "have not been checked yet",
+    "clock-skew": "the clock of Prometheus",
+    "no-series": "gave (0|no) series",
+    "foreign-series": "of this cluster",
+    "stale": "no fresh sample",
+    "kubelets-unreadable": "kubelets cannot be read",
+    "no-pressure": "no pressure is reported",
+    "gaps": "no series for",
+    # Holds
+    "not-scheduled": "is not scheduled$",
+    "not-ready": "is not Ready$",
+    # Decisions in a report
+    "out-of-reach": "(?s)a dry run of the patch failed.*bayplan-reach",
+    "owners-refused": "(?s)a dry run of the patch failed.*ownerRef",
+    "patch-failed": "a dry run of the patch failed",
+    # Answers to the probe of drains
+    "not-idle": "^evictions are held$",
+    "blind": "could not be read",
+    # Enrolment
+    "not-labelled": "^no namespace eligible for enrolment",
+}
 
 
 class RemarkCause(StrEnum):
@@ -80,8 +106,18 @@ def prefixed(subject: str, text: str) -> str:
 
 def decode_message(text: str, stored: object, kind: type[StrEnum]) -> str:
     """Return a text with its `stored` cause. An earlier release stored none, and its CRDs drop it."""
-    name = stored or earlier.cause_in(text, among=[*kind])
+    name = stored or _cause_in(text, among=[*kind])
     return next((with_cause(text, cause) for cause in kind if cause == name), text)
+
+
+def _cause_in(text: str, *, among: Collection[str]) -> str | None:
+    return next((cause for cause, words in _STORED_WORDS.items() if cause in among and re.search(words, text)), None)
+
+
+def patch_failure_in(texts: Collection[str]) -> str:
+    """Return the part of a decision's texts that says why a dry run failed, for reports that store no `patchCause`."""
+    words = _STORED_WORDS[PatchCause.PATCH_FAILED]
+    return next(filter(None, ("".join(text.partition(words)[1:]) for text in texts)), "")
 
 
 def naming(name: object) -> re.Pattern[str]:

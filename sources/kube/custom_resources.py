@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any, Final, TypeVar
 
-from policies._compat import messages as earlier
 from policies.model.plan import MOST_ENTRIES
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification
@@ -193,8 +192,13 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
         standby=bool(raw.get("standby")),
         called_at=float(raw.get("calledAt") or 0),
         stalled=bool(raw.get("stalled")),
-        postscript=raw.get("postscript") or earlier.postscript_in(raw.get("message") or ""),
+        postscript=raw.get("postscript") or _postscript_in(raw.get("message") or ""),
     )
+
+
+def _postscript_in(message: str) -> str:
+    """Return the postscript of a surge that an earlier release stored as a part of its message."""
+    return "".join(message.partition("; the pod stays detached: ")[1:])
 
 
 def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:

@@ -24,7 +24,7 @@ from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, s
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import ROOM_LIMITS
-from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
+from policies.plans.purposes.registry import PENDING_PODS
 from policies.plans.purposes.swap import SwapPods
 from policies.plans.purposes.violations import MendViolations
 from policies.values.cluster import newly_ready
@@ -76,17 +76,11 @@ class SolveInput:
     measured: LoadMeasurements = NOTHING_MEASURED
     resting: Mapping[WorkloadOnNode, float] = field(default_factory=dict)
     purpose: PlanPurpose = PENDING_PODS
-    for_room: bool = False  # the released way to say `purpose=KEPT_ROOM`
     only_if_quiet: bool = True
     start: Plan | None = None
     named: frozenset[str] = frozenset()  # the UIDs of pods that were measured for this solve alone
     give_way: Callable[[], None] | None = None  # waits for more urgent work; such a search also skips what it can
     to_judge: PodsToJudge | None = None
-
-    def __post_init__(self) -> None:
-        """Translate `for_room`."""
-        if self.for_room:
-            object.__setattr__(self, "purpose", KEPT_ROOM)
 
     def summarize_load(self) -> SolveLoad:
         """Return what is known of the additive resources, with nodes ordered by name and pods by UID.

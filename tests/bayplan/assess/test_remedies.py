@@ -16,12 +16,8 @@ from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.cli import main
-from policies._compat.remedies import find_remedies
-from policies.eviction.context import preview_context
-from policies.explain.evaluation import lasting_refusals
-from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
-from tests.bayplan.assess.clusters import cluster_of, listed
+from tests.bayplan.assess.clusters import listed
 from tests.bayplan.assess.drawn_clusters import NODES, App, Site, assess, draw_held_site, preset_of
 from tests.bayplan.assess.saved_workload import run
 from tests.builders import NOW
@@ -191,17 +187,6 @@ def test_a_store_that_nothing_frees_is_offered_no_override(mount, tmp_path, monk
         assert MOVE_FOR_LOAD not in text
     assert "Recreate" in found["consolidation"]["pins"][0]["message"]
     assert "Recreate" in found["workloads"][0]["why"]
-
-
-def test_the_released_function_still_gives_a_change_for_each_refusal():
-    cluster = cluster_of(Site(NODES, [App("app", NODES, image="celery")]).objects())
-    policy = load("preset: recommended-v2", file="policy").policy
-    context = preview_context(cluster, policy, observing=True, hypothetical=True, own_namespace="bayplan-system")
-    pod = next(iter(cluster.pods.values()))
-
-    (remedy,) = find_remedies(pod, [*lasting_refusals(pod, context)], context)
-
-    assert f"{MOVE_FOR_LOAD}=true" in remedy
 
 
 def test_a_full_screen_keeps_the_largest_cause_and_counts_the_others():

@@ -4,7 +4,6 @@ import math
 from collections.abc import Mapping
 from dataclasses import replace
 
-from extender.handler import ExtenderHandler
 from extender.lease import PlanAcknowledgement
 from extender.plans.active_plan import LEFT_OUT, PLAN
 from extender.plans.tracker import PlanTracker
@@ -130,8 +129,3 @@ def test_pods_beyond_the_places_of_a_plan_that_holds_all_are_held() -> None:
 
     assert scene.ask(pending("a"), offered=["n2"]).kept_waiting
     assert scene.ask(pending("b"), offered=["n2"]).kept_waiting
-
-
-def test_the_lock_keeps_its_released_name():
-    assert PlanTracker.turn is PlanTracker.lock
-    assert ExtenderHandler.turn is ExtenderHandler.lock

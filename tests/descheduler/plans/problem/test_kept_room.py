@@ -16,7 +16,7 @@ from descheduler.plans.solve.request_solver import PlanSolver
 from descheduler.solver.opening import in_process
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
-from policies.model.loading import dump, load, load_preset
+from policies.model.loading import dump, load
 from policies.model.plan import DAY, KeepRoom
 from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.validation import validate_plan, validate_step
@@ -54,12 +54,6 @@ def solve(situation):
     planner = PlanSolver(solver=lambda: in_process("bayplan"), clock=SystemClock())
     question = SolveInput(context=situation, time_limit=20.0, purpose=KEPT_ROOM)
     return planner.compute(question, Plan(name="p", trigger=KEEP_ROOM), threading.Event())
-
-
-def test_the_released_way_to_ask_for_room_names_its_purpose():
-    context = EvictionContext(cluster=make_cluster(), policy=load_preset("recommended").policy, observing=False)
-
-    assert SolveInput(context=context, time_limit=1.0, for_room=True).purpose is KEPT_ROOM
 
 
 def moved(workload, *, ago, rule=KEEP_ROOM):
