@@ -41,13 +41,13 @@ FURTHER_RULES: Final[Raw] = {
     "podLifetime": {"olderThan": "720h"},
     "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
 }
-_UNTIL_MEASURED_AGAIN: Final = 240.0  # seconds: the presets' rate window, and their wait before a move
+_UNTIL_MEASURED_AGAIN: Final = 240.0  # seconds: the preset's rate window, and its wait before a move
 _TICK: Final = 1.0  # a plan stops unless it sees the extender renew its Lease every few seconds
 
 
 def recommended(*changes: Raw) -> str:
-    """Return the preset as YAML, enforcing, with these changes, and without the resource that is not simulated."""
-    policy: Raw = {"preset": "recommended", "eviction": {"mode": "enforce"}}
+    """Return the shipped preset as YAML: enforcing everywhere, with these changes, and without the unsimulated `io`."""
+    policy: Raw = {"preset": "recommended-v2", "enforce": ["*"]}
     for change in changes:
         policy = merged(policy, change)
     policy.setdefault("signals", {}).setdefault("resources", {})["io"] = None

@@ -127,7 +127,7 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
             autoscalers.add(app, app, phase=dice.random())
         for user in (DRAIN, GIVE_BACK):
             server.faults.add(log, user=user, times=math.inf)
-        successors = *[policy()] * 5, policy(mode="observe"), policy(paused=True), policy(surges=False)
+        successors = *[policy()] * 5, policy(enforces=False), policy(paused=True), policy(surges=False)
         with closing(Deschedulers(cluster, successors, dice, log, most_writes=most_writes)) as deschedulers:
             if holding:
                 deschedulers.on_policy = _hold_drains(server, drainer, policy(), dice).set_policy
@@ -257,11 +257,10 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 
 @cache
 def _policy(  # the settings that vary
-    *, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool, drains: bool, full_capacity: bool
+    *, enforces: bool = True, paused: bool = False, surges: bool = True, swaps: bool, drains: bool, full_capacity: bool
 ) -> PolicyFile:
     cpu = {"node": "node_cpu", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
-        "mode": mode,
         "paused": paused,
         "surge": {"enabled": surges},
         "limits": [{"scope": scope, "max": most, "window": f"{_WINDOW}s"} for scope, most in _LIMITS.items()],
@@ -279,6 +278,7 @@ def _policy(  # the settings that vary
     policy = {
         "apiVersion": "bayplan.dev/v1alpha1",
         "kind": "Policy",
+        "enforce": ["*"] if enforces else [],
         "scope": {"schedulerNames": ["default-scheduler"]},
         "signals": signals,
         "buoyancy": {"descheduleAfter": "15s"},

@@ -50,9 +50,9 @@ class Webhooks:
     @property
     def guarding(self) -> bool:
         """Whether a replica runs, and nobody has told it to let evictions pass."""
-        eviction = self._policy.file.current.policy.eviction
-        paused = eviction.paused or self._server.find("leases", PAUSE, OWN) is not None
-        return bool(self._replicas) and eviction.mode == "enforce" and not paused
+        policy = self._policy.file.current.policy
+        paused = policy.eviction.paused or self._server.find("leases", PAUSE, OWN) is not None
+        return bool(self._replicas) and policy.acts and not paused
 
     def set_policy(self, policy: PolicyFile) -> None:
         """Give all replicas a new policy."""

@@ -56,7 +56,7 @@ def judge_seed(seed: int, *, minutes: int) -> list[Claim]:
 
 def _play(scene: ScenarioSpec, seed: int, *, mode: str | None) -> tuple[dict[Figure, float], Counter[Figure]]:
     """Return how long the troubles truly lasted, and the stored totals."""
-    settings = {"preset": "recommended-v2", "eviction": {"mode": mode or "observe"}, **_LAYOUTS[layout_of(seed)]}
+    settings = {"preset": "recommended-v2", "enforce": ["*"] if mode == "enforce" else [], **_LAYOUTS[layout_of(seed)]}
     trial = ScenarioTrial(scene, load(yaml_text(settings), file="policy").policy, seed=seed, installed=bool(mode))
     with closing(trial.cluster) as cluster:
         overload, last = 0.0, cluster.clock.now()

@@ -187,11 +187,8 @@ def _play_past(cluster: SimulatedCluster, loads: RecordedDemand, use: Floats, *,
 
 def enforcing(policy: Policy) -> Policy:
     """Return the policy as it acts on the default scheduler's pods."""
-    changes = {
-        "scope": policy.scope.model_copy(update={"scheduler_names": ("default-scheduler",), "enrolment": False}),
-        "eviction": policy.eviction.model_copy(update={"mode": "enforce"}),
-    }
-    return policy.model_copy(update=changes)
+    scope = policy.scope.model_copy(update={"scheduler_names": ("default-scheduler",), "enrolment": False})
+    return policy.model_copy(update={"scope": scope, "enforce": ("*",)})
 
 
 def by_webhook(policy: Policy) -> Policy:

@@ -32,9 +32,7 @@ _SCALES_EVERY: Final = 20.0
 
 def policy_of(layout: str) -> str:
     """Return the preset as a layout installs it, but enforcing."""
-    return yaml.safe_dump(
-        {"preset": PRESET, "eviction": {"mode": "enforce"}} | (_BY_WEBHOOK if layout == "webhook" else {})
-    )
+    return yaml.safe_dump({"preset": PRESET, "enforce": ["*"]} | (_BY_WEBHOOK if layout == "webhook" else {}))
 
 
 def play(
