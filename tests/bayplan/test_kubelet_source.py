@@ -16,10 +16,10 @@ from sources.signals.factory import keeps_reader
 from tests.descheduler.site import Process, Site
 from tests.descheduler.site import policy as enforcing
 from tests.raw import raw_dump, raw_node, raw_workload
-from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
 from tests.sources.kubelet.fake import ESTIMATING, POLICY, SHORT_POLICY, Cgroup, FakeKubelet, FakeKubelets
+from tests.stored.running import Cluster
 
 
 def patched(text):

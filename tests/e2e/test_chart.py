@@ -399,7 +399,7 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
         account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
         return "pods/eviction" in cluster.kubectl("auth", "can-i", "--list", "-n", namespace, account)
 
-    released = str(DEPLOY.parent / "tests/released/inputs/base-layout.yaml")
+    released = str(DEPLOY.parent / "tests/stored/inputs/base-layout.yaml")
     cluster.kubectl("apply", "-f", released)
     assert not crds_are_current()
     cluster.admin.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", API_SERVER)

@@ -33,7 +33,7 @@ def test_readmes_first_command_prints_the_install_command_of_every_page(checkout
     monkeypatch.chdir(checkout)
     manual = "".join(pages.read_all(checkout).values())
     assess = re.search(r"(?m)^\$ bayplan (assess .*)", manual)[1].replace("REGISTRY", "r.example/team")
-    snapshot = ROOT / "tests/released/inputs/snapshot-7c76374b.json"
+    snapshot = ROOT / "tests/stored/inputs/snapshot-7c76374b.json"
 
     result = CliRunner().invoke(main, [*shlex.split(assess), str(snapshot)])
 

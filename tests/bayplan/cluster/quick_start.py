@@ -12,8 +12,8 @@ from policies.values.signals import Confidence, NodeStanding
 from sources.kube.decode.fields import rfc3339
 from tests.builders import make_node
 from tests.raw import raw_lease, raw_object, raw_pod
-from tests.released import running
 from tests.sources.http_fake import Reply
+from tests.stored import running
 
 OWN = "bayplan-system"
 QUICK_START = """

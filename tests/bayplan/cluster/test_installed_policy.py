@@ -16,8 +16,8 @@ from tests.bayplan.cluster.quick_start import LOADS, OWN, PROPOSAL, QUICK_START,
 from tests.builders import NOW
 from tests.policies.rules.worlds import make_record
 from tests.raw import raw_dump, raw_node, raw_object, raw_workload
-from tests.released import running
 from tests.sources.http_fake import Reply
+from tests.stored import running
 
 ANNOUNCED = "using the installed policy (ConfigMap bayplan-system/bayplan-policy"
 

@@ -16,9 +16,9 @@ from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered
 from tests.raw import raw_lease, raw_object, raw_workload
-from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
+from tests.stored.running import Cluster
 
 SWITCH = raw_object("bayplan.dev/v1alpha1", "Enrolment", "enrolment", namespace=NAMESPACE) | {
     "spec": {"enabled": True},

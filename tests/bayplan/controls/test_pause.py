@@ -11,9 +11,9 @@ from bayplan.cli import main
 from bayplan.exits import Exit
 from simulator.kube.faults import Before, Fail
 from simulator.kube.objects import Failure, merged, timestamp
-from tests.released.running import INPUTS, Cluster
 from tests.sources.http_fake import Reply, serve
 from tests.sources.kube.connections import kubeconfig
+from tests.stored.running import INPUTS, Cluster
 
 OWN = "bayplan-system"
 

@@ -13,9 +13,9 @@ from simulator.kube.objects import Failure, merged, timestamp
 from tests.bayplan.explain.commands import POLICY
 from tests.descheduler.moves.surge.steps import autoscale, unready
 from tests.descheduler.surging import layout, pods, single, surge
-from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
+from tests.stored.running import Cluster
 
 
 @pytest.fixture

@@ -18,9 +18,9 @@ from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
 from tests.raw import raw_lease, raw_node, raw_workload
-from tests.released.running import Cluster
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
+from tests.stored.running import Cluster
 
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1

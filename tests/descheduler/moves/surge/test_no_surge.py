@@ -9,9 +9,9 @@ from bayplan.cli import main
 from simulator.kube.objects import merged
 from tests.descheduler.surging import pods, single
 from tests.raw import raw_pdb
-from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
+from tests.stored.running import Cluster
 
 pytestmark = pytest.mark.slow
 HASH = "pod-template-hash"

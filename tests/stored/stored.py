@@ -12,8 +12,8 @@ from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.holds import decode_hold, encode_hold
 from sources.kube.report.slo_limits import decode_tolerances, encode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
-from tests.released import running
-from tests.released.reports import typed_fields
+from tests.stored import running
+from tests.stored.reports import typed_fields
 
 CODECS = {"EvictionRecord": (decode_record, encode_record), "EvictionHold": (decode_hold, encode_hold)}
 

@@ -9,7 +9,7 @@ import click
 import yaml
 
 from bayplan.cli import main
-from tests.released import applied, code, reports, running, services, stored
+from tests.stored import applied, code, reports, running, services, stored
 
 RUNS = """
 --version

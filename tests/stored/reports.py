@@ -12,8 +12,8 @@ from pathlib import Path
 import yaml
 
 from simulator.kube.objects import timestamp
-from tests.released import running
-from tests.released.services import TYPES
+from tests.stored import running
+
 
 RUNS = """
 explain pod default/web-0 --policy policy.yaml --output json

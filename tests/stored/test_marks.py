@@ -12,8 +12,8 @@ from simulator.services import OWN
 from sources.kube.leases import replicas_without_reservation
 from sources.kube.listing import PODS
 from sources.snapshots.reading import read_snapshot
-from tests.released.running import INPUTS
-from tests.released.stored import objects_in
+from tests.stored.running import INPUTS
+from tests.stored.stored import objects_in
 from webhook.steering.claims import Claims
 
 _, HELD, _, STEERED, RECORD, CLAIMS, HEARTBEAT = objects_in("marks-7c76374b.yaml")

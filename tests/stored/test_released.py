@@ -6,9 +6,9 @@ README.md in this folder says what to do when this fails.
 import pytest
 import yaml
 
-from tests.released import code, record
-from tests.released.comparing import LIST, differences, faults, listed, released
-from tests.released.surface import SUBJECTS
+from tests.stored import code, record
+from tests.stored.comparing import LIST, differences, faults, listed, released
+from tests.stored.surface import SUBJECTS
 
 SAME = {  # where it is not equality
     "importable": code.accepts,

@@ -1,10 +1,10 @@
-"""`python -m tests.released.record`: adds to the recordings what is new, and takes nothing out of them."""
+"""`python -m tests.stored.record`: adds to the recordings what is new, and takes nothing out of them."""
 
 import yaml
 
-from tests.released import code
-from tests.released.comparing import HERE, released
-from tests.released.surface import SUBJECTS
+from tests.stored import code
+from tests.stored.comparing import HERE, released
+from tests.stored.surface import SUBJECTS
 
 LONG = {"importable", "presets"}  # one line an item
 
