@@ -264,7 +264,7 @@ def last_check_for(
 
 
 class RecordingEvictor:
-    """The evictor for observe mode. It checks each pod and adds it to `recorded` instead of evicting it."""
+    """The evictor for observed moves. It checks each pod and adds it to `recorded` instead of evicting it."""
 
     def __init__(self, api: KubeApi) -> None:
         self._api = api

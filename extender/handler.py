@@ -46,7 +46,6 @@ from policies.values.cluster import Node
 from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from sources.kube.decode.pods import decode_lean_pod_with_constraints
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
@@ -202,11 +201,6 @@ class ExtenderHandler:
     def decode_pod(self) -> PodDecoder:
         """The decoder that reads as much of a pod as the policy needs for scoring."""
         return self._state.compiled_policies.current.decode_scored_pod
-
-    @property
-    def decode_filtered_pod(self) -> PodDecoder:
-        """The decoder that reads as much of a pod as the policy needs for filtering."""
-        return decode_lean_pod_with_constraints
 
     def gather(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
         """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""

@@ -20,7 +20,7 @@ class PlanAcknowledgement:
     clock: Clock
     schedulers: Callable[[], Iterable[str]] = tuple
     reservations: Callable[[], Iterable[str] | None] = lambda: None
-    enforce: Callable[[], tuple[str, ...] | None] = lambda: None
+    enforce: Callable[[], tuple[str, ...]] = tuple
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations to write."""

@@ -20,7 +20,6 @@ from policies.values.recent_cpu import assume_steady
 from policies.values.tolerances import NO_TOLERANCES
 from sources.snapshots.snapshot import Snapshot
 
-AS_IF_ENROLLED: Final = "No pod is placed through Bayplan yet; this answer assumes that their namespaces are enrolled"
 _AS_IF_LISTED: Final = "No pod is placed through Bayplan yet; this answer assumes that enforce lists every namespace"
 
 
@@ -41,7 +40,7 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
     `gains`, further searches tell what lifting pins would gain.
     """
     cluster = snapshot.cluster
-    assumed = not enrolled and (policy.enforce == () or _is_before_enrolment(cluster, policy, own_namespace))
+    assumed = not enrolled and (not policy.moves_pods or _is_before_enrolment(cluster, policy, own_namespace))
     context = preview_context(
         cluster,
         policy,
@@ -70,8 +69,7 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
     if most_nodes is not None:
         limited = f"Only answers with at most {format_count(most_nodes, 'node')} were considered"
         answer = replace(answer, notes=(*answer.notes, limited))
-    note = AS_IF_ENROLLED if policy.enforce is None else _AS_IF_LISTED
-    return replace(answer, notes=(*answer.notes, note)) if assumed else answer
+    return replace(answer, notes=(*answer.notes, _AS_IF_LISTED)) if assumed else answer
 
 
 def _is_before_enrolment(cluster: Cluster, policy: Policy, own_namespace: str) -> bool:

@@ -1,7 +1,7 @@
 """Starts the moves that a cycle has chosen.
 
 `moves/evicting.py` takes each pod through the steps: check it again, write its EvictionRecord, and evict it or start
-its surge. This module supplies what those steps need from the cycle. In observe mode, they only record the move.
+its surge. This module supplies what those steps need from the cycle. An observed move is only recorded.
 """
 
 import math

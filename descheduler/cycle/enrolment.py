@@ -3,7 +3,7 @@
 An admission policy assigns new pods to that scheduler, which is called enrolment. During an outage, this module turns
 enrolment off and deletes the pods that are waiting for that scheduler, so that their controllers recreate them.
 
-No running pod is deleted, so this does not count as eviction and continues in observe mode and during a pause.
+No running pod is deleted, so this does not count as eviction and continues in a dry run and during a pause.
 """
 
 import logging
@@ -17,7 +17,7 @@ from descheduler.evictor import AnswerKind
 from policies.model.policy import Policy
 from policies.scope import opted_in_namespaces, wanted_enrolment, with_enrolment
 from policies.values.cluster import Cluster
-from policies.values.enrolment import NONE_LISTED, NOT_LABELLED, SECOND_SCHEDULER, Enrolment
+from policies.values.enrolment import NONE_LISTED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod
 from sources.kube import enrolment as kube
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
@@ -53,9 +53,9 @@ class EnrolmentController:
         """
         replace(self, leads=lambda: True)._keep(None, [])  # noqa: SLF001  # a copy of this object
 
-    def _keep(self, policy: Policy | None, labelled: list[str]) -> Enrolment | None:
+    def _keep(self, policy: Policy | None, listed: list[str]) -> Enrolment | None:
         try:
-            enrolment = self._update(policy, labelled)
+            enrolment = self._update(policy, listed)
         except ApiError as error:
             if policy is not None and policy.enrols:
                 absent = isinstance(error, Forbidden | NotFound)
@@ -67,7 +67,7 @@ class EnrolmentController:
             self._log("enrolment works" if enrolment.working else f"enrolment is not in force: {enrolment.message}")
         return enrolment
 
-    def _update(self, policy: Policy | None, labelled: list[str]) -> Enrolment | None:
+    def _update(self, policy: Policy | None, listed: list[str]) -> Enrolment | None:
         stored = kube.read_enrolment(self.api, self.namespace)
         if not stored.metadata and not (policy and policy.enrols):
             return None
@@ -79,8 +79,8 @@ class EnrolmentController:
         if switched:
             stored = kube.write_enrolment(self.api, self.namespace, stored, wanted)
         if wanted.admits and policy is not None:
-            covered = [name for name in labelled if wanted.covers(name)]
-            trouble = self._probe(covered, patient=switched) if covered or policy.enforce is None else NONE_LISTED
+            covered = [name for name in listed if wanted.covers(name)]
+            trouble = self._probe(covered, patient=switched)
             wanted = replace(wanted, working=not trouble, message=trouble)
         kube.write_enrolment(self.api, self.namespace, stored, wanted)
         if not live:
@@ -89,7 +89,7 @@ class EnrolmentController:
 
     def _probe(self, namespaces: list[str], *, patient: bool) -> str:
         """Test that admission assigns new pods to the second scheduler. Return an error message, or "" on success."""
-        trouble = NOT_LABELLED
+        trouble = NONE_LISTED
         for namespace in namespaces[: kube.PROBED_NAMESPACES]:
             try:
                 if patient:

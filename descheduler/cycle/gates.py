@@ -1,4 +1,4 @@
-"""Lifts the scheduling gates that the steering webhook has left behind, in any mode, leader or not."""
+"""Lifts the scheduling gates that the steering webhook has left behind, also in a dry run and on a standby."""
 
 import logging
 from typing import Final

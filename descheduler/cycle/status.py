@@ -66,8 +66,7 @@ def status_of(
             causes.setdefault(State.STOPPED, refusal)
     if context.observing:
         halt = next(cluster_halts(replace(context, observing=False)), None)
-        when = "in enforce mode" if state.policy.enforce is None else "when enforcing"
-        remark = "" if halt is None else f"; {when}, evictions would be refused by {halt}"
+        remark = "" if halt is None else f"; when enforcing, evictions would be refused by {halt}"
         causes[State.OBSERVING] = _describe_observing(state.policy) + remark
     elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)
@@ -86,13 +85,11 @@ def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, 
 
 
 def _describe_observing(policy: Policy) -> str:
-    held = policy.drains.enforce if policy.drains.enabled and policy.acts else None
+    held = policy.drains.enforce if policy.drains.enabled else ()
     return policy.why_observing() + (f"; drains are protected in {_describe_list(held)}" if held else "")
 
 
 def _describe_acting(policy: Policy) -> str:
-    if policy.enforce is None:
-        return "eviction.mode is enforce"
     others = "; other namespaces are observed" if policy.observes_others else ""
     return f"enforce has {_describe_list(policy.enforce)}{others}"
 
@@ -205,7 +202,7 @@ class EvictionRight:
         self._granted: dict[str, float] = {}
 
     def check(self, context: EvictionContext) -> str | None:
-        """Describe the missing permission. Return None if none is missing, if that is unknown, or in observe mode."""
+        """Describe the missing permission. Return None if none is missing, if that is unknown, or in a dry run."""
         if context.observing or may_evict(self._api, "") is not False:
             return None
         now = self._clock.monotonic()

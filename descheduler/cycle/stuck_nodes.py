@@ -47,7 +47,7 @@ class _Contexts(NamedTuple):
     def of(self, candidate: Candidate) -> EvictionContext:
         if candidate.hypothetical:
             return self.hypothetical
-        return self.observer if not self.own.policy.acts_in(candidate.pod.namespace) else self.own
+        return self.own if self.own.policy.acts_in(candidate.pod.namespace) else self.observer
 
 
 class StuckNodes:
@@ -81,7 +81,7 @@ class StuckNodes:
         for outcome in outcomes:
             if outcome.victim is not None:
                 chosen = outcome.victim.candidate
-                (observed if not state.policy.acts_in(chosen.pod.namespace) else giving).add(chosen.node)
+                (giving if state.policy.acts_in(chosen.pod.namespace) else observed).add(chosen.node)
             if outcome.proposal.rule in rules and outcome.proposal.node is not None and not _waits_for_samples(outcome):
                 by_node.setdefault(outcome.proposal.node, []).append(outcome)
         stuck = seen.passed_over.union(by_node) - giving

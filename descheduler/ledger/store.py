@@ -558,7 +558,7 @@ class LedgerStore:
 class EmptyLedgerStore(LedgerStore):
     """An always-empty ledger for clusters without Bayplan's CRDs.
 
-    It is used only in observe mode without the Lease, where nothing is written.
+    It is used only in a dry run without the Lease, where nothing is written.
     """
 
     def read(self) -> Ledger:

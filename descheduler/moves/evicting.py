@@ -115,7 +115,7 @@ class Revalidate(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionOptions:
-    """The policy's settings for a batch of evictions. In observe mode `evictor` is a `RecordingEvictor`.
+    """The policy's settings for a batch of evictions. While `observing`, `evictor` is a `RecordingEvictor`.
 
     `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
     valid. A victim that has not been tried by then is refused. `extra_time` adds the seconds that it took to renew the
@@ -290,7 +290,7 @@ class _PendingEviction:
         return self._victim.candidate.surge and not self._options.observing
 
     def _writes(self) -> bool:
-        """Return whether this run writes eviction records. In observe mode, only the leader does."""
+        """Return whether this run writes eviction records. Of the observers, only the leader does."""
         return not self._options.observing or self._deps.leads()
 
     def _write(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:

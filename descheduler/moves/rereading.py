@@ -109,7 +109,7 @@ class ControlsReader:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
         pod = candidate.pod
         steered = not policy.serves_every_scheduler(candidate.rule)
-        if policy.enforce is not None and not policy.acts_in(pod.namespace):  # whatever the rails have said
+        if not policy.acts_in(pod.namespace):  # whatever the rails have said
             return Refusal(SCOPE, policy.why_observing(pod.namespace))
         enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
         cluster = Cluster(now=0.0, enrolled=enrolled)

@@ -77,8 +77,8 @@ class DryRunner:
 
         If the namespaces in `enforce` allow none, it may be one for all namespaces; `why_observed` then says so.
         """
-        first = self._attempt(stop, price, everywhere=self.policy.enforce == ())
-        if first.plan is not None or not self.policy.enforce:
+        first = self._attempt(stop, price, everywhere=not self.policy.moves_pods)
+        if first.plan is not None or not self.policy.moves_pods:
             return first
         wider = self._attempt(stop, price, everywhere=True)
         return first if wider.plan is None else wider
@@ -106,7 +106,7 @@ class DryRunner:
         """
         if not self.policy.plan.keep_room:
             return None
-        question = self._question(self.policy, everywhere=self.policy.enforce == ())
+        question = self._question(self.policy, everywhere=not self.policy.moves_pods)
         question = replace(question, purpose=KEPT_ROOM, only_if_quiet=False)
         computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEPT_ROOM.name), stop)
         context = question.context

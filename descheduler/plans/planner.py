@@ -165,7 +165,7 @@ class Planner:
         return None
 
     def _check_leader(self, policy: Policy) -> PlanningResult | None:
-        # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
+        # If the policy acts, only the leader's cycles measure. So only the leader makes plans, even observed ones.
         if policy.acts and not self.ready():
             return PlanningResult(outcome=STANDBY)
         return None

@@ -35,7 +35,7 @@ CYCLES_TASK: Final = "cycles"  # the name under which the loop's health is repor
 
 
 class NotLeading(Exception):  # noqa: N818  # named after the condition
-    """Raised by a `--once` run in enforce mode when another process holds the Lease."""
+    """Raised by a `--once` run whose policy acts, when another process holds the Lease."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -128,8 +128,8 @@ class CycleRunner:
         """Try to acquire the Lease, run one cycle, and wait for the outcome of any unanswered eviction calls.
 
         Raises:
-            NotLeading: the policy is in enforce mode, and another process holds the Lease.
-            ApiError: the policy is in enforce mode, and the Lease's holder cannot be determined.
+            NotLeading: the policy acts, and another process holds the Lease.
+            ApiError: the policy acts, and the Lease's holder cannot be determined.
         """
         loaded = self.policy()
         if not self.elector.take(self.stop.wait) and loaded.policy.acts:

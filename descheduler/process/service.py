@@ -56,7 +56,7 @@ _UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot l
 
 
 class CrdsMissing(Exception):  # noqa: N818  # named after the condition
-    """Raised by a `--once` run in enforce mode when Bayplan's CRDs are not installed."""
+    """Raised by a `--once` run whose policy acts, when Bayplan's CRDs are not installed."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -102,12 +102,12 @@ class Process:
     def run_once(self) -> CycleResult:
         """Run a single cycle, make at most one plan if the policy calls for it, and release the Lease.
 
-        The planning result is stored in `planned`. Without Bayplan's CRDs, a run in observe mode takes no Lease,
-        assumes an empty ledger and writes nothing.
+        The planning result is stored in `planned`. Without Bayplan's CRDs, a dry run takes no Lease, assumes an empty
+        ledger and writes nothing.
 
         Raises:
-            CrdsMissing: the policy is in enforce mode, and the cluster has no EvictionRecords.
-            NotLeading: the policy is in enforce mode, and another process holds the Lease.
+            CrdsMissing: the policy acts, and the cluster has no EvictionRecords.
+            NotLeading: the policy acts, and another process holds the Lease.
             ApiError: the cluster cannot be read at all.
         """
         setting = self.setting
@@ -135,10 +135,9 @@ class Process:
         """Show what would move in a cluster that lacks Bayplan's CRDs."""
         loaded = self.setting.policy.current
         if loaded.policy.acts:
-            observe_setting = "eviction.mode: observe" if loaded.policy.enforce is None else "enforce: []"
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
-                f"run `kubectl apply -f deploy/common/crds`, or set {observe_setting}"
+                "run `kubectl apply -f deploy/common/crds`, or set enforce: []"
             )
         self.installed = False
         self._wiring.do_without_crds()

@@ -123,7 +123,7 @@ class Metrics:
             return Gauge(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
 
         self.leader = gauge("leader", "1 while this replica is the leader.")
-        self.enforcing = gauge("enforcing", "1 while the policy is in enforce mode and not paused.")
+        self.enforcing = gauge("enforcing", "1 while `enforce` lists a namespace and Bayplan is not paused.")
         self.state = gauge(
             "state", "1 for the descheduler's state, 0 for the others. All are 0 on a standby replica.", "state"
         )

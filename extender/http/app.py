@@ -17,6 +17,7 @@ from extender.http import codec
 from extender.http.packed_names import IndexedNames
 from extender.metrics import RequestFault, RequestMetrics
 from policies.values.pods import Pod
+from sources.kube.decode.pods import decode_lean_pod_with_constraints
 from sources.runtime import Clock, SystemClock
 
 if TYPE_CHECKING:
@@ -55,7 +56,7 @@ class Verb:
 
 
 def _filter(call: VerbCall) -> bytes:
-    request = codec.read_nodes_request(call.body, call.handler.decode_filtered_pod)
+    request = codec.read_nodes_request(call.body, decode_lean_pod_with_constraints)
     _note_whole(call, "filter", whole=request.items is not None)
     if request.pod is None:
         _note_pod(call, "filter")

@@ -193,8 +193,8 @@ def _is_listed_since(record: EvictionRecord, policy: Policy) -> bool:
 
 
 def _reach(policy: Policy, *, observing: bool) -> Json | None:
-    """Say where Bayplan acts, if a list decides that. The descheduler may be `observing` whatever the list says."""
-    if policy.enforce is None or (observing and policy.moves_pods):
+    """Say where Bayplan acts. Return None if the descheduler is `observing` under another policy than this one."""
+    if observing and policy.moves_pods:
         return None
     return {"text": describe_reach(policy), "moves": policy.moves_pods, "mixed": policy.observes_others}
 

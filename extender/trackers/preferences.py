@@ -1,4 +1,4 @@
-"""Keeps the index that finds the nodes which a pod prefers, and only while kube-scheduler may sample nodes."""
+"""Keeps the index that finds the nodes which a pod prefers, in a cluster large enough for kube-scheduler to sample."""
 
 import threading
 from collections import deque

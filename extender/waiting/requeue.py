@@ -23,7 +23,7 @@ AT_MOST_EVERY: Final = 1.0
 _LOOK_EVERY: Final = 0.1
 _REMARK_FOR: Final = 600.0  # once the cause is removed, no nomination may follow that would end the remark
 _NOT_PERMITTED: Final = (
-    "steering.sampleNodes needs the right to patch pods/status, or replacements wait longer and may miss their node; "
+    "the extender needs the right to patch pods/status, or replacements wait longer and may miss their node; "
     "with the cluster's own kube-scheduler, set the chart's value extender.nominate=true, "
     "which grants it only in the namespaces where Bayplan enforces"
 )

@@ -5,7 +5,7 @@ it. kube-scheduler retries it only if room may have become free. The end of a no
 nominated to a node for a moment.
 
 That needs Kubernetes 1.33 and a scheduler's permissions, which the extender has only in the layout `base`. Elsewhere
-the pod waits up to five and a half minutes for kube-scheduler's own retry. The recommended presets therefore veto
+the pod waits up to five and a half minutes for kube-scheduler's own retry. The shipped preset therefore vetoes
 nothing for overload alone there, but a veto that protects a plan can outlast the plan by that long.
 """
 

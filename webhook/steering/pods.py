@@ -90,8 +90,7 @@ class PodReviewer:
 
     def _serves(self, namespace: str) -> bool:
         """A reservation and the webhook's configuration can outlast a namespace's place in `enforce`."""
-        policy = self._policy.current.policy
-        return policy.enforce is None or policy.acts_in(namespace)
+        return self._policy.current.policy.acts_in(namespace)
 
     def _answer_probe(self, raw: _Raw) -> Response:
         if raw.get("name") != PROBE_EVENT or not raw.get("dryRun") or not self._moves.steers:

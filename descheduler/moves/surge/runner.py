@@ -76,7 +76,7 @@ class SurgeRunner(Undoer):
     def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
         """Return why a pod cannot surge, or None if it can. This asks the API for what a snapshot does not show.
 
-        It also tries to detach the pod as a dry run. Only enforce mode insists on the right to do so.
+        It also tries to detach the pod as a dry run. The right to do so is required only where Bayplan acts.
         """
         return self._obstacles.find(pod, patching=self._policy().policy.acts_in(pod.namespace), fresh=fresh)
 
