@@ -1,7 +1,7 @@
 """A whole cluster with descheduler processes in it: in-memory API, controllers, scripted signals, simulated time."""
 
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -45,10 +45,11 @@ CPU = {
 WIDE = [{"scope": "cluster", "max": 100, "window": "1h"}]
 
 
-def policy(**eviction: Any) -> Policy:
-    """Return a policy that enforces, with limits and cool-downs too wide to decide unless given."""
-    chosen = {"mode": "enforce", "limits": WIDE, "coolDown": {"initial": "1s", "max": "1s"}} | eviction
+def policy(*, enforce: Sequence[str] = ("*",), **eviction: Any) -> Policy:
+    """Return a policy that acts everywhere, with limits and cool-downs too wide to decide unless given."""
+    chosen = {"limits": WIDE, "coolDown": {"initial": "1s", "max": "1s"}} | eviction
     return make_policy(
+        enforce=enforce,
         signals={"resources": {"cpu": CPU}},
         slos=[{"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}],
         eviction=chosen,

@@ -16,6 +16,7 @@ from tests.policies.situations import make_candidate, make_situation, make_stand
 SETTINGS = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
+    "enforce": ["*"],
     "signals": {"resources": {"cpu": {"node": "q", "pod": "q", "age": "q", "additive": True}}},
     "rules": {
         "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
@@ -24,8 +25,7 @@ SETTINGS = {
         "memory": {},
         "tooManyRestarts": {"threshold": 5},
     },
-    "eviction": {"mode": "enforce", "minReadyReplicas": 0},
-    "steering": {"reserveDestination": True},
+    "eviction": {"minReadyReplicas": 0},
     "plan": {"eviction": {"minReadyReplicas": 0}},
 }
 SINGLE_MOVES = {

@@ -61,8 +61,8 @@ class FakeNodes:
 
 
 def make_policy(**buoyancy: Any) -> Policy:
-    """Return the shipped policy with fields of its `buoyancy` section changed."""
-    return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", buoyancy=Buoyancy(**buoyancy))
+    """Return a policy that acts everywhere, with fields of its `buoyancy` section changed."""
+    return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), buoyancy=Buoyancy(**buoyancy))
 
 
 def make_state(

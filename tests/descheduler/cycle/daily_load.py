@@ -9,9 +9,10 @@ def site_of(nodes, pods, *, past=None, rule=None, additive=True, **eviction):
     """Return a cluster in which each workload of `pods` has a replica (node, cores) and two more on `rest`."""
     cpu = CPU | {"additive": additive} | ({"workload": "sum", "history": "mean"} if additive else {})
     policy = make_policy(
+        enforce=["*"],
         signals={"resources": {"cpu": cpu}, "minCoverage": 0.5},
         rules={"expectedOverload": rule or {}},
-        eviction={"mode": "enforce", "limits": WIDE} | eviction,
+        eviction={"limits": WIDE} | eviction,
     )
     site = Site(policy=policy)
     for name, (node, _, *siblings) in pods.items():

@@ -8,9 +8,9 @@ from tests.raw import raw_pod
 CRASHING = {"restartCount": 7, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
 
 
-def alone(rules, **eviction):
-    eviction = {"mode": "enforce", "limits": WIDE} | eviction
-    site = Site(policy=make_policy(signals={"source": "none"}, rules=rules, eviction=eviction))
+def alone(rules, *, enforce=("*",), **eviction):
+    eviction = {"limits": WIDE} | eviction
+    site = Site(policy=make_policy(enforce=enforce, signals={"source": "none"}, rules=rules, eviction=eviction))
     site.server.remove("leases", EXTENDER, OWN)
     site.signals = None
     return site

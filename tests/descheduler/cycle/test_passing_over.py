@@ -43,7 +43,7 @@ def stuck(*, calm_step: float = 60.0):
 
 @pytest.mark.parametrize("scope", ["node", "cluster"])
 def test_a_used_limit_refuses_the_node_once_and_no_pod_is_queried(scope):
-    site = steady(mode="observe", limits=[{"scope": scope, "max": 1, "window": "3m"}])
+    site = steady(enforce=[], limits=[{"scope": scope, "max": 1, "window": "3m"}])
     process = site.process()
     first = process.run()
     site.signals.asked.clear()
@@ -97,7 +97,7 @@ def test_a_single_run_asks_the_limits_first_too_and_its_state_names_them():
 
 
 def test_the_pods_are_looked_at_as_soon_as_the_limit_is_free():
-    process = steady(mode="observe", limits=NODE_LIMIT).process()
+    process = steady(enforce=[], limits=NODE_LIMIT).process()
     process.run()
 
     assert process.run(after=165).top_users == ()

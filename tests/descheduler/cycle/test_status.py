@@ -64,7 +64,7 @@ def settings(**eviction):
     [
         (lambda _: None, "acting", "eviction.mode is enforce"),
         (lambda site: may_evict_in(site, "default"), "acting", "eviction.mode is enforce"),
-        (settings(mode="observe"), "observing", "eviction.mode is observe"),
+        (settings(enforce=[]), "observing", "eviction.mode is observe"),
         (settings(paused=True), "paused", "eviction.paused"),
         (pause, "paused", "paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade"),
         (reject, "policy-rejected", "eviction.pasued"),

@@ -134,7 +134,7 @@ def test_the_record_of_a_clean_up_is_deleted_once_no_limit_needs_it():
 
 
 def test_observing_reports_a_failed_pod_once():
-    site = alone(FAILED, mode="observe")
+    site = alone(FAILED, enforce=[])
     add(site, "web", "n1")
     fail(site, "dead-0")
     process = site.process()

@@ -89,7 +89,7 @@ def test_one_read_of_a_lease_tells_whether_a_replica_would_steer(lease, evicted)
 
 @pytest.mark.parametrize("rail", ["no-extender", "unreadable"])
 def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(rail):
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     HALTS[rail](site)
 
     result = site.process().run()

@@ -81,7 +81,7 @@ def test_a_kind_that_a_later_snapshot_could_not_list_is_not_taken_for_empty(larg
 
 
 def test_signals_that_were_read_again_serve_the_next_victim():
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     site.add("shop", "n2", "rest", "rest")
     site.demands["shop"], site.others["n2"] = 1.0, 3.5
     signals, site.demands = site.measured(), {}

@@ -5,7 +5,7 @@ lease and its slot, and look at the replicas.
 """
 
 import random
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from threading import Event
 from typing import Any
@@ -45,14 +45,11 @@ OWN = "bayplan-system"
 STEP = 0.25
 
 
-def plan_policy(*, evictions: str = "enforce", **plan: Any) -> Policy:
-    """Return a policy that carries out plans; floor and age are 0, as in the paper's example, unless given.
-
-    `evictions` is the mode of single ones.
-    """
+def plan_policy(*, enforce: Sequence[str] = ("*",), **plan: Any) -> Policy:
+    """Return a policy that carries out plans; floor and age are 0, as in the paper's example, unless given."""
     eviction = {"minReadyReplicas": 0, "minPodAge": "0s"} | plan.pop("eviction", {})
-    defaults = {"mode": "enforce", "trigger": "periodic", "eviction": eviction}
-    return make_policy(eviction={"mode": evictions}, plan=defaults | plan)
+    defaults = {"trigger": "periodic", "eviction": eviction}
+    return make_policy(enforce=enforce, plan=defaults | plan)
 
 
 @dataclass

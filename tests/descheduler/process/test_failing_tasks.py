@@ -26,7 +26,7 @@ from tests.manifests import rights
 
 @pytest.fixture
 def site():
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     with closing(site.server):
         yield site
 

@@ -122,7 +122,7 @@ def test_a_loop_evicts_from_its_watches_and_frees_the_lease_when_it_is_stopped(s
 
 
 def test_readiness_tells_what_is_in_force_and_what_is_wrong(start: Callable[[Site], Run]) -> None:
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     run = start(site)
     run.policy.trouble = "policy.yaml:3: seen 7"
     run.policy.rejected = 1
@@ -138,7 +138,7 @@ def test_readiness_tells_what_is_in_force_and_what_is_wrong(start: Callable[[Sit
 
 @pytest.mark.slow
 def test_another_policy_takes_effect_without_a_restart(start: Callable[[Site], Run]) -> None:
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     run = start(site)
     eventually(lambda: "web-0" in site.records())
 
@@ -187,7 +187,7 @@ def test_a_single_run_that_cannot_lead_frees_nothing() -> None:
 
 @pytest.mark.expects_traceback("Unreachable: GET /api/v1/nodes")
 def test_an_api_that_cannot_be_reached_ends_a_single_run() -> None:
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     made, _, _ = setting(site)
     site.server.close()
     made.stop.set()

@@ -20,7 +20,7 @@ from tests.descheduler.site import Site, policy
 
 @pytest.mark.slow
 def test_the_loop_follows_the_policys_step_unless_told_otherwise() -> None:
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     process = site.process()
 
     runner(process, stop=SteppingEvent(site.clock, stop_at=60)).loop()
@@ -92,7 +92,7 @@ def test_a_new_leader_plans_nothing_before_its_first_cycle(monkeypatch: pytest.M
 
 
 def test_an_observing_process_decides_without_leading() -> None:
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     site.process("leader")
 
     result = runner(site.process("dry")).step(LoadedPolicy(policy=site.policy, hash="abc"))
@@ -173,7 +173,7 @@ def test_a_single_run_decides_as_the_loop_does_given_the_same_history() -> None:
 
 @pytest.mark.parametrize(("digest", "later", "cycles"), [("abc", 0, False), ("new", 0, True), ("abc", 700, True)])
 def test_a_second_observer_leaves_the_same_policy_to_a_leader_that_reports(digest, later, cycles):
-    site = hot(mode="observe")
+    site = hot(enforce=[])
     site.process("leader").run()
     reporter = Reporter(site.server, namespace="bayplan-system", clock=site.clock)
     second = replace(runner(site.process("second")), is_reported=reporter.is_current_for)
@@ -183,7 +183,7 @@ def test_a_second_observer_leaves_the_same_policy_to_a_leader_that_reports(diges
 
 
 def test_after_slow_reads_a_single_run_waits_less_for_its_surges(monkeypatch):
-    site, waits = hot(mode="observe"), []
+    site, waits = hot(enforce=[]), []
     process, read = site.process(), type(site.signals).history
     monkeypatch.setattr(type(site.signals), "history", lambda *a, **k: (site.clock.advance(50), read(*a, **k))[1])
     monkeypatch.setattr(process.cycle.moves, "finish", waits.append)

@@ -100,7 +100,7 @@ def test_totals_outlast_the_records():
 
 
 def test_a_node_that_is_observed_to_be_hot_for_two_weeks_costs_one_move():
-    site = hot(mode="observe")
+    site = hot(enforce=[])
 
     run_anew(site, *"abcdefg", every=2 * DAY)
 

@@ -15,7 +15,7 @@ from tests.raw import raw_object
 
 POD = "/api/v1/namespaces/default/pods/*"
 CHANGES = {
-    "observing": lambda site: setattr(site, "policy", policy(mode="observe", surge={"enabled": True})),
+    "observing": lambda site: setattr(site, "policy", policy(enforce=[], surge={"enabled": True})),
     "surging off": lambda site: setattr(site, "policy", policy()),
     "paused": lambda site: setattr(site, "policy", policy(paused=True, surge={"enabled": True})),
     "rejected": lambda site: setattr(site, "rejection", "bad"),

@@ -304,7 +304,7 @@ def test_large_workload_that_cannot_surge_is_evicted_plainly():
 
 
 def test_observing_records_the_surge_and_changes_no_pod():
-    site = single(mode="observe")
+    site = single(enforce=[])
 
     (decision,) = site.process().run().decisions
 

@@ -184,7 +184,7 @@ def test_basic_mark_is_not_put_on_a_pod_whose_cilium_identity_matters(policies, 
 
 
 def test_observing_announces_no_surge_that_admission_would_refuse():
-    site = single(mode="observe")
+    site = single(enforce=[])
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no")), method="PATCH", path=POD, times=math.inf)
 
     (decision,) = (result := site.process().run()).decisions

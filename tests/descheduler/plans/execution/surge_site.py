@@ -19,12 +19,10 @@ class Surging(Site):
     """Nodes of one core. `fewest` has the fewest Ready pods that each app has had; `meanwhile` runs once mid-surge."""
 
     def __init__(self, nodes=2, *, rollouts=False, **plan):
-        eviction = {"mode": "enforce", "surge": {"enabled": True}, "readyFor": "3s", "landingTimeout": "20s"}
+        eviction = {"surge": {"enabled": True}, "readyFor": "3s", "landingTimeout": "20s"}
         eviction["surge"]["argoRollouts"] = self.rollouts = rollouts
         rails = {"minPodAge": "0s"} | plan.pop("eviction", {})
-        policy = make_policy(
-            eviction=eviction, plan={"mode": "enforce", "trigger": "periodic", "eviction": rails} | plan
-        )
+        policy = make_policy(enforce=["*"], eviction=eviction, plan={"trigger": "periodic", "eviction": rails} | plan)
         self.fewest, self.most_detached, self.meanwhile = {}, 0, None
         self.broken_apps = set()
         super().__init__(policy=policy, rights=surge_rights())
