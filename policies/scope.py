@@ -1,8 +1,7 @@
 """Decides which pods and nodes Bayplan acts on, and which nodes an evicted pod's replacement must avoid.
 
 A pod is in scope by the policy, or because enrolment gives its replacement the second scheduler. Nodes that are left
-out are not scored, are never the source or destination of a move, and do not count in percentages of nodes. Only
-`signals.minCoverage` may count those that are left out for their kind.
+out are not scored, are never the source or destination of a move, and do not count in percentages of nodes.
 """
 
 from collections.abc import Container, Iterable, Mapping
@@ -33,6 +32,7 @@ SYSTEM_PRIORITY: Final = 2_000_000_000
 STEERING_STATES: Final = frozenset({RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN, RecordState.DENIED})
 
 STOPPED: Final = "stopped by `bayplan enrolment stop`"
+_OPTS_OUT: Final = f"its workload opts out with the label {ENROLL}=false"
 EXCLUDED: Final = "matches scope.excludeNodes"
 FARGATE: Final = "eks.amazonaws.com/compute-type", "fargate"
 _VIRTUAL: Final = "type", "virtual-kubelet"
@@ -46,17 +46,17 @@ class PodScope:
     """A policy's scope, compiled for matching pods.
 
     `own_namespace` is the namespace that Bayplan runs in. If `cluster` is given, a running pod is matched by the
-    scheduler that enrolment would assign to its replacement. With `by_label`, its namespace must then have opted in.
+    scheduler that enrolment would assign to its replacement. With `by_webhook`, a workload may then opt out.
 
-    `listing` is the policy, if it has the list `enforce`, which takes the label's place. Pods outside that list are out
-    of scope, unless they are judged `as_if_listed`, as an observer does.
+    `listing` is the policy whose list `enforce` applies, if any does. Pods outside that list are out of scope, unless
+    they are judged `as_if_listed`, as an observer does.
     """
 
     scope: Scope
     selector: LabelSelector
     own_namespace: str
     cluster: Cluster | None = field(default=None, repr=False, compare=False)
-    by_label: bool = False
+    by_webhook: bool = False
     listing: Policy | None = field(default=None, repr=False)
     as_if_listed: bool = False
 
@@ -77,8 +77,8 @@ class PodScope:
             selector=policy.scope.pod_selector.compiled(),
             own_namespace=own_namespace,
             cluster=cluster,
-            by_label=policy.steers_by_webhook,
-            listing=None if policy.enforce is None else policy,
+            by_webhook=policy.steers_by_webhook,
+            listing=policy,
             as_if_listed=observing,
         )
 
@@ -86,24 +86,20 @@ class PodScope:
         """Return why a pod is exempt from Bayplan's placement, or None.
 
         DaemonSet pods are tied to their node; system-critical pods and Bayplan's own must always be able to run.
-        With `any_scheduler`, the pod's scheduler and its namespace's label do not matter.
+        With `any_scheduler`, neither the pod's scheduler nor its opting out matters.
         """
         scheduler = self.scope.scheduler_names[0] if any_scheduler else self._scheduler(pod)
         why = self.always_exempt(pod) or self._outside(pod, scheduler)
-        return why if why or any_scheduler else self._unlabelled(pod)
+        return why if why or any_scheduler else self._opted_out(pod)
 
     def steered_scheduler(self, pod: Pod) -> str | None:
-        """Return the scheduler of a pod's replacement, or None if the list or a label keeps it from being steered."""
-        return None if self._unlisted(pod) or self._unlabelled(pod) else self._scheduler(pod)
+        """Return the scheduler of a pod's replacement, or None if `enforce` or an opt-out rules out steering."""
+        return None if self._unlisted(pod) or self._opted_out(pod) else self._scheduler(pod)
 
-    def _unlabelled(self, pod: Pod) -> str | None:
-        if not self.by_label or self.cluster is None:
-            return None
-        why = self._why_not_opted_in(pod, self.cluster)
-        return why and f"out of scope: {why}"
-
-    def _why_not_opted_in(self, pod: Pod, cluster: Cluster) -> str | None:
-        return why_not_opted_in(pod, cluster) if self.listing is None or opts_out(pod, cluster) else None
+    def _opted_out(self, pod: Pod) -> str | None:
+        if self.by_webhook and self.cluster is not None and opts_out(pod, self.cluster):
+            return f"out of scope: {_OPTS_OUT}"
+        return None
 
     def _unlisted(self, pod: Pod) -> bool:
         return self.listing is not None and not self.as_if_listed and not self.listing.acts_in(pod.namespace)
@@ -127,7 +123,7 @@ class PodScope:
     def explained(self, pod: Pod, *, any_scheduler: bool = False) -> str | None:
         """Return why a pod is exempt and which setting, if any, causes that. Return None if it is in scope."""
         why = self.exemption(pod, any_scheduler=any_scheduler)
-        if why is None or self.always_exempt(pod) or why == self._unlabelled(pod):
+        if why is None or self.always_exempt(pod) or why == self._opted_out(pod):
             return why
         if not self.scope.namespaces.cover(pod.namespace):
             return f"{why} (scope.namespaces)"
@@ -140,17 +136,17 @@ class PodScope:
 
     def _why_not_enrolled(self, pod: Pod) -> str:
         cluster = self.cluster
-        if cluster is None or self.by_label or pod.node is None or not (self.scope.enrolment or was_enrolled(pod)):
+        if cluster is None or self.by_webhook or pod.node is None or not (self.scope.enrolment or was_enrolled(pod)):
             return ""
         if traits_of(pod.owner).finishes:
             return "; Jobs are not enrolled, so set schedulerName in the template"
-        if pod.namespace in cluster.enrolled and not opts_out(pod, cluster):
-            return ""
-        return f"; {self._why_not_opted_in(pod, cluster) or f'enrolment is not in force in {pod.namespace}'}"
+        if opts_out(pod, cluster):
+            return f"; {_OPTS_OUT}"
+        return "" if pod.namespace in cluster.enrolled else f"; enrolment is not in force in {pod.namespace}"
 
     def only_scheduler_differs(self, pod: Pod) -> bool:
-        """Return whether nothing but its scheduler name, or the label that the webhook needs, keeps a pod out."""
-        unsteered = self._scheduler(pod) not in self.scope.scheduler_names or self._unlabelled(pod) is not None
+        """Return whether nothing but its scheduler name, or its opting out of the webhook, keeps a pod out."""
+        unsteered = self._scheduler(pod) not in self.scope.scheduler_names or self._opted_out(pod) is not None
         return unsteered and self.exemption(pod, any_scheduler=True) is None
 
     def _outside(self, pod: Pod, scheduler: str) -> str | None:
@@ -285,13 +281,13 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
         why = "steering.by is webhook in the policy"
     elif not policy.scope.enrolment:
         why = "scope.enrolment is not set in the policy"
-    elif policy.enforce == ():
+    elif not policy.enforce:
         why = policy.why_observing()
     elif SECOND_SCHEDULER not in policy.scope.scheduler_names:
         why = f"scope.schedulerNames lacks {SECOND_SCHEDULER}"
     else:
         why = gone
-    named = policy.enforce if policy.enforce and EVERYWHERE not in policy.enforce else ()
+    named = () if EVERYWHERE in policy.enforce else policy.enforce
     return Enrolment(
         enabled=not why,
         stopped=current.stopped,
@@ -307,19 +303,15 @@ def labelled_namespaces(cluster: Cluster) -> list[str]:
 
 
 def opted_in_namespaces(cluster: Cluster, policy: Policy) -> list[str]:
-    """Return the sorted names of the existing namespaces that are in `enforce` or, without that list, labelled."""
-    if policy.enforce is None:
-        return labelled_namespaces(cluster)
+    """Return the sorted names of the existing namespaces that are in `enforce`."""
     return sorted(filter(policy.acts_in, cluster.namespace_labels))
 
 
 def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
-    """Return whether the policy asks for enrolment, or a namespace or a waiting pod shows that it has been in use."""
-    if policy.steers_by_webhook:  # the label is then for the webhook
+    """Return whether the policy asks for enrolment, or a pod shows that it has been in use."""
+    if policy.steers_by_webhook:
         return any(map(was_enrolled, cluster.pods.values()))
-    return bool(policy.scope.enrolment or labelled_namespaces(cluster)) or any(
-        map(is_stranded, select(cluster.pods, is_unbound))
-    )
+    return policy.scope.enrolment or any(map(is_stranded, select(cluster.pods, is_unbound)))
 
 
 def is_unbound(pod: Pod) -> bool:
@@ -350,14 +342,11 @@ def opts_out(pod: Pod, cluster: Cluster) -> bool:
     return "false" in (pod.labels.get(ENROLL), template and template.labels.get(ENROLL))
 
 
-def why_not_opted_in(pod: Pod, cluster: Cluster, policy: Policy | None = None) -> str | None:
-    """Return why the labels, or the policy's list, keep admission away from a pod's replacement, or None."""
+def why_not_opted_in(pod: Pod, cluster: Cluster, policy: Policy) -> str | None:
+    """Return why an opt-out, or the list `enforce`, keeps admission away from a pod's replacement, or None."""
     if opts_out(pod, cluster):
-        return f"its workload opts out with the label {ENROLL}=false"
-    if policy is not None and policy.enforce is not None:
-        return None if policy.acts_in(pod.namespace) else policy.why_observing(pod.namespace)
-    labelled = cluster.namespace_labels.get(pod.namespace, {}).get(ENROLL) == "true"
-    return None if labelled else f"{pod.namespace} lacks the label {ENROLL}=true"
+        return _OPTS_OUT
+    return None if policy.acts_in(pod.namespace) else policy.why_observing(pod.namespace)
 
 
 def scheduler_by_enrolment(pod: Pod, cluster: Cluster, *, assumed: bool = False) -> str | None:

@@ -46,7 +46,7 @@ def is_only_observed(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's namespace could be in `enforce`, but is not. No node is then closed to have it drained."""
     policy = context.policy
     namespace = pod.namespace
-    if policy.enforce is None or context.observing or namespace == context.own_namespace:
+    if context.observing or namespace == context.own_namespace:
         return False
     return not policy.acts_in(namespace) and barring_setting(policy, namespace) is None
 

@@ -14,10 +14,8 @@ from policies.eviction.rails import order, stateful, storage
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails import workload as workload_rails
 from policies.eviction.remedies import LIFTED_BY_OPT_IN, condition_to_move, opt_in_command, opted_in, steps_to_surge
-from policies.scope import PodScope, opts_out
 from policies.values.cluster import WorkloadRef
 from policies.values.consolidation import Pin, Remedy
-from policies.values.enrolment import ENROLL
 from policies.values.pods import DO_NOT_DISRUPT, Pod
 
 _GRACE_SHARE: Final = 0.2  # of `removeWithin`; with longer ones, two plans in a row would miss the deadline
@@ -67,8 +65,7 @@ class Remedies:
 
     def _for_drain(self, pod: Pod) -> Iterator[str | None]:
         if self._context.policy.plan.consolidation.last_pods == "pin":
-            others = "unenrolled" if self._context.policy.enforce is None else "excluded"
-            yield f"set plan.consolidation.lastPods to leave, which concerns all protected and {others} namespaces"
+            yield "set plan.consolidation.lastPods to leave, which concerns all protected and excluded namespaces"
         yield from (obstacle.remedy for obstacle in find_drain_obstacles(pod, self._context))
         for pin in self._finder.pins_of_drain(pod):
             if pin.lasting and pin.rail != NOT_DRAINED:
@@ -91,22 +88,10 @@ class Remedies:
         return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
 
     def _for_scope(self, pod: Pod) -> list[str | None]:
-        if self._context.policy.enforce is not None:
-            return [f"add {pod.namespace} to the list enforce"] if self._is_only_unlisted(pod) else []
-        return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"] if self._lacks_label(pod) else []
-
-    def _is_only_unlisted(self, pod: Pod) -> bool:
-        context = self._context
-        return not context.policy.acts_in(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(
-            pod
-        )
-
-    def _lacks_label(self, pod: Pod) -> bool:
-        policy = self._context.policy
-        cluster = self._context.cluster
-        unlabelled = ENROLL not in cluster.namespace_labels.get(pod.namespace, {}) and not opts_out(pod, cluster)
-        scope = PodScope.under(policy, self._context.own_namespace, cluster)
-        return (policy.enrols or policy.steers_by_webhook) and unlabelled and scope.only_scheduler_differs(pod)
+        as_if_listed = replace(self._context.scope, as_if_listed=True)
+        if self._context.policy.acts_in(pod.namespace) or as_if_listed.exemption(pod):
+            return []
+        return [f"add {pod.namespace} to the list enforce"]
 
     def _for_surge(self, pod: Pod, ref: WorkloadRef) -> list[str | None]:
         enable = "set eviction.surge.enabled to true"

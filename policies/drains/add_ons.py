@@ -19,7 +19,7 @@ _CLOSED: Final = tuple(Taint(key, "", "NoSchedule") for key in sorted(CLOSING_TA
 
 def is_add_on(pod: Pod, policy: Policy) -> bool:
     """Return whether a pod of a namespace that `drains.enforce` names would be left alone without that."""
-    named = pod.namespace in (policy.drains.enforce)
+    named = pod.namespace in policy.drains.enforce
     return named and (_is_critical(pod) or barring_setting(policy, pod.namespace) is not None)
 
 

@@ -183,7 +183,7 @@ def _begin(
         note = None if context.observing else replace(hold, stranded=workload)
         return Answer(PassCause.STRANDED.value, stranded.describe(workload), note=note)
     if context.observing:
-        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(context.policy, pod.namespace), note=hold)
+        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace), note=hold)
     advice = callers.advice_for(hold.caller, drainer)
     return Answer(
         answer_reasons.WAITING, f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold
@@ -249,7 +249,7 @@ def _answer_retry(
     request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
     if context.observing:
-        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(context.policy, pod.namespace))
+        return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer(answer_reasons.NOT_HELD, why)
     own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)

@@ -19,7 +19,6 @@ from policies.eviction.rails.pod import check_protected
 from policies.eviction.rails.stateful import is_single, opts_in
 from policies.eviction.rails.two_copies import check_copies, detached_labels, why_budget_is_short
 from policies.eviction.verdict.intents import DRAIN
-from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.cluster import Node
@@ -40,19 +39,18 @@ def find_drain_halt(policy: Policy, controls: Controls, namespace: str | None = 
         return Halt(State.STOPPED, "drains.enabled is false")
     halt = find_halt(policy, replace(controls, lasting_stops=()))
     if halt is None and namespace is not None and is_observed(policy, namespace):
-        return Halt(State.OBSERVING, why_observed(policy, namespace))
+        return Halt(State.OBSERVING, why_observed(namespace))
     return halt
 
 
 def is_observed(policy: Policy, namespace: str) -> bool:
-    """Return whether the mode or the lists make a namespace's holds mere records."""
-    return not policy.acts or (policy.enforce is not None and not policy.holds_drains_in(namespace))
+    """Return whether a namespace's holds are mere records."""
+    return not policy.holds_drains_in(namespace)
 
 
-def why_observed(policy: Policy, namespace: str) -> str:
-    """Name the setting by which a namespace's holds are only observed."""
-    listed = policy.enforce is None or {namespace, EVERYWHERE} & {*policy.enforce, *(policy.drains.enforce)}
-    return "eviction.mode is observe" if listed else f"{namespace} is in neither enforce nor drains.enforce"
+def why_observed(namespace: str) -> str:
+    """Say why a namespace's holds are only observed."""
+    return f"{namespace} is in neither enforce nor drains.enforce"
 
 
 def why_out_of_scope(pod: Pod, context: EvictionContext) -> str | None:
@@ -61,7 +59,7 @@ def why_out_of_scope(pod: Pod, context: EvictionContext) -> str | None:
     foreign = pod.namespace != context.own_namespace
     add_on = foreign and add_ons.is_add_on(pod, policy)
     if not add_on and (refusal := check_protected(_candidate(pod), context)) is not None:
-        return refusal.message + (", and not named in drains.enforce" if foreign and policy.enforce is not None else "")
+        return refusal.message + (", and not named in drains.enforce" if foreign else "")
     labels = context.cluster.namespace_labels.get(pod.namespace, {})
     if not policy.drains.namespace_selector.compiled().matches(labels):
         return f"namespace {pod.namespace} does not match drains.namespaceSelector"

@@ -196,7 +196,7 @@ def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
 def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[_Reason]:
     context = state.context
     if hold.observed:
-        yield PassCause.OBSERVING, _why_only_observed(hold, context)
+        yield PassCause.OBSERVING, _why_only_observed(hold)
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_cannot_surge(pod, context):
         yield PassCause.CANNOT_SURGE, why
     if hold.cause is not None and hold.cause not in _REVOCABLE and not _is_tried_again(hold, pod, context):
@@ -235,10 +235,10 @@ def _describe_slow_start(hold: EvictionHold, pod: Pod, context: EvictionContext)
     )
 
 
-def _why_only_observed(hold: EvictionHold, context: EvictionContext) -> str:
+def _why_only_observed(hold: EvictionHold) -> str:
     if hold.cause is PassCause.OBSERVING and hold.message:  # the lists may have changed since
         return hold.message
-    return f"it would have been held, but {eligibility.why_observed(context.policy, hold.namespace)}"
+    return f"it would have been held, but {eligibility.why_observed(hold.namespace)}"
 
 
 def _leaving(state: HoldState) -> set[str]:
@@ -358,7 +358,7 @@ def _longest_gap(hold: EvictionHold, context: EvictionContext) -> float:
 
 def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[PassCause | None, str]:
     if hold.observed:
-        return PassCause.OBSERVING, _why_only_observed(hold, context)
+        return PassCause.OBSERVING, _why_only_observed(hold)
     new = context.cluster.pods.get(hold.replacement_uid or "")
     workload = _workload(hold, context)
     whole = workload is not None and len(context.view.ready_in(workload.ref)) >= (workload.wanted or 0)

@@ -56,7 +56,7 @@ def choose(
     )
     if not context.observing:
         return outcomes
-    # In observe mode we also report what would move if other schedulers' pods were in scope. Those pods get a second
+    # While observing, we also report what would move if other schedulers' pods were in scope. Those pods get a second
     # pass, or else they could use up the limits and hide what enforcing would really evict.
     forecast.context = replace(forecast.context, hypothetical=True)
     return tuple(_with_other_schedulers(outcome, forecast, group_refusals) for outcome in outcomes)
@@ -137,7 +137,7 @@ def _with_other_schedulers(outcome: Outcome, forecast: ClusterForecast, group_re
     if outcome.victim is not None or forecast.context.policy.serves_every_scheduler(outcome.proposal.rule):
         return outcome
     scope = forecast.context.scope
-    condition = ONLY_IF + ("the steering webhook" if scope.by_label else " or ".join(scope.scope.scheduler_names))
+    condition = ONLY_IF + ("the steering webhook" if scope.by_webhook else " or ".join(scope.scope.scheduler_names))
     retried = {
         candidate.pod.uid: replace(candidate, reason=f"{condition}: {candidate.reason}", hypothetical=True)
         for candidate, _ in outcome.refused

@@ -68,7 +68,7 @@ class EvictionContext:
     A context never changes. Choosing a victim makes a new one, with `plus`.
     """
 
-    # --- The cluster, the policy and the mode ---
+    # --- The cluster and the policy ---
 
     cluster: Cluster
     policy: Policy
@@ -180,8 +180,8 @@ class EvictionContext:
 
     @property
     def kept_records(self) -> Sequence[EvictionRecord]:
-        """The records that count against `eviction.maxRecords`. Under `enforce`, no observed one stops a real move."""
-        if self.observing or self.policy.enforce is None:
+        """The records that count against `eviction.maxRecords`. No observed one stops a real move."""
+        if self.observing:
             return self.records
         return self.view.records.where(_is_real)
 
@@ -266,7 +266,7 @@ class EvictionContext:
     def counts(self, record: EvictionRecord) -> bool:
         """Return whether a record counts against the eviction limits.
 
-        Real evictions always count. Evictions that were only observed count only in observe mode.
+        Real evictions always count. Evictions that were only observed count only while observing.
         """
         if record.hypothetical and not self.hypothetical:
             return False

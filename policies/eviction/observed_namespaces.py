@@ -19,9 +19,8 @@ def listed_proposals(proposals: Iterable[Proposal], policy: Policy) -> Iterator[
     """Yield the proposals from which real moves are chosen."""
     for proposal in proposals:
         if proposal.candidates:
-            if listed := tuple(
-                candidate for candidate in proposal.candidates if policy.acts_in(candidate.pod.namespace)
-            ):
+            listed = tuple(candidate for candidate in proposal.candidates if policy.acts_in(candidate.pod.namespace))
+            if listed:
                 yield replace(proposal, candidates=listed)
         elif not _is_about_unlisted(proposal, policy):
             yield proposal
@@ -34,12 +33,10 @@ def unlisted_proposals(proposals: Iterable[Proposal], real: Iterable[Outcome], p
         if not proposal.candidates:
             if _is_about_unlisted(proposal, policy):
                 yield proposal
-        elif moved.isdisjoint((candidate.pod.uid, proposal.rule) for candidate in proposal.candidates) and (
-            others := tuple(
-                candidate for candidate in proposal.candidates if not policy.acts_in(candidate.pod.namespace)
-            )
-        ):
-            yield replace(proposal, candidates=others)
+        elif moved.isdisjoint((candidate.pod.uid, proposal.rule) for candidate in proposal.candidates):
+            others = [candidate for candidate in proposal.candidates if not policy.acts_in(candidate.pod.namespace)]
+            if others:
+                yield replace(proposal, candidates=tuple(others))
 
 
 def is_observed_node(node: str, context: EvictionContext) -> bool:

@@ -325,9 +325,9 @@ def _next_for_busy_node(policy: Policy, resource: str) -> _Next:
 
 def _in_namespaces(policy: Policy) -> str:
     """Return ` in shop` if Bayplan acts in some namespaces only."""
-    names = policy.enforce
     if not policy.observes_others:
         return ""
+    names = policy.enforce
     return f" in {names[0]}" if len(names) == 1 else " in enforced namespaces"
 
 

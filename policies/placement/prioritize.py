@@ -5,7 +5,7 @@ The first of these cases that applies gives the scores:
 1. A pod that is exempt from Bayplan gets 0 on every node.
 2. While consolidation is enforced, a pod that can never move gets the best score on a node that is pinned anyway.
 3. With `plan.consolidation.pack`, a pod gets the best score on the fullest node that its peak allows.
-4. If the policy ranks nodes by risk, as `recommended-v2` and `recommended` do, only nodes at risk lose points.
+4. If the policy ranks nodes by risk, as `recommended-v2` does, only nodes at risk lose points.
 5. Otherwise a node gets its buoyancy score, as in the paper.
 """
 

@@ -62,8 +62,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
     """Return when the cool-down ends for each (workload, node) pair of a failed plan.
 
     After the first failure the cool-down is `plan.eviction.coolDown.initial`. Each consecutive failure multiplies it by
-    `factor`, up to `max`. A completed plan with the same pair resets the cool-down. Plans made in observe mode do not
-    count.
+    `factor`, up to `max`. A completed plan with the same pair resets the cool-down. Observed plans do not count.
     """
     cool_down = policy.plan.eviction.cool_down
     streaks: dict[WorkloadOnNode, int] = {}
@@ -84,7 +83,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
 
 
 def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
-    """Yield the workload and source node of each disruption; nothing for a plan made in observe mode.
+    """Yield the workload and source node of each disruption; nothing for a plan that was only observed.
 
     Consolidation yields nothing either. It retries until its node's deadline, and then the whole node rests.
     If nothing held the room, the pending pods rest too, or each lost room would be followed by moves off another node.

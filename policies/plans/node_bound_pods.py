@@ -20,15 +20,14 @@ from policies.values.workload_kinds import traits_of
 
 
 def tie_of(pod: Pod, policy: Policy) -> Tie | None:
-    """Return what ties a waiting pod to its node, if the policy makes room for such pods."""
-    tie = _tie(pod)
-    return tie if policy.plan.makes_room else None
+    """Return what ties a waiting pod to its node, if plans make room for waiting pods."""
+    return _tie(pod) if policy.plan.makes_room else None
 
 
 def why_tie_is_ignored(pod: Pod, policy: Policy) -> str | None:
     """Return the setting that a tied pod would need to get room, or None if it needs none."""
     tie = _tie(pod)
-    if tie is None or tie_of(pod, policy):
+    if tie is None or policy.plan.makes_room:
         return None
     what = "its resize is deferred" if tie is Tie.RESIZE else "DaemonSet pod"
     return f"{what}, and plan.trigger is off"

@@ -38,7 +38,7 @@ def observes_beside(policy: Policy) -> bool:
 
 def unlisted_in(plan: Plan, policy: Policy) -> list[str]:
     """Return the namespaces that `enforce` lacks for a plan. A tied pod is not touched, so its own is not needed."""
-    names = {entry.namespace for entry in plan.entries if not entry.tie and policy.enforce is not None}
+    names = {entry.namespace for entry in plan.entries if not entry.tie}
     return sorted(filterfalse(policy.acts_in, names))
 
 
@@ -61,6 +61,4 @@ def as_if_listed(context: EvictionContext) -> EvictionContext:
 
 def for_consolidation(context: EvictionContext) -> EvictionContext:
     """Let unlisted pods pin their nodes, unless `enforce` is empty and all is observed."""
-    if context.policy.enforce is None:
-        return context
     return replace(context, observing=False) if context.policy.enforce else as_if_listed(context)

@@ -50,12 +50,12 @@ def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
     """Return why no plan is made for a pending pod, going by the scope and the pod's scheduler."""
     if (why := why_tie_is_ignored(pod, policy)) or tie_of(pod, policy):
         return why or (None if pod.node else _why_unknown_scheduler(pod, policy))
-    if policy.enforce is not None and (barred := barring_setting(policy, pod.namespace)):
+    if barred := barring_setting(policy, pod.namespace):
         return f"{pod.namespace} {barred[1]} {path_text(barred[0])}"
     if policy.plan.makes_room:
         return scope.explained(pod, any_scheduler=True) or _why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
-        return "no extender would reserve its room, and plan.alsoFor lacks other-schedulers"
+        return "no extender would reserve its room, and plan.trigger is off"
     return scope.explained(pod)
 
 

@@ -477,7 +477,7 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     if len(saturation.times) < needed or not saturation.verified[layer]:
         return {}
     span = max(needed, evaluations_over(signal.rate_window, saturation.step), _FEWEST_FOR_GROWTH)
-    late = int(_SERVED_WITHIN // saturation.step) if policy.signals.keeps_usage else 0
+    late = int(_SERVED_WITHIN // saturation.step) if policy.signals.source == "metrics-server" else 0
     past = np.where(saturation.whole[layer, :, -span - late :], saturation.scores[layer, :, -span - late :], np.nan)
     scores = past[:, -needed:]
     past = _without_last_repeats(past, most=late)[:, -span:]

@@ -325,8 +325,7 @@ def _halts(context: EvictionContext) -> Iterator[_Reason]:
     if (halt := find_halt(context.policy, context.controls)) is not None:
         yield Cause.HALTED, halt.message
     elif context.observing:
-        listed = context.policy.enforce is not None
-        yield Cause.HALTED, "its namespace is no longer in enforce" if listed else "eviction.mode is observe"
+        yield Cause.HALTED, "its namespace is no longer in enforce"
     if not context.policy.eviction.surge.enabled:
         yield Cause.HALTED, "eviction.surge.enabled is false"
 

@@ -8,9 +8,7 @@ from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
 
 SECOND_SCHEDULER: Final = "bayplan-scheduler"
 ENROLL: Final = "bayplan.dev/enroll"
-"""Set this label to `"true"` on a namespace to assign its pods to the second scheduler. `"false"` on a pod template
-opts out.
-"""
+"""Set this label to `"false"` on a pod template to keep its pods from the second scheduler and the steering webhook."""
 ENROLLED: Final = "bayplan.dev/enrolled"
 """A label on the pods that admission has assigned to the second scheduler."""
 ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as in the admission policy
@@ -26,8 +24,8 @@ class Enrolment:
     """The parameter object of the enrolment admission policy, with its last known status.
 
     Pods are enrolled at admission while `enabled` is set and `stopped` is not. Only an operator sets `stopped`. A
-    namespace that is labelled for enrolment must also pass `include` and `exclude`; an empty `include` allows every
-    namespace. `working` means that a probe has confirmed that admission works. Otherwise `message` gives the reason.
+    namespace must pass `include` and `exclude`; an empty `include` allows every namespace. `working` means that a probe
+    has confirmed that admission works. Otherwise `message` gives the reason.
     """
 
     enabled: bool = False

@@ -221,7 +221,7 @@ class Candidate(_Facts):
     `evidence` holds those numbers by name. `scores` holds the pod's usage of each measured additive resource, relative
     to its node's capacity.
 
-    `hypothetical` marks another scheduler's pod that observe mode treats as if it were in scope. `needs_extender` is
+    `hypothetical` marks another scheduler's pod that an observer treats as if it were in scope. `needs_extender` is
     False if the rule uses no signals, in which case kube-scheduler can place the replacement well by itself. `surge`
     means that the replacement starts before the pod is evicted. `replacement` is then the new pod's UID, once it
     exists.
@@ -418,7 +418,7 @@ _WITHOUT_EVICTION: Final = (RecordState.REFUSED, RecordState.OBSERVED)
 class EvictionRecord(_Facts):
     """The ledger's record of one attempted eviction.
 
-    `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in observe mode. `at`
+    `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` for a dry run. `at`
     is the server time that limits count from: the record's creation time, or `ended_at` once the attempt is over.
     `writer` identifies the process that created the record, in the `Intent` state, before calling the Eviction API.
     Only that process may mark the attempt as not having happened. `alternatives` lists the best possible destinations.
@@ -501,7 +501,7 @@ class EvictionRecord(_Facts):
 
     @property
     def hypothetical(self) -> bool:
-        """Whether this is an observed eviction of another scheduler's pod, which enforce mode would not evict."""
+        """Whether this is an observed eviction of another scheduler's pod, which would never really be evicted."""
         return self.state is RecordState.OBSERVED and (
             self.is_hypothetical or self.reason.startswith(_STORED_HYPOTHETICAL)
         )

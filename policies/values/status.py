@@ -63,7 +63,7 @@ class State(StrEnum):
 
     @property
     def healthy(self) -> bool:
-        """Whether the descheduler is working as its mode specifies."""
+        """Whether the descheduler is working as its policy specifies."""
         return self in {State.RESTING, State.OBSERVING, State.ACTING}
 
 

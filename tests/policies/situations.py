@@ -19,15 +19,20 @@ CPU = ResourceSignal(node="cpu", pod="cpu", additive=True)
 
 
 def make_policy(
-    *, filter_below: float = 0.1, resources: Mapping[str, ResourceSignal] | None = None, **eviction: Any
+    *,
+    enforce: Iterable[str] = ("*",),
+    filter_below: float = 0.1,
+    resources: Mapping[str, ResourceSignal] | None = None,
+    **eviction: Any,
 ) -> Policy:
     """Return an enforcing policy with one additive resource, cpu; fields of `eviction` by name."""
     return Policy(
         api_version="bayplan.dev/v1alpha1",
         kind="Policy",
+        enforce=tuple(enforce),
         signals=Signals(resources={"cpu": CPU} if resources is None else dict(resources)),
         buoyancy=Buoyancy(filter_below=filter_below),
-        eviction=Eviction(**({"mode": "enforce"} | eviction)),
+        eviction=Eviction(**eviction),
     )
 
 

@@ -83,7 +83,6 @@ def evictions() -> st.SearchStrategy[Eviction]:
         },
     )
     choices = {
-        "mode": st.sampled_from(("observe", "enforce")),
         "paused": st.booleans(),
         "limits": st.lists(limit, max_size=4, unique_by=lambda one: one.scope).map(tuple),
         "min_ready_replicas": st.integers(0, 3),
@@ -115,6 +114,7 @@ def policies() -> st.SearchStrategy[Policy]:
         {
             "api_version": st.just("bayplan.dev/v1alpha1"),
             "kind": st.just("Policy"),
+            "enforce": st.sampled_from(((), ("*",))),
             "signals": signals,
             "slos": st.lists(slos(), max_size=1).map(tuple),
             "buoyancy": thresholds(),

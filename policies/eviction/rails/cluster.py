@@ -112,8 +112,7 @@ def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | No
     What to do: Wait for old records to expire. If this lasts, check the API server, or raise `eviction.maxRecords`.
 
     Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block a pod
-    in scope, and with the list `enforce` no observed record blocks a real move. Clean-ups may fill at most half of the
-    ledger.
+    in scope, and no observed record blocks a real move. Clean-ups may fill at most half of the ledger.
     """
     most = context.policy.eviction.max_records
     if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:
@@ -184,7 +183,7 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     What to do: Run `bayplan doctor`. Start the extender or the webhook, and check `scope.schedulerNames`.
 
     A replica serves its `scope.schedulerNames` if it has listed the cluster and renewed its Lease in the last 6 s. A
-    webhook must also answer a dry run. Observe mode only warns. `steering.requireExtender: false` disables this check.
+    webhook must also answer a dry run. A dry run only warns. `steering.requireExtender: false` disables this check.
 
     A new policy reaches each pod at its own time. So all plans, and the moves in a namespace that has just joined
     `enforce`, wait until every live replica has read that list.

@@ -33,7 +33,7 @@ def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
     What to do: Wait. `kubectl -n bayplan-system get evictionrecords` shows the request.
 
-    Only a refused attempt may be repeated. Observe mode likewise reports each pod only once.
+    Only a refused attempt may be repeated. A dry run likewise reports each pod only once.
     """
     uid = candidate.pod.uid
     if uid in context.chosen.uids:

@@ -102,14 +102,14 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
     What to do: Widen `scope`, or the rule's own `scope`. To let the pod move, also list its namespace in `enforce`.
 
     The scheduler matters only for plans and rules that need the extender. With `scope.enrolment`, the replacement's
-    scheduler counts, as long as admission is known to work. With `steering.by: webhook`, such a move also needs the
-    label `bayplan.dev/enroll=true` on the namespace.
+    scheduler counts, as long as admission is known to work. With `steering.by: webhook`, the label
+    `bayplan.dev/enroll: "false"` on a pod template rules out such a move.
 
-    The list `enforce` takes that label's place: a pod outside it never moves, and is observed as if it were listed.
+    A pod outside `enforce` never moves, and is observed as if it were listed.
 
-    With `eviction.mode: observe`, another scheduler's pod is still evaluated if no pod in scope would be evicted for
-    the same problem; its reason begins with "only if placed by". These observations do not count against the limits of
-    pods in scope, steer nothing and trigger no plan.
+    While Bayplan observes, another scheduler's pod is still evaluated if no pod in scope would be evicted for the same
+    problem; its reason begins with "only if placed by". These observations do not count against the limits of pods in
+    scope, steer nothing and trigger no plan.
     """
     settings = context.policy.rules.get(candidate.rule)
     if settings and (field := CompiledRuleScope.of(settings.scope, context.view).excluded_by(candidate.pod)):

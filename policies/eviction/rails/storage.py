@@ -175,19 +175,19 @@ def _is_wide(key: str) -> bool:
 DEVICE_CLAIMS: Final = "device-claims"
 
 
-def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
+def check_device_claims(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod has devices from Dynamic Resource Allocation (DRA).
 
     Bayplan moves such a pod only to make room for a Pending pod, and only if it can count the devices. GPUs from a
     device plugin are not affected.
 
-    What to do: Check that `plan.alsoFor` has `devices`. `bayplan doctor` names what cannot be counted, such as a shared
+    What to do: Check that `plan.trigger` is not `off`. `bayplan doctor` names what cannot be counted, such as a shared
     ResourceClaim, `firstAvailable`, or a device that several pods can share.
 
     This covers ResourceClaims and extended resources that DRA serves.
     """
     pod = candidate.pod
-    policy = _context.policy
+    policy = context.policy
     if not pod.devices:
         return None
     uses = f"uses DRA devices: {', '.join(pod.devices)}"
@@ -195,7 +195,7 @@ def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refu
         return Refusal(DEVICE_CLAIMS, uses)
     if why := why_devices_uncounted(pod, policy):
         return Refusal(DEVICE_CLAIMS, why)
-    return None if _context.purpose == RULE else Refusal(DEVICE_CLAIMS, f"{uses}; it moves only for a waiting pod")
+    return None if context.purpose == RULE else Refusal(DEVICE_CLAIMS, f"{uses}; it moves only for a waiting pod")
 
 
 def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
@@ -205,7 +205,7 @@ def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
         return None
     if not policy.plan.makes_room:
         names = ", ".join(pod.devices) or "extended resources"
-        return f"has device claims, and device availability is not tracked: {names} (plan.alsoFor lacks `devices`)"
+        return f"has device claims, and device availability is not tracked: {names} (plan.trigger is off)"
     untried = pod.node is None and pod.unschedulable_since is None  # kube-scheduler waits for the claims
     if counted and untried and not all(device.claim for device in pod.device_claims):
         return "its ResourceClaim has not been created; a ResourceQuota may be used up"

@@ -52,7 +52,7 @@ class EmptyNodes(PlanPurpose):
         return policy.plan.consolidation.enabled
 
     def is_enforced(self, policy: Policy) -> bool:
-        """Return whether `plan.consolidation.mode` and `eviction.mode` are `enforce`, whatever `plan.mode` is."""
+        """Return whether pods move and `plan.consolidation.mode` is `enforce`, whatever `plan.mode` is."""
         return policy.consolidates
 
     def period(self, policy: Policy) -> float:

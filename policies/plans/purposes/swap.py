@@ -30,7 +30,7 @@ What to do: No action is needed.
 
 
 class SwapPods(PlanPurpose):
-    """Swaps two pods for a rule. The moves are that rule's, under the mode and limits of single evictions.
+    """Swaps two pods for a rule. The moves are that rule's, under the limits of single evictions.
 
     `swaps` are alternatives, of which a plan carries out one. `found_in` is the state that their gain was computed for.
     """

@@ -85,7 +85,7 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
         return  # moving its neighbours would only make room for the leak
     caching: list[Pod] = []
-    if analysis.policy.signals.keeps_usage and _is_level(analysis, node, rise=expected - score):
+    if analysis.policy.signals.source == "metrics-server" and _is_level(analysis, node, rise=expected - score):
         if (refilled := _refilled(analysis, node)) is not None:
             yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=refilled)
             return

@@ -37,7 +37,6 @@ from policies.rules.analysis import (
 )
 from policies.rules.load.throttling import OWN_LIMIT, explain_pressure
 from policies.rules.load.wording import describe_lasting_overload, describe_load, describe_usage
-from policies.scope import excluded_nodes, unmeasurable_kind
 from policies.slo.evaluation import slack_by_pod
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
@@ -154,7 +153,6 @@ def _check_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> 
     nodes = analysis.cluster.nodes
     signals = analysis.policy.signals
     measurable = analysis.saturation.row
-    excluded = excluded_nodes(nodes, analysis.policy)
     ready = [name for name in measurable if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
     share = coverage(analysis.saturation, among=ready)
     if not below(share, signals.min_coverage):
@@ -163,9 +161,6 @@ def _check_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> 
         f"only {format_share(share)} of {len(ready)} Ready nodes have fresh signals, "
         f"but signals.minCoverage is {format_share(signals.min_coverage)}"
     )
-    unmeasurable = (nodes[name] for name in ready if name not in measurable)
-    if kinds := sorted({kind for node in unmeasurable if (kind := unmeasurable_kind(node))}):
-        message += f"; to leave out {' and '.join(kinds)} nodes, set signals.countUnmeasurableNodes: false"
     return Refusal(THIN_COVERAGE, message, Scope.CLUSTER)
 
 

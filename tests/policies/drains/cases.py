@@ -24,7 +24,7 @@ SIBLING = make_pod("web-1", node="n2")
 _POLICY = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
-    "eviction": {"mode": "enforce"},
+    "enforce": ["*"],
     "drains": {"enabled": True},
 }
 GONE = {"pod": None}
@@ -97,7 +97,7 @@ def apart(key, app="web"):
 
 
 PAUSED = {"context": {"controls": Controls(pause=Pause(by="ops"))}}
-OBSERVING = {"policy": {"eviction": {"mode": "observe"}}}
+OBSERVING = {"policy": {"enforce": []}}
 BLIND = {"cluster": {"unreadable": {"pods": "timeout"}}}
 EXCLUDED = {"policy": {"scope": {"namespaces": {"exclude": ["default"]}}}}
 RECREATE = {"workload": {"strategy": Strategy(recreate=True)}}

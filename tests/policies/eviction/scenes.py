@@ -20,7 +20,8 @@ _POLICY = {
     "signals": {"resources": {"cpu": {"node": "cpu", "pod": "cpu", "additive": True}}},
     "buoyancy": {"filterBelow": 0.1},
     "rules": {"nodeTaints": {}, "duplicates": {}, "memory": {}},
-    "eviction": {"mode": "enforce", "coolDown": {"initial": "5m"}, "minPodAge": "5m"},
+    "enforce": ["*"],
+    "eviction": {"coolDown": {"initial": "5m"}, "minPodAge": "5m"},
 }
 UNREADY, ENDED = {"ready": False, "ready_since": None}, {"ready": False, "phase": Phase.FAILED}
 REPAIR, OPTIONAL = {"rule": "nodeTaints"}, {"rule": "duplicates"}
@@ -28,7 +29,7 @@ RESTART, CLEAN_UP = {"action": Action.RESTART}, {"action": Action.CLEAN_UP}
 RESTARTED, CLEANED = {"evidence": as_evidence(is_restart=True)}, {"evidence": as_evidence(is_clean_up=True)}
 REFUSED = {"state": RecordState.REFUSED}
 SURGES = {"eviction": {"surge": {"enabled": True}}}
-WEBHOOK = {"policy": {"steering": {"by": "webhook", "reserveDestination": True}}}
+WEBHOOK = {"policy": {"steering": {"by": "webhook"}}}
 UNREAD = {"cluster": {"workloads": {}}}
 SHAPE = {f"request.{name}": float(amount) for name, amount in make_pod().requests.amounts.items()}
 RETURNED: dict[str, Any] = {

@@ -28,18 +28,11 @@ class Settling:
     """A cluster, its ledger and the cycles so far. With `steered`, a replacement lands on its destination."""
 
     def __init__(self, nodes, pods, rules, *, steered=True, records=(), standings=None, **sections):
-        eviction = {
-            "mode": "enforce",
-            "limits": [],
-            "victimsPerNode": 9,
-            "minReadyReplicas": 0,
-            "maxUnusableNodes": 1.0,
-        }
+        eviction = {"limits": [], "victimsPerNode": 9, "minReadyReplicas": 0, "maxUnusableNodes": 1.0}
         self.policy = make_policy(
             rules=rules,
             eviction=eviction | sections.pop("eviction", {}),
-            steering={"reserveDestination": True},
-            **{"signals": {}} | sections,
+            **{"enforce": ["*"], "signals": {}} | sections,
         )
         self.cluster, self.records, self.standings = make_cluster(nodes, pods), tuple(records), standings or {}
         self.steered, self.moves, self.refusals, self._random = steered, [], [], random.Random(1)

@@ -19,9 +19,9 @@ REPAIR = Taint("repair", "disk", "NoSchedule")
 @cache
 def policy_with(rules=ALL, more="", **eviction):
     """Return an enforcing policy without signals, limits or a floor of Ready replicas."""
-    settings = {"mode": "enforce", "limits": "[]", "minReadyReplicas": 0, "victimsPerNode": 9} | eviction
+    settings = {"limits": "[]", "minReadyReplicas": 0, "victimsPerNode": 9} | eviction
     written = ", ".join(f"{name}: {value}" for name, value in settings.items())
-    head = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy"
+    head = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nenforce: ['*']"
     return load(f"{head}\nrules: {rules}\neviction: {{{written}}}\n{more}", file="policy.yaml").policy
 
 
