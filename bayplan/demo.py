@@ -23,6 +23,7 @@ from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import html_option, in_writable_folder
 from bayplan.tables import console
+from policies.model.presets import DEFAULT_PRESET
 from simulator.page import RunSummary, write_page
 from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion
@@ -46,7 +47,7 @@ _NEXT_STEPS: Final = """\
 Next steps:
   bayplan policy preset {preset}  # print the preset that the demo's policy is based on
   make demo-cluster                     # run a demo on a real control plane (needs a checkout)
-  docs/install.md                       # install on your cluster (starts in observe mode)"""
+  docs/install.md                       # install on your cluster (it only observes at first)"""
 
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
@@ -166,7 +167,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
                 html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
             )
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
-    out.print("", *_NEXT_STEPS.format(preset=scenario.DEMO_PRESET).split("\n"), sep="\n", markup=False, soft_wrap=True)
+    out.print("", *_NEXT_STEPS.format(preset=DEFAULT_PRESET).split("\n"), sep="\n", markup=False, soft_wrap=True)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
 

@@ -14,7 +14,6 @@ from bayplan.options import DEFAULT_NAMESPACE, kube_context
 VALUES_FILE: Final = "values.yaml"
 # No namespace can have this name, so pasting a whole block of commands never starts evictions.
 ENFORCE_FLAG: Final = "--set 'enforce={NAMESPACE}'"
-MODE_FLAG: Final = "--set policy.eviction.mode=enforce"  # a policy's own `mode: observe` overrides the list
 _PACKAGE: Final = Path(__file__).parent
 _STAMP: Final = "published-chart.txt"  # a release's build writes `oci://... --version X` into it
 

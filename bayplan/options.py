@@ -14,6 +14,7 @@ import click
 from bayplan.services.logs import LogFormat, LogLevel
 from policies.model.fields import seconds
 from policies.model.presets import preset_names
+from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
@@ -78,6 +79,8 @@ class _PolicyName(click.Path):
         """Validate the path or name, and return it as a path."""
         if is_preset(value):
             return Path(value)
+        if os.fspath(value) in REMOVED_PRESETS and not Path(value).is_file():
+            self.fail(describe_removed_preset(os.fspath(value)), param, ctx)
         if self.exists and re.fullmatch(r"[-\w]+", os.fspath(value)) and not os.path.lexists(value):
             self.fail(
                 f"{os.fspath(value)!r} does not exist; expected a file or one of {', '.join(preset_names())}",
@@ -305,7 +308,7 @@ policy_option = click.option(
     type=POLICY_NAME,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="Policy file or preset. Default: the installed policy for a live cluster, or else the built-in defaults.",
+    help="Policy file or preset. Default: the installed policy, for a live cluster.",
 )
 
 whole_option = click.option(

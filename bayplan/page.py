@@ -101,7 +101,7 @@ def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool
     """Open the web UI: nodes, workloads, decisions and plans, live and read-only.
 
     The command forwards a port on 127.0.0.1 to Bayplan through the API server, until you press Ctrl-C. The chart's
-    value `page.enabled` must be on, as it is with recommended-v2. Without the chart, run the extender with `--page`.
+    value `page.enabled` must be on, as it is by default. Without the chart, run the extender with `--page`.
     """
     forwarder = _connect(kubeconfig, namespace)
     try:

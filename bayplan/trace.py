@@ -146,8 +146,9 @@ def _checked(path: Path) -> Policy:
     if policy.plan.active and importlib.util.find_spec("ortools") is None:
         raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")
     needs = {
-        "a plan.trigger": policy.plan.trigger != "off",
-        "enforce in eviction.mode and plan.mode": policy.carries_out_plans,
+        "a plan.trigger": policy.plan.makes_room,
+        "a namespace in enforce": policy.moves_pods,
+        "plan.mode: enforce": policy.plan.mode == "enforce",
         f"{DEFAULT_SCHEDULER} in scope.schedulerNames": DEFAULT_SCHEDULER in policy.scope.scheduler_names,
     }
     if missing := [text for text, met in needs.items() if not met]:

@@ -27,10 +27,10 @@ from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.listing import list_raw
+from sources.metrics_server.lists import PODS_PATH
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
-from sources.signals.metrics_server import PODS_PATH
 from sources.signals.past_use import RESOURCES, PresentUse
 from sources.signals.prometheus.reader import QuerySource
 

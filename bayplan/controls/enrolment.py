@@ -19,7 +19,7 @@ from sources.kube import enrolment as kube
 from sources.kube.api import AlreadyExists, ApiError, Conflict, KubeApi, NotFound
 from sources.kube.extender_proxy import find_replicas
 
-_WEBHOOK: Final = "the steering webhook goes by `enforce`, or else by the label bayplan.dev/enroll alone"
+_WEBHOOK: Final = "the steering webhook goes by `enforce` alone"
 _ATTEMPTS: Final = 5
 _SETTLE_SECONDS: Final = 1.0  # for every API server to see the switch, and for controllers to replace a pod
 
@@ -28,8 +28,7 @@ _SETTLE_SECONDS: Final = 1.0  # for every API server to see the switch, and for 
 def enrolment() -> None:
     """Stop or resume assigning new pods to the second scheduler, bayplan-scheduler.
 
-    Only the layout `base` assigns pods. It does so in the namespaces of `enforce` or, without that list, in those
-    labelled bayplan.dev/enroll=true.
+    Only the layout `base` assigns pods. It does so in the namespaces of `enforce`.
     """
 
 

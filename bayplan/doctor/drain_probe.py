@@ -44,7 +44,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     wanted = policy.drains.namespace_selector.compiled()
     selected = {name for name, its in labels.items() if selector is not None and selector.matches(its)}
     selected -= _left_out_by_condition(entry)
-    named = (labels.keys() & {*(policy.drains.enforce)}) - {installation.namespace}
+    named = (labels.keys() & {*policy.drains.enforce}) - {installation.namespace}
     covered = named | ({*filter(policy.scope.namespaces.cover, labels)} - protected)
     served = {name for name in covered if wanted.matches(labels[name])}
     if unmatched := sorted(named - served):

@@ -44,7 +44,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                     "set drains.enabled: true, or remove the component, beginning with:\n"
                     "kubectl delete validatingwebhookconfiguration bayplan-drains",
                 )
-    elif installation.makes_single_runs and installation.loaded.left_out_of_single_runs:
+    elif installation.makes_single_runs:
         if installation.webhooks:
             yield error(
                 "the webhook for drains is installed, but a CronJob starts no replacements: evictions wait for nothing",
@@ -64,8 +64,8 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
         finding = error if installation.policy.acts else warning
         yield finding(
-            "drains need the extended admission policy (`surge.fence=extended`), which is not installed",
-            "with Kustomize, add deploy/components/surge and deploy/components/surge-extended",
+            "drains need the extended admission policy, which is not installed",
+            "upgrade the chart with this policy, or add deploy/components/surge and surge-extended with Kustomize",
         )
     for account in (webhook.account for webhook in installation.webhooks if not webhook.option("--tls-dir")):
         why = why_unfenced(installation, account, fence="bayplan-webhook-certificates", fenced="bayplan-webhook")

@@ -1,16 +1,14 @@
-"""Checks that enrolment takes effect, by the list `enforce` or by the label `bayplan.dev/enroll`."""
+"""Checks that enrolment takes effect in the namespaces of `enforce`."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, note, warning
+from bayplan.doctor.findings import Finding, error, note
 from bayplan.doctor.installation import EXTENDER, InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
-from policies.model.policy import Policy
-from policies.scope import excluded_namespaces, labelled_namespaces, opted_in_namespaces, opts_out
-from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
-from policies.values.messages import EnrolmentCause, cause_of
+from policies.scope import excluded_namespaces, opted_in_namespaces, opts_out
+from policies.values.enrolment import ENROLLED_KINDS, NONE_LISTED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live
 from sources.signals.reader import first_and_count
@@ -23,42 +21,9 @@ _SETTING: Final = "set `scope.enrolment: true` in the policy"
 
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
-    """Report enrolment labels that have no effect, and anything that keeps a labelled namespace from being enrolled."""
-    cluster = installation.cluster()
+    """Report anything that keeps a listed namespace from being enrolled."""
     policy = installation.policy
-    if policy.enforce is not None:
-        yield from _check_listed(installation)
-        return
-    for name, labels in sorted(cluster.namespace_labels.items()):
-        if labels.get(ENROLL, "true") not in {"true", "false"}:
-            yield warning(f"{ENROLL} on {name}: expected true, got {labels[ENROLL]!r}", f"{_label([name])} --overwrite")
-    labelled = labelled_namespaces(cluster)
-    excluded = excluded_namespaces(policy, installation.namespace)
-    if barred := [name for name in labelled if name in excluded]:
-        yield warning(
-            f"{ENROLL} has no effect on {first_and_count(barred)}: it is protected or excluded",
-            f"kubectl label namespace {' '.join(barred)} {ENROLL}-",
-        )
-    labelled = [name for name in labelled if name not in excluded]
-    if outside := [name for name in labelled if not policy.scope.namespaces.cover(name)]:
-        yield warning(
-            f"{ENROLL} has no effect on {first_and_count(outside)}, which is out of scope",
-            f"add `{outside[0]}` to `scope.namespaces.include` in the policy",
-        )
-    if policy.steers_by_webhook or installation.steers_by_webhook:
-        return  # the check `steering` goes on from here
-    if wanted := [name for name in labelled if name not in outside]:
-        for finding in _obstacles(installation):
-            yield replace(finding, seen=f"{first_and_count(wanted)} has the label {ENROLL}, but {finding.seen}")
-
-
-def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
-    cluster = installation.cluster()
-    policy = installation.policy
-    if ignored := [name for name in labelled_namespaces(cluster) if not policy.acts_in(name)]:
-        seen = f"{ENROLL} has no effect on {first_and_count(ignored)}: only `enforce` says where Bayplan acts"
-        yield note(seen, f"to act there, {opt_in_step(policy, ignored)}")
-    if policy.enrols and (listed := opted_in_namespaces(cluster, policy)):
+    if policy.enrols and (listed := opted_in_namespaces(installation.cluster(), policy)):
         for finding in _obstacles(installation):
             yield replace(finding, seen=f"{first_and_count(listed)} is in enforce, but {finding.seen}")
 
@@ -67,7 +32,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
     """Yield each reason why enrolment is not active."""
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
-        if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
+        if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without enrolment
             yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or turn enrolment off")
         return
     if installation.find(_POLICIES) is None:
@@ -86,7 +51,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[Finding]:
-    untried = not enrolment.message or cause_of(enrolment.message) is EnrolmentCause.NOT_LABELLED
+    untried = enrolment.message in {"", NONE_LISTED}
     if enrolment.stopped:
         yield error("enrolment was stopped manually", f"bayplan enrolment start --namespace {installation.namespace}")
     elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
@@ -115,7 +80,7 @@ def is_installed(installation: InstallationReader) -> bool:
 
 
 def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
-    """Return whether labelling a pod's namespace for enrolment would route the pod to bayplan-scheduler."""
+    """Return whether enrolling a pod's namespace would route the pod to bayplan-scheduler."""
     return (
         pod.scheduler_name == DEFAULT_SCHEDULER
         and not lacks_enrolment(installation)
@@ -129,18 +94,14 @@ def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
 def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str:
     """Return the instruction for enrolling the namespaces of these pods."""
     policy = installation.policy
-    unlabelled = sorted({pod.namespace for pod in pods} - set(opted_in_namespaces(installation.cluster(), policy)))
-    if not unlabelled:
+    unlisted = sorted({pod.namespace for pod in pods} - set(opted_in_namespaces(installation.cluster(), policy)))
+    if not unlisted:
         return "fix enrolment first: see the check `scope`"
     if not installation.policy.scope.enrolment:
-        return f"turn enrolment on (docs/setup/layouts.md#a-second-scheduler), then: {opt_in_step(policy, unlabelled)}"
-    return opt_in_step(policy, unlabelled)
+        return f"turn enrolment on (docs/setup/layouts.md#a-second-scheduler), then: {opt_in_step(unlisted)}"
+    return opt_in_step(unlisted)
 
 
-def opt_in_step(policy: Policy, namespaces: Sequence[str]) -> str:
-    """Return the instruction that opts namespaces in: by the policy's list if it has one, else by the label."""
-    return _label(namespaces) if policy.enforce is None else f"add {', '.join(namespaces)} to `enforce`"
-
-
-def _label(namespaces: Sequence[str]) -> str:
-    return f"kubectl label namespace {' '.join(namespaces)} {ENROLL}=true"
+def opt_in_step(namespaces: Sequence[str]) -> str:
+    """Return the instruction that lets Bayplan act in these namespaces."""
+    return f"add {', '.join(namespaces)} to `enforce`"

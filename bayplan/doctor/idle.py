@@ -13,15 +13,12 @@ from bayplan.doctor.enrolment import is_installed
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader, Raw
 from bayplan.doctor.scheduler import lacks_entry
-from bayplan.doctor.versions import lacks_enrolment
-from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, cluster_flags, helm_command
-from policies.model.document import PolicyErrors
-from policies.model.fields import EVERYWHERE
-from policies.model.loading import load, load_preset
+from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, cluster_flags, helm_command
+from policies.model.loading import load_preset
+from policies.model.presets import DEFAULT_PRESET
 from policies.rules.registry import rules_for
-from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
+from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.messages import RemarkCause, cause_of
-from policies.values.pods import DEFAULT_SCHEDULER
 from policies.values.workload_kinds import CRON_JOB, DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.api import ApiError
 from sources.kube.decode.fields import MalformedObject
@@ -29,7 +26,6 @@ from sources.kube.decode.pods import decode_pod
 from sources.kube.listing import list_raw
 from sources.prometheus.service import find_service
 
-_PRESET: Final = "recommended-v2"
 _UNREADABLE: Final = (ApiError, CannotCheckError, MalformedObject)
 _SAMPLED_PODS: Final = 500
 _MARGIN: Final = 60.0  # seconds, for calls to a replica that was being replaced, or since the metrics were read
@@ -38,7 +34,6 @@ _OWN_SCHEDULER: Final = "docs/setup/layouts.md#add-the-extender-to-kube-schedule
 # `--reuse-values` keeps what the file lacks, such as a policy that was passed by `--set-file`.
 _FROM_VALUES: Final = f"--reuse-values -f {VALUES_FILE}"
 _ADD_NAMESPACE: Final = "`enforce: [NAMESPACE]`"
-_LIFT_MODE: Final = "`mode: enforce` under `policy.eviction`"
 
 
 class _Idle(NamedTuple):
@@ -46,14 +41,14 @@ class _Idle(NamedTuple):
 
     reason: str
     flags: str
-    purpose: str = f"To switch to {_PRESET}, observing"
+    purpose: str = "To fix that, observing"
     only_load: bool = True
     edit: str = ""
 
 
 def find_idle(installation: InstallationReader) -> dict[str, str] | None:
     """Return the `reason` why Bayplan can do nothing, the `command` that ends that, and both as a `message`."""
-    for find in (_held_back, _unused, _unlabelled, _without_source, _without_rules, _never_called, _lists_nothing):
+    for find in (_unused, _without_source, _without_rules, _never_called, _lists_nothing):
         with suppress(*_UNREADABLE):
             if idle := find(installation):
                 policy = installation.policy
@@ -77,8 +72,8 @@ def _caveat(installation: InstallationReader, idle: _Idle) -> str:
     preset = installation.loaded.preset
     text = installation.policy_file.text or ""
     is_own = text.partition("\n---")[0].strip() != f"preset: {preset}"  # the chart then ignores its value `preset`
-    if is_own and preset != _PRESET and _PRESET in idle.flags:
-        return f" (also write `preset: {_PRESET}` into your policy, and add --set-file policyText=FILE)"
+    if is_own and preset != DEFAULT_PRESET and DEFAULT_PRESET in idle.flags:
+        return f" (also write `preset: {DEFAULT_PRESET}` into your policy, and add --set-file policyText=FILE)"
     return ""
 
 
@@ -88,10 +83,9 @@ def next_steps(installation: InstallationReader) -> Iterator[str]:
         if _awaits_call(installation):
             yield f"kube-scheduler has not called the extender yet. If you have not configured it: {_OWN_SCHEDULER}"
     with suppress(*_UNREADABLE):
-        if installation.policy.enforce == ():
-            edit = f"{_ADD_NAMESPACE} and {_LIFT_MODE}" if _says_observe(installation) else _ADD_NAMESPACE
+        if not installation.policy.enforce:
             if _release(installation):
-                yield f"To let it act{_edit_values(installation, edit)}"
+                yield f"To let it act{_edit_values(installation, _ADD_NAMESPACE)}"
             else:
                 yield "To let it act in a namespace: add it to `enforce` (docs/setup/platforms.md)"
 
@@ -99,14 +93,6 @@ def next_steps(installation: InstallationReader) -> Iterator[str]:
 def _edit_values(installation: InstallationReader, edit: str) -> str:
     """Return the end of a sentence that tells the user to change the values file, and to upgrade."""
     return f", write {edit} into {VALUES_FILE}, and run: {_upgrade(installation, _FROM_VALUES)}"
-
-
-def _says_observe(installation: InstallationReader) -> bool:
-    """Return whether the policy would still observe with a list, by a mode that the user wrote."""
-    text = f"{installation.policy_file.text}\n---\n{{kind: PolicyPatch, enforce: ['{EVERYWHERE}']}}"
-    with suppress(PolicyErrors):
-        return not load(text, file="").policy.moves_pods
-    return False
 
 
 def _release(installation: InstallationReader) -> str | None:
@@ -123,17 +109,8 @@ def _upgrade(installation: InstallationReader, flags: str) -> str:
     return helm_command("upgrade", flags, cluster_flags(), namespace=installation.namespace, release=release)
 
 
-def _held_back(installation: InstallationReader) -> _Idle | None:
-    policy = installation.policy
-    if not (policy.enforce or policy.drains.enforce) or policy.acts:
-        return None
-    reason = "eviction.mode is observe, which overrides the list enforce"
-    purpose = "To let it act where the list says"
-    return _Idle(reason, f"--reuse-values {MODE_FLAG}", purpose, only_load=False, edit=_LIFT_MODE)
-
-
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
-    names = (*(installation.policy.enforce), *(installation.policy.drains.enforce))
+    names = (*installation.policy.enforce, *installation.policy.drains.enforce)
     if not names or {*installation.absent_namespaces(installation.policy)} != {*names}:
         return None
     reason = f"no listed namespace exists ({', '.join(names)})"
@@ -147,24 +124,8 @@ def _unused(installation: InstallationReader) -> _Idle | None:
     can_enrol = is_installed(installation)
     if (can_enrol and policy.enrols) or _is_scheduler_named(installation):
         return None
-    by_webhook = lacks_enrolment(installation) or installation.loaded.preset == _PRESET
-    settings = []
-    if can_enrol:
-        settings.append("policy.scope.enrolment=true")
-    elif by_webhook:
-        settings.append("layout=webhook")
-    return _Idle(f"no pod uses {SECOND_SCHEDULER}", _switch(installation, *settings))
-
-
-def _unlabelled(installation: InstallationReader) -> _Idle | None:
-    policy = installation.policy
-    if policy.enforce is not None or not policy.moves_pods or not (policy.enrols or policy.steers_by_webhook):
-        return None
-    if list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items:
-        return None
-    if policy.enrols and (DEFAULT_SCHEDULER in policy.scope.scheduler_names or _is_scheduler_named(installation)):
-        return None
-    return _Idle(f"no namespace is labelled {ENROLL}=true", _switch(installation))
+    setting = "policy.scope.enrolment=true" if can_enrol else "layout=webhook"
+    return _Idle(f"no pod uses {SECOND_SCHEDULER}", _switch(installation, setting))
 
 
 def _without_source(installation: InstallationReader) -> _Idle | None:
@@ -187,7 +148,7 @@ def _without_rules(installation: InstallationReader) -> _Idle | None:
         return None
     if any(not rule.needs_signals for rule in rules_for(installation.policy)):
         return None
-    return _Idle("the policy has no rule that works in this layout", _switch(installation))
+    return _Idle("the policy has no rule that works in this layout", _switch(installation, f"preset={DEFAULT_PRESET}"))
 
 
 def _never_called(installation: InstallationReader) -> _Idle | None:
@@ -199,10 +160,10 @@ def _never_called(installation: InstallationReader) -> _Idle | None:
     return _Idle("kube-scheduler does not call the extender", _switch(installation, "layout=webhook"), purpose)
 
 
-def _switch(installation: InstallationReader, *layout: str, source: str = "") -> str:
-    """Return Helm's flags for the newest preset, acting nowhere."""
+def _switch(installation: InstallationReader, *changes: str, source: str = "") -> str:
+    """Return Helm's flags for these changes and a source of load that exists, acting nowhere."""
     policy = installation.policy
-    settings = [f"preset={_PRESET}", "'enforce={}'", *layout]
+    settings = ["'enforce={}'", *changes]
     if source:
         settings.append(source)
     elif _known(_lacks_metrics, installation):
@@ -237,7 +198,7 @@ def _lacks_metrics(installation: InstallationReader) -> bool:
 def _lacks_prometheus(installation: InstallationReader) -> bool:
     """Only the presets' address and those in `.svc` are known to mean a Service; `.svc.clusterset.local` is not."""
     signals = installation.policy.signals
-    usual = load_preset(_PRESET).policy.signals.prometheus.url
+    usual = load_preset(DEFAULT_PRESET).policy.signals.prometheus.url
     if signals.source != "prometheus" or not signals.resources or signals.prometheus.namespace is None:
         return False
     host = urlsplit(signals.prometheus.url).hostname or ""

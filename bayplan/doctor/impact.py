@@ -75,9 +75,8 @@ def _activities(installation: InstallationReader) -> dict[str, set[str]]:
     always = {DESCHEDULER, RECORDS}
     placing = {STEERING if installation.steers_by_webhook else EXTENDER} if policy.steering.require_extender else set()
     activities: dict[str, set[str]] = {}
-    drains_somewhere = policy.moves_pods or (policy.acts and policy.drains.enforce)
     # A webhook that is scaled to 0 is set up for drains, and has an outage.
-    if drains_somewhere and installation.runs_as_loop and why_not_held(installation) in {None, NO_REPLICA}:
+    if policy.acts and installation.runs_as_loop and why_not_held(installation) in {None, NO_REPLICA}:
         activities[_DRAINS] = {*always, WEBHOOK, HOLDS}
     if not policy.moves_pods:
         return activities
@@ -86,7 +85,7 @@ def _activities(installation: InstallationReader) -> dict[str, set[str]]:
         activities["moves for load"] = {*always, *placing, policy.signals.source}
     if any(not rule.needs_signals for rule in rules):
         activities["placement fixes"] = always
-    if policy.carries_out_plans and policy.plan.trigger != "off":
+    if policy.carries_out_plans and policy.plan.makes_room:
         activities[_PLANS] = {*always, *placing, *_PLAN_CRDS}
     return activities
 

@@ -279,7 +279,7 @@ class InstallationReader:
 
     def absent_namespaces(self, policy: Policy) -> list[str]:
         """Return the names in `enforce` and `drains.enforce` that are known not to be namespaces."""
-        names = {*(policy.enforce), *(policy.drains.enforce)} - {EVERYWHERE}
+        names = {*policy.enforce, *policy.drains.enforce} - {EVERYWHERE}
         absent = []
         with suppress(ApiError):
             for name in sorted(names):
@@ -390,12 +390,7 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     except PolicyErrors as errors:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
-    # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
-    needs_loop = [problem for problem in loaded.warnings if problem.only_with == "single-run"]
-    once = ["--once" in container.words for container in installation.containers if container.service == DESCHEDULER]
-    if needs_loop and all(once):
-        yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
-    elif loaded.left_out_of_single_runs and once and all(once):
+    if installation.makes_single_runs:
         yield note(loaded.left_out_of_single_runs, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [problem for problem in loaded.warnings if problem.only_with is None]

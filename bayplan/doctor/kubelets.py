@@ -26,8 +26,6 @@ def check_tokens(installation: InstallationReader) -> Iterator[Finding]:
         lacks = f"ServiceAccount {account} may not create serviceaccounts/token for {reader}"
         if is_allowed(installation, account, request):
             used.add(reader)
-        elif is_allowed(installation, account, _STATS):  # the rights of an earlier release, which may still run
-            yield warning(f"{lacks}: this version reads no kubelet, and earlier ones send their API token", _INSTALL)
         else:
             yield error(f"{lacks}, so it reads no kubelet", _INSTALL)
     for reader in sorted(used):

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bayplan.doctor.findings import Finding, note, warning
-from bayplan.doctor.former_steering import check_former_configuration
 from bayplan.doctor.installation import InstallationReader, Raw
 from bayplan.doctor.steering import CONFIGURATIONS, is_called_for_pods, served_namespaces
 from bayplan.doctor.webhook_calls import read_namespaces
@@ -45,7 +44,6 @@ def check_order(installation: InstallationReader) -> Iterator[Finding]:
     names = sorted(raw["metadata"]["name"] for raw in listed if any(map(is_called_for_pods, raw.get("webhooks") or ())))
     if CONFIGURATION not in names:
         return
-    yield from check_former_configuration(listed)
     if later := [name for name in names if name > CONFIGURATION]:
         yield note(
             f"{first_and_count(later)} may change pods after the steering webhook",
@@ -71,12 +69,11 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
             if its:
                 untested[namespace] = plain
         elif isinstance(refusal := _admit(installation, namespace, _steered(installation, plain)), str):
-            unlabel = f"run: kubectl label namespace {namespace} {ENROLL}-"
             yield warning(
                 f"admission in {namespace} rejects what the webhook adds to a pod, "
                 f"so replacements there may go to any node: {refusal}",
                 "let that policy admit what the webhook adds (docs/setup/layouts.md#the-webhook), or "
-                + (unlabel if installation.policy.enforce is None else f"take {namespace} out of `enforce`"),
+                f"take {namespace} out of `enforce`",
             )
     if untested:
         why = untested[min(untested)]

@@ -42,24 +42,23 @@ def check_race(installation: InstallationReader) -> Iterator[Finding]:
 def check_chosen_at_admission(installation: InstallationReader) -> Iterator[Finding]:
     """Report pods that enrolment passes over, because GKE or a webhook chooses their scheduler.
 
-    Until a namespace is labelled, all that could be are looked at.
+    Until a namespace is listed, all that could be are looked at.
     """
     policy = installation.policy
     cluster = installation.cluster(PODS)
     if not policy.enrols:
         return
     scope = PodScope.of(policy.scope, installation.namespace, cluster)
-    labelled = {*opted_in_namespaces(cluster, policy)}
-    switch = f"the label {ENROLL}" if policy.enforce is None else "`enforce`"
+    listed = {*opted_in_namespaces(cluster, policy)}
     passed_over = [
         pod
         for pod in cluster.pods.values()
-        if (pod.namespace in labelled or not labelled) and pod.owner and pod.owner.kind in ENROLLED_KINDS
+        if (pod.namespace in listed or not listed) and pod.owner and pod.owner.kind in ENROLLED_KINDS
         if scope.only_scheduler_differs(pod) and not opts_out(pod, cluster)
     ]
     for scheduler in find_schedulers(cluster, passed_over):
         if scheduler.at_admission:
             yield warning(
-                f"{describe_admission(scheduler)}, which defeats enrolment: {switch} does not bring them in scope",
+                f"{describe_admission(scheduler)}, which defeats enrolment: `enforce` does not bring them in scope",
                 f'{_ONE_SCHEDULER}\nor leave them out: label their pod templates with {ENROLL}: "false"',
             )

@@ -14,7 +14,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.explain.evaluation import lasting_refusals
-from policies.scope import PodScope, labelled_namespaces, next_scheduler, workload_of
+from policies.scope import PodScope, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod
@@ -132,7 +132,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
         return  # only others evict
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
     # While the list is empty, pods are judged as if they were on it. After that, only those on it matter.
-    context = preview_context(cluster, policy, observing=policy.enforce == (), own_namespace=installation.namespace)
+    context = preview_context(cluster, policy, observing=not policy.enforce, own_namespace=installation.namespace)
     # The question is whether a pod could ever move, so workers are taken to be idle.
     context = context.with_recent_cpu(dict.fromkeys(cluster.pods, RecentCpu(peak=0.0)))
     pods = [pod for pod in _live(installation) if pod.node and (not policy.enforce or policy.acts_in(pod.namespace))]
@@ -141,16 +141,11 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
     observed = replace(context, observing=not policy.acts, hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
-        enforced = f"in enforce mode only {others} evict them" if others else "never evicted in enforce mode"
+        enforced = f"under `enforce` only {others} evict them" if others else "never evicted under `enforce`"
         whose = "that the webhook does not cover" if policy.steers_by_webhook else "of other schedulers"
         yield note(
             f"only pods {whose} could be evicted: they are observed, but {enforced}",
             f"before you enforce, {_fix(installation, pods, context)}",
-        )
-        return
-    if found[0] and found[0].severity is Severity.ERROR and others and _awaits_label(pods, context):
-        yield (note if observed.observing else warning)(
-            f"no namespace is enrolled, so no pod moves for load; {others} need no enrolment", found[0].fix
         )
         return
     if policy.plan.active and not policy.plans_on_demand:  # a preset's plans say why on the pod, once one waits
@@ -159,16 +154,6 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
         # Allowing only plans, only single evictions, or only drains may be intended.
         intended = (policy.drains.enabled or not all(found)) and finding.severity is Severity.ERROR
         yield warning(finding.seen, finding.fix) if intended else finding
-
-
-def _awaits_label(pods: Sequence[Pod], context: EvictionContext) -> bool:
-    """Return whether no pod is in scope for load, and the label that would bring some in is on no namespace."""
-    policy = context.policy
-    by_label = policy.enforce is None and (policy.enrols or policy.steers_by_webhook)
-    if not by_label or labelled_namespaces(context.cluster):
-        return False
-    scope = PodScope.under(policy, context.own_namespace, context.cluster)
-    return all(map(scope.exemption, pods)) and any(map(scope.only_scheduler_differs, pods))
 
 
 def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
@@ -184,13 +169,8 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
     tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]
-    if not tried and installation.policy.enforce is not None:
-        return "run a workload in a namespace that `enforce` names"
-    if not tried and installation.steers_by_webhook:
-        return "run a workload in a labelled namespace that `scope.namespaces` covers"
     if not tried:
-        names = " or ".join(installation.policy.scope.scheduler_names)
-        return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
+        return "run a workload in a namespace that `enforce` names"
     refusals = [(pod, list(dict.fromkeys(refusal.rail for refusal in lasting_refusals(pod, context)))) for pod in tried]
 
     def difficulty(refused: tuple[Pod, list[str]]) -> tuple[int, bool, int]:

@@ -27,7 +27,7 @@ _FOLLOW: Final = (
 _CUT_OUT: Final = re.compile(r"r'''(.*)'''\.findAll\(", re.DOTALL)
 _NAME: Final = re.compile(r"[-_.*A-Za-z0-9]+")
 STILL_OBSERVING: Final = (
-    f"eviction.mode is enforce, but the admission policy {REACH} is set to observe, and refuses every move"
+    f"the policy lists namespaces, but the admission policy {REACH} is set to observe, and refuses every move"
 )
 
 
@@ -110,7 +110,7 @@ def _denies(installation: InstallationReader, name: str) -> bool:
 
 def check_reach(installation: InstallationReader) -> Iterator[Finding]:
     """Report a fence that refuses what the policy asks for, and note one that admits more."""
-    observing = not installation.policy.acts
+    policy = installation.policy
     yield from _check_existence(installation)
     try:
         reach = read_reach(installation)
@@ -125,16 +125,11 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
             REAPPLY,
         )
         return
-    if reach.observing and not observing:
+    if reach.observing and policy.acts:
         yield error(STILL_OBSERVING, f"{_BY_HELM}\nwith Kustomize, take out deploy/components/observing")
-    elif installation.policy.enforce is not None or reach.has_lists:
-        yield from compare_lists(installation.policy, reach)
-    elif observing and not reach.observing:
-        yield note(
-            f"eviction.mode is observe, but the admission policy {REACH} would let the descheduler move pods",
-            f"{_BY_HELM}\nwith Kustomize, add deploy/components/observing",
-        )
-    if not observing:
+    else:
+        yield from compare_lists(policy, reach)
+    if policy.acts:
         yield from _check_protected(installation, reach)
     for component in _BOUND_BY:
         if _denies(installation, f"bayplan-{component}") and not _denies(installation, f"{REACH}-{component}"):
@@ -157,10 +152,7 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
             )
     if wider := (may_move - moved) | (may_hold - held - moved):
         seen = f"the admission policy {REACH} admits more than the policy asks for in {_places(wider)}"
-        if not policy.acts and (policy.enforce or policy.drains.enforce):
-            yield note(seen, "empty the lists in place of eviction.mode: observe")
-        else:
-            yield warning(seen, _FOLLOW)
+        yield warning(seen, _FOLLOW)
 
 
 def _places(names: set[str]) -> str:
@@ -173,7 +165,7 @@ def _places(names: set[str]) -> str:
 def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     for name in installation.absent_namespaces(policy):
-        setting = "enforce" if name in (policy.enforce) else "drains.enforce"
+        setting = "enforce" if name in policy.enforce else "drains.enforce"
         fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
         yield warning(f"{setting}: the namespace {name} does not exist", fix)
 

@@ -78,10 +78,6 @@ def _resource(path: str) -> str:
 def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
     """Return where the descheduler needs the right to evict. "" stands for the whole cluster."""
     included = policy.scope.namespaces.include
-    if not policy.moves_pods:
-        return ()
-    if policy.enforce is None:
-        return included or ("",)
     if EVERYWHERE not in policy.enforce:
         return policy.enforce
     return tuple(filter(policy.acts_in, included)) if included else ("",)

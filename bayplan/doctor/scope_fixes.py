@@ -62,7 +62,7 @@ def webhook_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iter
     cluster = installation.cluster()
     names = installation.policy.scope.scheduler_names
     if left_out := sorted({pod.namespace for pod in pods} - {*opted_in_namespaces(cluster, installation.policy)}):
-        yield opt_in_step(installation.policy, left_out)
+        yield opt_in_step(left_out)
     if pods and all(opts_out(pod, cluster) for pod in pods):
         yield f"remove the label {ENROLL} from the pod template of {pods[0]}"
     for name in sorted({next_scheduler(pod, cluster) for pod in pods}.difference(names)):

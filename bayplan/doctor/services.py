@@ -39,7 +39,7 @@ _EXIT_CODES: Final[dict[int, str]] = {
     Exit.BAD_POLICY: "the policy is invalid",
     Exit.NO_LEASE: "another descheduler leads",
     Exit.UNREACHABLE: "the API server is unreachable, or a permission is missing",
-    Exit.NO_SIGNALS: "Prometheus or metrics-server cannot be read",
+    Exit.NO_SIGNALS: "Prometheus cannot be read",
 }
 
 
@@ -74,7 +74,7 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
             yield f"container {name} exited with {ended['exitCode']} ({meaning or ended.get('reason', 'Error')})"
 
 
-def _parts_blamed(installation: InstallationReader, pods: Iterable[Raw]) -> set[str]:
+def _parts_blamed(pods: Iterable[Raw]) -> set[str]:
     """Return the parts that the exit codes of failed containers blame, or none if one failed for another reason."""
     parts = set()
     for status in (status for pod in pods for status in pod["status"].get("containerStatuses", ())):
@@ -83,7 +83,7 @@ def _parts_blamed(installation: InstallationReader, pods: Iterable[Raw]) -> set[
             continue
         if status["name"] not in _OURS or ended["exitCode"] not in {Exit.BAD_POLICY, Exit.NO_SIGNALS}:
             return set()
-        parts.add(POLICY if ended["exitCode"] == Exit.BAD_POLICY else _source(installation))
+        parts.add(POLICY if ended["exitCode"] == Exit.BAD_POLICY else PROMETHEUS)
     return parts
 
 
@@ -128,7 +128,7 @@ def check_pods(installation: InstallationReader, container: InstalledContainer) 
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
                 f"{installation.kubectl} describe pod {name}\n{installation.kubectl} logs {name} --all-containers",
-            ).explained_by(*_parts_blamed(installation, [pod]))
+            ).explained_by(*_parts_blamed([pod]))
 
 
 def check_extender(installation: InstallationReader) -> Iterator[Finding]:
@@ -260,7 +260,7 @@ def _check_cron_job(installation: InstallationReader, container: InstalledContai
             yield error(
                 "\n".join((f"{container} fails in job/{name}:", *troubles)),
                 f"{installation.kubectl} logs job/{name}\n{installation.kubectl} describe job/{name}",
-            ).explained_by(*_parts_blamed(installation, pods))
+            ).explained_by(*_parts_blamed(pods))
             return
 
 

@@ -191,7 +191,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         yield from (note(text, _ENABLE_PSI) for text in report.notes)
         if report.errors:
             return
-        if policy.signals.keeps_usage:
+        if policy.signals.source == "metrics-server":
             yield note(
                 "metrics-server reports no pressure, IO or page cache, so nodes are judged by their use",
                 "docs/setup/metrics-sources.md says what another source would add",

@@ -66,7 +66,7 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     if starting := why_starting(reader, status):
         yield note(f"the descheduler {starting}", "no action needed")
     elif state == State.NO_RIGHT_TO_EVICT and reader.awaits_policy(status.get("lastRun") or {}):
-        yield NEW_POLICY  # a change to `observe` takes the right away before the policy arrives
+        yield NEW_POLICY  # emptying `enforce` takes the right away before the policy arrives
     elif kind is CauseKind.CRASH:
         logs = f"{reader.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=200"
         yield warning(f"the descheduler's last cycle crashed: {cause}", f"{OWN_FAULT}: {logs}")

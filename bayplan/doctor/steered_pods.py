@@ -9,9 +9,9 @@ from bayplan.doctor.installation import INSTALL_GATES, SCHEDULER, InstallationRe
 from bayplan.doctor.scope_fixes import webhook_steps
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from policies.eviction.reservations import LandedOn, landed_on
-from policies.scope import PodScope, labelled_namespaces, next_scheduler, was_enrolled, why_not_opted_in
+from policies.scope import PodScope, next_scheduler, opts_out, was_enrolled
 from policies.values.cluster import NODES, PODS
-from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
+from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import live_pods
 from policies.values.steering import GATE, STEERED_TO
 from policies.values.workload_kinds import traits_of
@@ -24,25 +24,18 @@ _TOLERATED_MISSES: Final = 2  # of those; a node can fill up between check and b
 
 
 def check_scope(installation: InstallationReader) -> Iterator[Finding]:
-    """Report included namespaces without the label, and pods of labelled ones whose scheduler is not in scope."""
+    """Report pods of listed namespaces whose scheduler is not in scope."""
     cluster = installation.cluster(PODS)
     policy = installation.policy
     scope = PodScope.under(policy, installation.namespace, cluster)
-    included = cluster.namespace_labels.keys() & policy.scope.namespaces.include
-    if policy.enforce is None and (unlabelled := sorted(included.difference(labelled_namespaces(cluster)))):
-        yield note(
-            f"{first_and_count(unlabelled)} is included but lacks the label {ENROLL}=true: no pod there moves for load",
-            f"kubectl label namespace {' '.join(unlabelled)} {ENROLL}=true",
-        )
     if others := [
         pod
         for pod in live_pods(cluster.pods.values())
-        if scope.only_scheduler_differs(pod) and why_not_opted_in(pod, cluster, policy) is None
+        if scope.only_scheduler_differs(pod) and policy.acts_in(pod.namespace) and not opts_out(pod, cluster)
         if pod.owner and not traits_of(pod.owner).finishes and pod.scheduler_name != SECOND_SCHEDULER
     ]:
         yield warning(
-            f"{'labelled' if policy.enforce is None else 'listed'} namespaces use "
-            f"{', '.join(map(str, find_schedulers(cluster, others)))}, "
+            f"listed namespaces use {', '.join(map(str, find_schedulers(cluster, others)))}, "
             "which scope.schedulerNames lacks: those pods do not move for load",
             "\n".join(webhook_steps(installation, others)),
         )

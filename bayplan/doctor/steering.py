@@ -1,6 +1,6 @@
 """Checks the steering webhook: that it suits the policy, runs, is fenced, and is called by the API server."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from time import monotonic
 from typing import Final
 
@@ -20,9 +20,7 @@ from bayplan.doctor.installation import (
 )
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from policies.eviction.rails.cluster import find_lagging_replica
-from policies.scope import excluded_namespaces
 from policies.values.controls import Controls
-from policies.values.enrolment import ENROLL
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
 from sources.kube.decode.fields import label_selector
@@ -47,7 +45,7 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     elif installation.steers_by_webhook and not wanted:
         yield error(
             "steering.by is extender, but the steering webhook is installed instead: no pod moves for load",
-            "set `steering: {by: webhook, reserveDestination: true}` in the policy",
+            "set `steering.by: webhook` in the policy",
         )
     else:
         others = {EXTENDER, SCHEDULER} if wanted else {STEERING, PAGE}
@@ -99,7 +97,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
-    """Check the webhook's configuration against the labelled namespaces, and send the probe in one of them."""
+    """Check the webhook's configuration against the listed namespaces, and send the probe in one of them."""
     entries = (installation.find(f"{CONFIGURATIONS}/{CONFIGURATION}") or {}).get("webhooks") or ()
     entry = next((entry for entry in entries if entry["name"] == _ENTRY), None)
     if entry is None:
@@ -114,22 +112,16 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     served = served_namespaces(installation, labels)
     selector = label_selector(entry.get("namespaceSelector") or {})
     selected = [name for name in served if selector is not None and selector.matches(labels[name])]
-    how = "labelled" if installation.policy.enforce is None else "listed"
     if missed := sorted({*served} - {*selected}):
         yield error(
-            f"the webhook's namespaceSelector leaves out {how} namespaces: {first_and_count(missed)}",
+            f"the webhook's namespaceSelector leaves out listed namespaces: {first_and_count(missed)}",
             "change the policy through Helm, or patch the selector with Kustomize",
         )
     if selected:
         yield from _check_probe(installation, entry, selected)
-    elif not served and installation.policy.enforce is not None:
-        yield note(
-            "no namespace is in enforce, so the webhook is neither used nor tested", "run this again once one is"
-        )
     elif not served:
         yield note(
-            f"no namespace in scope has the label {ENROLL}=true, so the webhook is neither used nor tested",
-            f"kubectl label namespace NAME {ENROLL}=true",
+            "no namespace is in enforce, so the webhook is neither used nor tested", "run this again once one is"
         )
 
 
@@ -138,15 +130,9 @@ def is_called_for_pods(entry: Raw) -> bool:
     return any({"pods", "*", "*/*"} & {*rule["resources"]} for rule in entry.get("rules") or ())
 
 
-def served_namespaces(installation: InstallationReader, labels: Mapping[str, Mapping[str, str]]) -> list[str]:
-    """Return the namespaces in which replacements should be steered, given the labels of each."""
-    policy = installation.policy
-    if policy.enforce is not None:
-        return sorted(name for name in labels if policy.acts_in(name) and name != installation.namespace)
-    labelled = {
-        name for name, its in labels.items() if its.get(ENROLL) == "true" and policy.scope.namespaces.cover(name)
-    }
-    return sorted(labelled.difference(excluded_namespaces(policy, installation.namespace)))
+def served_namespaces(installation: InstallationReader, names: Iterable[str]) -> list[str]:
+    """Return those of the namespaces in which replacements should be steered."""
+    return sorted(name for name in names if installation.policy.acts_in(name) and name != installation.namespace)
 
 
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:

@@ -15,8 +15,8 @@ from sources.kube.surge.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_P
 from sources.signals.reader import first_and_count
 
 _FENCED_ACCOUNT: Final = "bayplan-descheduler"
-_INSTALL: Final = "set `surge.enabled=true` with Helm, or add deploy/components/surge with Kustomize"
-_EXTEND: Final = "set `surge.fence=extended` with Helm, or add deploy/components/surge-extended with Kustomize"
+_INSTALL: Final = "upgrade the chart with this policy, or add deploy/components/surge with Kustomize"
+_EXTEND: Final = "upgrade the chart with this policy, or add deploy/components/surge-extended with Kustomize"
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
 _LISTED: Final = ("services", "resourcequotas", "networkpolicies.networking.k8s.io")
 _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
@@ -77,13 +77,13 @@ def check_fence(installation: InstallationReader) -> Iterator[Finding]:
         yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)
     elif installation.find(CILIUM_PATH):
         yield warning(
-            "with `surge.fence=basic`, a surge changes its pod's Cilium identity: no pod surges in a namespace with "
-            "NetworkPolicies, and Cilium's own policies may drop packets for a moment",
+            "with the basic admission policy, a surge changes its pod's Cilium identity: no pod surges in a namespace "
+            "with NetworkPolicies, and Cilium's own policies may drop packets for a moment",
             _EXTEND,
         )
     else:
         yield note(
-            "with `surge.fence=basic`, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
+            "with the basic admission policy, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
             "and uninstalling may leave a pod detached",
             _EXTEND,
         )

@@ -14,7 +14,7 @@ _VERSION: Final = re.compile(r"v(?P<major>\d+)\.(?P<minor>\d+)(?P<patch>\.\d+)?"
 
 
 def lacks_enrolment(installation: InstallationReader) -> bool:
-    """Return whether the cluster is known to be too old to give a labelled namespace to the second scheduler."""
+    """Return whether the cluster is known to be too old to give a listed namespace to the second scheduler."""
     server = _VERSION.match(installation.server_version)
     return server is not None and int(server["minor"]) < _ENROLS_FROM
 
@@ -32,7 +32,7 @@ def check_cluster_version(installation: InstallationReader) -> Iterator[Finding]
         yield note(untested, "upgrade Bayplan: its check of destinations may not know this scheduler's new filters")
     if lacks_enrolment(installation) and _would_enrol(installation):
         yield note(
-            f"enrolment by label needs Kubernetes 1.{_ENROLS_FROM}, and this is {server[0]}",
+            f"enrolment needs Kubernetes 1.{_ENROLS_FROM}, and this is {server[0]}",
             "set `schedulerName: bayplan-scheduler` in the pod templates, or use the layout `webhook`",
         )
 

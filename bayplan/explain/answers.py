@@ -299,7 +299,7 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
     verdict = judge_eviction(as_judged_in(case, pod.namespace), pod.uid)
     policy = case.context.policy
     return {
-        **({} if policy.enforce is None else {"observed": not policy.acts_in(pod.namespace)}),
+        "observed": not policy.acts_in(pod.namespace),
         "pod": str(pod),
         "node": pod.node,
         "verdict": _outcome(verdict),

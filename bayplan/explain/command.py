@@ -28,6 +28,7 @@ from bayplan.options import (
 )
 from bayplan.policy.choice import NoInstalledPolicy
 from bayplan.terminal import echo, echo_document, progress
+from policies.model.presets import DEFAULT_PRESET
 from sources.kube.api import Forbidden
 from sources.runtime import COLLECTOR
 
@@ -61,7 +62,7 @@ class _SubjectChoice(click.Choice[str]):
     epilog=examples(
         "bayplan explain pod shop/web-0",
         "bayplan explain node node-2 -o wide",
-        "bayplan explain node node-2 --snapshot cluster.json --policy recommended-v2",
+        "bayplan explain node node-2 --snapshot cluster.json",
     )
 )
 @click.argument("subject", type=_SubjectChoice(list(_FORMS), case_sensitive=False))
@@ -71,8 +72,7 @@ class _SubjectChoice(click.Choice[str]):
     type=click.Path(exists=True, path_type=Path),
     is_eager=True,
     help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output. A file has no "
-    "policy, so the built-in defaults apply, and not those of a new installation. Pass `--policy recommended-v2` "
-    "to judge as `assess` does, or pass your own policy.",
+    f"policy, so the preset {DEFAULT_PRESET} applies, unless you pass `--policy`.",
 )
 @whole_option
 @policy_option

@@ -19,9 +19,7 @@ def as_judged_in(case: EvictionCase, namespace: str) -> EvictionCase:
 
 
 def explain_listing(policy: Policy, namespace: str | None, *, own_namespace: str) -> dict[str, Any]:
-    """Return the key `enforce` of an answer about a namespace's object or about a node. Nothing without that list."""
-    if policy.enforce is None:
-        return {}
+    """Return the key `enforce` of an answer about a namespace's object or about a node."""
     acts = None if namespace is None else namespace != own_namespace and policy.acts_in(namespace)
     message = describe_reach(policy) if namespace is None else _describe(policy, namespace, own_namespace)
     return {"enforce": {"namespaces": [*policy.enforce], "acts": acts, "message": message}}
@@ -35,19 +33,15 @@ def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
     drains = "; it protects drains there" if policy.holds_drains_in(namespace) else ""
     if barred := barring_setting(policy, namespace):
         return f"Bayplan moves no pod in {namespace}, which {barred[1]} {path_text(barred[0])}{drains}"
-    if policy.acts_in(namespace):
-        return f"Bayplan only observes {namespace}: eviction.mode is observe, which overrides the list enforce"
     return f"Bayplan only observes moves in {namespace}: add it to the list enforce to have them made{drains}"
 
 
 def why_plans_are_shown(pod: Pod, policy: Policy) -> str | None:
     """Return the setting by which a plan for a waiting pod would not be carried out, or None."""
-    if policy.enforce is not None and not (policy.acts_in(pod.namespace) or tie_of(pod, policy)):
+    if not (policy.acts_in(pod.namespace) or tie_of(pod, policy)):
         return f"plans for it are only shown while {policy.why_observing(pod.namespace)}"
     if policy.carries_out_plans:
         return None
     if policy.plan.mode == "enforce":
         return f"plans are only shown while {policy.why_observing()}"
-    if policy.enforce is not None:
-        return "plans are only shown: plan.mode is observe, which overrides the list enforce"
-    return "plans are carried out only if plan.mode and eviction.mode are both enforce"
+    return "plans are only shown: plan.mode is observe, which overrides the list enforce"

@@ -366,11 +366,8 @@ class LiveInputs:
         if policy.signals.source == "none":
             return case
         if policy.signals.source != "prometheus":
-            why = f"{policy.signals.source} keeps no history"
-            if policy.signals.source == "kubelet":
-                why = "only the running descheduler has the kubelets' history; see its records and events"
-            elif policy.signals.keeps_usage:
-                why = "only the running descheduler has a history of metrics-server; see its records and events"
+            history = "the kubelets' history" if policy.signals.source == "kubelet" else "a history of metrics-server"
+            why = f"only the running descheduler has {history}; see its records and events"
             self.missing["rules and history"] = why
             return self._with_present_cpu_of_workers(case)
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}

@@ -14,8 +14,8 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU
 from sources.kube.api import KubeApi, ask_server_time
 from sources.kube.decode.fields import unix_seconds_or_none
+from sources.metrics_server.pods import read_pod_usage
 from sources.signals.factory import open_load
-from sources.signals.metrics_server import read_pod_usage
 from sources.signals.prometheus.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, OpenReader

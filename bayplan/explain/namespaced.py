@@ -22,7 +22,7 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import OWNERS_ANNOTATIONS, Pod
 from policies.values.steering import MOVED_BECAUSE, REPLACES
 from sources.kube import listing
-from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
+from sources.kube.api import ApiError, KubeApi
 from sources.kube.related import RelatedObjects, named
 
 _Json = dict[str, Any]
@@ -113,19 +113,9 @@ class NamespaceReader:
         self._missing["earlier moves"] = _EXPIRY
         ref = ref or next((cluster.workload_of.get(pod.uid) for pod in pods), None)
         workload = cluster.workloads.get(ref) if ref else None
-        settings = [*_annotations(pods, workload), *_protections(pods, workload, cluster), *self._enrolment(pods)]
+        settings = [*_annotations(pods, workload), *_protections(pods, workload, cluster), *_labels(pods)]
         waiting = {pod.name: pod.unscheduled or "no scheduler has tried it yet" for pod in pods if pod.node is None}
         return {"namespaceOnly": True, "mode": None, "settings": [*dict.fromkeys(settings)], "waiting": waiting}
-
-    def _enrolment(self, pods: Sequence[Pod]) -> Iterator[str]:
-        yield from (f"label {ENROLL}={pod.labels[ENROLL]!r} on the pod" for pod in pods if ENROLL in pod.labels)
-        try:
-            raw = self._api.request("GET", f"/api/v1/namespaces/{self._namespace}").body
-        except (Forbidden, NotFound) as error:
-            self._missing["namespace"] = str(error)
-            return
-        if value := (raw["metadata"].get("labels") or {}).get(ENROLL):
-            yield f"label {ENROLL}={value!r} on the namespace"
 
     @cached_property
     def _events(self) -> list[_Json]:
@@ -180,6 +170,10 @@ def _annotations(pods: Sequence[Pod], workload: Workload | None) -> Iterator[str
             is_veto = veto_since_decision({key: value}, {key: value}) is not None  # under every policy
             effect = ": Bayplan does not move it, but a drain does" if is_veto else ""
             yield f"annotation {key}={value!r} on {where}{effect}"
+
+
+def _labels(pods: Sequence[Pod]) -> Iterator[str]:
+    return (f"label {ENROLL}={pod.labels[ENROLL]!r} on the pod" for pod in pods if ENROLL in pod.labels)
 
 
 def _protections(pods: Sequence[Pod], workload: Workload | None, cluster: Cluster) -> Iterator[str]:

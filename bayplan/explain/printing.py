@@ -10,7 +10,7 @@ from bayplan.explain.layout import SHOWN, Detail, Json, section, to_the_second
 from bayplan.explain.layout import columns as columns  # noqa: PLC0414  # other commands import it from here
 from bayplan.explain.load import describe_load, describe_user, measured_scores
 from bayplan.explain.namespaced_printing import describe_moves, describe_past, describe_state
-from bayplan.policy.choice import ASSESSED_PRESET, Origin
+from bayplan.policy.choice import Origin
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
 from policies.explain.evaluation import NOT_PROPOSED
@@ -95,18 +95,11 @@ def _within_namespace(answer: Json, most: int | None) -> Iterator[str]:
 def _policy_lines(answer: Json, detail: Detail) -> Iterator[str]:
     """Say which policy the answer uses, unless that is the installed one, and whether Bayplan acts."""
     origin = " ".join(answer["judgedBy"][key] for key in ("origin", "name")).strip()
-    if answer["judgedBy"]["origin"] == Origin.DEFAULT:
-        yield (
-            "judged by the built-in defaults; "
-            f"`bayplan assess` uses the preset {ASSESSED_PRESET}, so add --policy {ASSESSED_PRESET} to compare with it"
-        )
-    elif answer["judgedBy"]["origin"] != "installed":
+    if answer["judgedBy"]["origin"] != Origin.INSTALLED:
         reported = answer.get("reportedMode")
         actual = f"the descheduler last ran in mode {reported}" if reported else "the cluster's mode is not known"
         yield f"the policy ({origin}) is only tried here; {actual}"
-    elif answer["mode"] == "observe" and "enforce" not in answer:
-        yield "Bayplan only records the moves that it would make (eviction.mode is observe)"
-    if "enforce" in answer and (detail.wide or not _has_said_observing(answer)):
+    if detail.wide or not _has_said_observing(answer):
         yield answer["enforce"]["message"]
     if detail.wide:
         yield f"policy {answer['policyHash']} ({origin}), mode {answer['mode']}"

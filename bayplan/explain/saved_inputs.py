@@ -22,6 +22,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from policies.placement.explanation import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.placement.saved_ranking import rank_snapshot
 from policies.scope import next_scheduler
@@ -63,7 +64,7 @@ class SavedInputs:
     ) -> None:
         self.namespace = namespace
         self.records = snapshot.records
-        self.chosen = given_policy(policy)
+        self.chosen = given_policy(policy or Path(DEFAULT_PRESET))
         self.loaded = self.chosen.loaded
         self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}
@@ -80,7 +81,7 @@ class SavedInputs:
             tolerances=self.tolerances,
         ).with_recent_cpu(assume_steady(snapshot.use or self._read_cpu_use(pod_metrics)))
         if policy is None:
-            self.missing["policy"] = "a snapshot has no policy, so defaults are used; pass one with --policy"
+            self.missing["policy"] = f"a snapshot has no policy, so {DEFAULT_PRESET} is used; pass yours with --policy"
 
     def _read_cpu_use(self, pod_metrics: Sequence[Mapping[str, Any]]) -> dict[str, dict[str, float]]:
         """Read the pods' usage from saved PodMetrics, so that a worker counts as idle just as in `assess`."""

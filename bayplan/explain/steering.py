@@ -18,7 +18,7 @@ def explain_sampling(pod: Pod, policy: Policy, placement: Mapping[str, Any]) -> 
         return [f"the pod fits, but has skipped a sample of {SAMPLE_SIZE} nodes to try {target}"]
     if policy.consolidates or len(placement["nodes"]) <= SAMPLE_SIZE:
         return []
-    return [f"kube-scheduler may weigh only {SAMPLE_SIZE} of these nodes, and miss the best (steering.sampleNodes)"]
+    return [f"kube-scheduler may weigh only {SAMPLE_SIZE} of these nodes, and miss the best"]
 
 
 def explain_steering(pod: Pod, context: EvictionContext | None) -> dict[str, Any]:

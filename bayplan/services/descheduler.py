@@ -10,7 +10,6 @@ import uuid
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -118,8 +117,6 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)
-    if once:
-        setting = replace(setting, open_signals=partial(_open_for_one_run, api))
     made = Process(replace(setting, failed_solves=failed_solves, keeper_image=keeper_image))
     try:
         if once:
@@ -174,10 +171,6 @@ def _setting(
         seed=os.getpid(),
         run_probes=probe_in_child,
     )
-
-
-def _open_for_one_run(api: KubeApi, policy: Policy, inventory: InventoryProvider) -> OpenReader:
-    return open_signals(policy, inventory, api=api)
 
 
 @contextmanager

@@ -10,7 +10,6 @@ from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed, 
 from bayplan.policy.powers import RIGHTS, Right
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces
-from policies.values.enrolment import ENROLL
 from sources.kube.api import ApiError
 from sources.kube.enrolment import read_enrolment
 from sources.kube.listing import list_raw
@@ -54,12 +53,12 @@ def is_fenced_to_observe(installation: InstallationReader) -> bool | None:
 
 
 def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
-    """Return the fence's lists, and where the policy's differ. None if neither has any, or they cannot be read."""
+    """Return the fence's lists, and where the policy's differ. None if it is not in force, or cannot be read."""
     try:
         reach = read_reach(installation)
     except (ApiError, CannotCheckError):
         return None
-    if reach is None or (policy.enforce is None and not reach.has_lists):
+    if reach is None:
         return None
     return {
         "enforce": [] if reach.observing else sorted(reach.enforced),
@@ -68,7 +67,7 @@ def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, 
     }
 
 
-def enrolled_namespaces(installation: InstallationReader, policy: Policy | None = None) -> list[str] | None:
+def enrolled_namespaces(installation: InstallationReader, policy: Policy) -> list[str] | None:
     """Return the namespaces whose new pods get the second scheduler now, or None if that cannot be read."""
     try:
         enrolment = read_enrolment(installation.api, installation.namespace).value
@@ -81,15 +80,12 @@ def enrolled_namespaces(installation: InstallationReader, policy: Policy | None 
 def steered_namespaces(installation: InstallationReader, policy: Policy) -> list[str] | None:
     """Return the namespaces whose moves the webhook may steer, or None if they cannot be listed."""
     try:
-        names = {*_opted_in(installation, policy)}.difference(excluded_namespaces(policy, installation.namespace))
+        names = {*_opted_in(installation, policy)}
     except ApiError:
         return None
-    return sorted(filter(policy.scope.namespaces.cover, names))
+    return sorted(names.difference(excluded_namespaces(policy, installation.namespace)))
 
 
-def _opted_in(installation: InstallationReader, policy: Policy | None) -> list[str]:
-    if policy is not None and policy.enforce is not None:
-        names = (raw["metadata"]["name"] for raw in list_raw(installation.api, "/api/v1/namespaces").items)
-        return [*filter(policy.acts_in, names)]
-    labelled = list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items
-    return [raw["metadata"]["name"] for raw in labelled]
+def _opted_in(installation: InstallationReader, policy: Policy) -> list[str]:
+    names = (raw["metadata"]["name"] for raw in list_raw(installation.api, "/api/v1/namespaces").items)
+    return [*filter(policy.acts_in, names)]

@@ -43,7 +43,7 @@ def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Fin
         return _without_own_drains(drains, policy, held=unheld is None)
     if unheld is None:
         narrowed = policy.drains.namespace_selector.compiled().requirements or policy.scope.namespaces.include
-        listed = policy.enforce is not None and EVERYWHERE not in {*policy.enforce, *(policy.drains.enforce)}
+        listed = EVERYWHERE not in {*policy.enforce, *policy.drains.enforce}
         where = ", but only in the namespaces that the policy selects" if narrowed or listed else ""
         fix = f"to save more nodes, {drains.restore}" if drains.restore else _KEEP
         return note(f"{drains.seen}; Bayplan protects its drains{where}", fix)
