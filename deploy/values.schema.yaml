@@ -1,7 +1,8 @@
-# The schema of the chart's values. `make docs` adds `policy` from the policy model, and writes chart/values.schema.json.
+# The schema of the chart's values. `make docs` adds `policy` and the removed keys from the policy model, and writes
+# chart/values.schema.json.
 type: object
 additionalProperties: false
-# A key that is left blank is null, for which Helm drops its default. Require only what every released chart has, and every layout reads.
+# A key that is left blank is null, for which Helm drops its default. Require only what every layout reads.
 required: [layout, image, descheduler, networkPolicy, monitoring]
 properties:
   enabled: {type: boolean}  # for `condition: bayplan.enabled` in a parent chart
@@ -58,11 +59,11 @@ properties:
         priorityClassName: {type: string}
   descheduler:
     type: object
-    if: {properties: {kind: {enum: ["", CronJob]}}}
+    if: {required: [kind], properties: {kind: {const: CronJob}}}
     then: {required: [schedule]}
     additionalProperties: false
     properties:
-      kind: {enum: ["", CronJob, Deployment]}
+      kind: {enum: ["", CronJob, Deployment]}  # empty means Deployment
       schedule: {type: string}
       activeDeadlineSeconds: {type: integer, minimum: 1}
       <<: *workload
@@ -79,10 +80,6 @@ properties:
     propertyNames: {not: {enum: [app.kubernetes.io/name, app.kubernetes.io/component]}}  # selectors rely on these
   commonLabels: *labels
   serviceAccount: {type: object, additionalProperties: false, properties: {annotations: *strings}}
-  surge:
-    type: object
-    additionalProperties: false
-    properties: {enabled: {type: [boolean, "null"]}, fence: {enum: ["", basic, extended]}}
   enrolment: &optional {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
   page: *optional
   consolidation: {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
@@ -141,5 +138,4 @@ properties:
         properties: {enabled: {type: boolean}, labels: *strings}
       prometheusRule: *option
       dashboard: *option
-  valuesVersion: {enum: [2, 3]}
   global: {type: object}

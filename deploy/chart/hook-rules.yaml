@@ -2,10 +2,10 @@
 # Cluster-wide, because the scope may have been wider when a pod was detached.
 cluster:
   pods:
-    # To re-attach pods and to remove scheduling gates.
+    # To remove scheduling gates.
     {apiGroups: [""], resources: [pods], verbs: [get, list, patch]}
   ownedPods:
-    # To re-attach pods under the extended admission policy. OpenShift demands delete for changing a pod's owners.
+    # To re-attach pods. OpenShift demands delete for changing a pod's owners.
     {apiGroups: [""], resources: [pods], verbs: [get, list, patch, delete]}
   replicaSets:
     # To see whether re-attaching a pod is safe.

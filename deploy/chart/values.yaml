@@ -10,18 +10,19 @@
 
 ## Main values
 
-# The built-in policy that yours is based on. Write `recommended-v2`. If this is empty, the chart takes an older preset.
+# The built-in policy that yours is based on. Empty means `recommended-v2`. The other one is `paper`, for experiments.
 preset: ""
 
 # The namespaces in which Bayplan places and moves pods, such as `[shop, search]`. It only observes the others, and its
 # permissions follow this list. `[]` is a dry run, and `["*"]` means all but the protected namespaces.
-# Quote `*`, and a name that looks like a number or a boolean: `["007", "no"]`. This list overrides one in the policy.
+# Quote `*`, and a name that looks like a number or a boolean: `["007", "no"]`. Your list, even `[]`, overrides one
+# in `policy` or `policyText`. If you leave this unset, that one applies; if there is none, the list is `[]`.
 enforce: null
 
 # Which parts are installed. With `webhook`, a mutating webhook sends moved pods to their nodes; that suits managed
 # clusters. With `control-plane-host` or `service`, your kube-scheduler calls the extender. `base` runs a second
 # scheduler with the extender. `descheduler` runs only the descheduler, which then measures no load.
-layout: base
+layout: webhook
 
 # Reads load from the kubelets instead of Prometheus. With `verified`, the cluster's CA must have signed their
 # certificates. `unverified` accepts self-signed ones, as on kubeadm and kind; whoever impersonates a kubelet can then
@@ -30,7 +31,7 @@ kubelets: ""
 
 # Your changes to the settings of the preset. Maps are merged, and a list replaces the preset's unless you
 # write it as `{add: [...]}`. Switch things off with `off`, not `null`. Bayplan's permissions follow the result, so
-# change the policy here and not in its ConfigMap.
+# change the policy here and not in its ConfigMap. For example, it may patch pods only if `eviction.surge` or drains are on.
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
 #  rules: {tooManyRestarts: off}
@@ -56,9 +57,9 @@ image:
 ## Descheduler
 
 descheduler:
-  # `Deployment` or `CronJob`. Empty means a Deployment with `recommended-v2`. A CronJob cannot help with drains or empty
-  # nodes, and moves pods for load only with Prometheus.
-  kind: ""
+  # `Deployment` or `CronJob`. A CronJob cannot help with drains or empty nodes, and moves pods for load only with
+  # Prometheus.
+  kind: Deployment
   # When the CronJob runs.
   schedule: "*/2 * * * *"
   # How long one run of the CronJob may take.
@@ -101,20 +102,12 @@ scheduler:
   resources: {}
 
 enrolment:
-  # In the layout `base`, assigns new pods in the namespaces of `enforce` to the second scheduler. On with
-  # `recommended-v2` from Kubernetes 1.36. Before that version, pods must name `bayplan-scheduler` themselves.
+  # In the layout `base`, assigns new pods in the namespaces of `enforce` to the second scheduler. Unset, it follows
+  # the policy's `scope.enrolment`, which `recommended-v2` turns on. Before Kubernetes 1.36, pods must name
+  # `bayplan-scheduler` themselves.
   enabled: null
 
-## Permissions to move pods
-
-surge:
-  # Grants the permission to patch pods, which Bayplan needs to start a new pod before it evicts the old one. An admission
-  # policy narrows that permission. On with `recommended-v2`.
-  enabled: null
-  # The admission policy that narrows the permission to patch pods. `extended` permits more than `basic`, so that moves
-  # work with drains, autoscalers, Cilium and OpenShift. Empty means `extended` with `recommended-v2`. `basic` also
-  # switches drains off.
-  fence: ""
+## Permission to empty nodes
 
 consolidation:
   # Grants the permission to taint nodes, narrowed by an admission policy. You need it to set
@@ -124,8 +117,8 @@ consolidation:
 ## Webhook for drains
 
 drains:
-  # Installs the webhook that delays the evictions of a node drain until the new pods are Ready. On with `recommended-v2`.
-  # Its deadlines are under `policy.drains`.
+  # Installs the webhook that delays the evictions of a node drain until the new pods are Ready. Unset, it follows the
+  # policy's `drains.enabled`, which `recommended-v2` turns on. Its deadlines are under `policy.drains`.
   enabled: null
   # Further namespaces in which Bayplan helps with drains only. `["*", kube-system]` covers all that are not protected,
   # and CoreDNS.
@@ -236,6 +229,3 @@ fixedUser: true
 # Adds a ResourceQuota for the system priority classes. Set `true` on GKE if Events say "insufficient quota to match
 # these scopes".
 criticalPodsQuota: false
-
-# Leave this alone. It lets the chart tell its own defaults from those of an earlier release.
-valuesVersion: 3

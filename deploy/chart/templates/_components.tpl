@@ -1,31 +1,13 @@
-{{/* "true" if the preset is recommended-v2, which brings every component that no value turns off. */}}
-{{- define "bayplan.v2" -}}
-  {{- if eq (include "bayplan.preset" .) "recommended-v2" }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if recommended-v2 is to run as a CronJob. Under other presets, a feature that needs the loop overrides the kind. */}}
+{{/* "true" if the descheduler is a CronJob. */}}
 {{- define "bayplan.singleRuns" -}}
-  {{- if eq (toString .Values.descheduler.kind) "CronJob" }}{{ include "bayplan.v2" . }}{{ end -}}
+  {{- if eq (toString .Values.descheduler.kind) "CronJob" }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the descheduler is a Deployment under .policy. */}}
-{{- define "bayplan.loop" -}}
-  {{- $values := .root.Values -}}
-  {{- /* A waiting pod would have to wait for the next run, and each run would search anew for one that never fits. */ -}}
-  {{- $makesRoom := and (ne (dig "plan" "trigger" "off" .policy | default "off") "off") (.policy.plan).alsoFor -}}
-  {{- $keepsHistory := or (eq (dig "signals" "source" "" .policy) "kubelet") (include "bayplan.keepsUsage" .) -}}
-  {{- $needed := or $makesRoom $keepsHistory ($values.consolidation).enabled (include "bayplan.drains" .root) (eq $values.layout "webhook") -}}
-  {{- $asked := or (include "bayplan.v2" .root) (eq (toString $values.descheduler.kind) "Deployment") -}}
-  {{- if and (or $needed $asked) (not (include "bayplan.singleRuns" .root)) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the webhook for drains is installed. recommended-v2 brings it, unless it or what it needs is turned off. */}}
+{{/* "true" if the webhook for drains is installed. Unless a value decides, it follows the policy. A CronJob cannot serve it. */}}
 {{- define "bayplan.drains" -}}
   {{- $on := (.Values.drains).enabled -}}
-  {{- if and (not (kindIs "bool" $on)) (include "bayplan.v2" .) -}}
-    {{- $written := (include "bayplan.ownSettings" . | fromJson).drains -}}
-    {{- $refused := has false (list (.Values.surge).enabled (ternary $written dict (kindIs "map" $written)).enabled) -}}
-    {{- $on = not (or $refused (eq (toString (.Values.surge).fence) "basic") (include "bayplan.singleRuns" .)) -}}
+  {{- if not (or (kindIs "bool" $on) (include "bayplan.singleRuns" .)) -}}
+    {{- $on = include "bayplan.asksFor" (dict "root" . "section" "drains" "key" "enabled") -}}
   {{- end -}}
   {{- if $on }}true{{ end -}}
 {{- end -}}
@@ -35,25 +17,17 @@
   {{- if and (.Values.extender).nominate (has .Values.layout (list "control-plane-host" "service")) }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the page is served. */}}
+{{/* "true" if the page is served. No setting of the policy asks for it, so it comes with the shipped preset. */}}
 {{- define "bayplan.page" -}}
-  {{- $set := (.Values.page).enabled -}}
-  {{- if ternary $set (and (ne .Values.layout "descheduler") (include "bayplan.v2" .)) (kindIs "bool" $set) }}true{{ end -}}
+  {{- $on := (.Values.page).enabled -}}
+  {{- if not (kindIs "bool" $on) -}}
+    {{- $on = and (ne .Values.layout "descheduler") (eq (include "bayplan.preset" .) "recommended-v2") -}}
+  {{- end -}}
+  {{- if $on }}true{{ end -}}
 {{- end -}}
 
-{{/* Fails where recommended-v2 meets values that contradict each other, or that may only be an earlier chart's defaults. */}}
+{{/* Fails where a CronJob meets a component that needs a running descheduler. */}}
 {{- define "bayplan.checkComponents" -}}
-  {{- if and (include "bayplan.v2" .) (lt (int .Values.valuesVersion) 3) -}}
-    {{- $doubtful := list -}}
-    {{- range list "descheduler.kind=CronJob" "drains.enabled=false" "page.enabled=false" "surge.fence=basic" -}}
-      {{- $words := regexSplit "[.=]" . -1 -}}
-      {{- $value := get (get $.Values (first $words) | default dict) (index $words 1) -}}
-      {{- if eq (toString $value) (last $words) }}{{ $doubtful = append $doubtful . }}{{ end -}}
-    {{- end -}}
-    {{- with $doubtful -}}
-      {{- fail (printf "recommended-v2: use --reset-then-reuse-values in place of --reuse-values, which brings an earlier chart's defaults (%s). If your own file has valuesVersion, take that out, and those of these values that you did not choose" (join ", " .)) -}}
-    {{- end -}}
-  {{- end -}}
   {{- range list "drains" "consolidation" -}}
     {{- if and (get $.Values . | default dict).enabled (include "bayplan.singleRuns" $) -}}
       {{- fail (printf "%[1]s.enabled needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set %[1]s.enabled=false" .) -}}
@@ -75,40 +49,22 @@
   {{- end -}}
 {{- end -}}
 
-{{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
-{{- define "bayplan.recommended" -}}
-  {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}
-  {{- if eq (include "bayplan.basePreset" (dict "root" . "name" $name)) "recommended" }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the component surge is installed. */}}
+{{/* "true" if the descheduler may patch pods, which it needs to start a replacement first. */}}
 {{- define "bayplan.surge" -}}
-  {{- if or (include "bayplan.drains" .) (include "bayplan.surgeForRules" .) }}true{{ end -}}
+  {{- $surges := include "bayplan.effectivePolicy" . | fromJson | dig "eviction" "surge" "enabled" false -}}
+  {{- if or $surges (include "bayplan.drains" .) }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if it would be without drains too. Unless it is set, it comes with the preset recommended, or with the
-policy of the layouts descheduler and webhook. */}}
-{{- define "bayplan.surgeForRules" -}}
-  {{- $set := (.Values.surge).enabled -}}
-  {{- $wanted := include "bayplan.recommended" . -}}
-  {{- if has .Values.layout (list "descheduler" "webhook") -}}
-    {{- $wanted = include "bayplan.effectivePolicy" . | fromJson | dig "eviction" "surge" "enabled" false -}}
-  {{- end -}}
-  {{- if ternary $set $wanted (kindIs "bool" $set) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the component surge-extended is installed too. */}}
-{{- define "bayplan.extendedFence" -}}
-  {{- $fence := (.Values.surge).fence | default (and (include "bayplan.v2" .) "extended") -}}
-  {{- if or (include "bayplan.drains" .) (and (include "bayplan.surge" .) (eq $fence "extended")) }}true{{ end -}}
-{{- end -}}
-
-{{/* The same for the component enrolment, which the preset brings only where it can work. */}}
+{{/* "true" if the component enrolment is installed. */}}
 {{- define "bayplan.enrolment" -}}
   {{- if not (include "bayplan.enrolmentLeftOut" .) }}{{ include "bayplan.enrolmentWanted" . }}{{ end -}}
 {{- end -}}
 
+{{/* "true" if it would be on a cluster that is new enough. Unless a value decides, it follows the policy in the layout base. */}}
 {{- define "bayplan.enrolmentWanted" -}}
-  {{- $set := (.Values.enrolment).enabled -}}
-  {{- if ternary $set (and (eq .Values.layout "base") (include "bayplan.recommended" .)) (kindIs "bool" $set) }}true{{ end -}}
+  {{- $on := (.Values.enrolment).enabled -}}
+  {{- if and (not (kindIs "bool" $on)) (eq .Values.layout "base") -}}
+    {{- $on = include "bayplan.asksFor" (dict "root" . "section" "scope" "key" "enrolment") -}}
+  {{- end -}}
+  {{- if $on }}true{{ end -}}
 {{- end -}}

@@ -1,25 +1,16 @@
-{{/* Gives .policy, which has the list, the modes that policies/model/enforcing.py does, in place. */}}
-{{- define "bayplan.resolveModes" -}}
-  {{- range $path, $section := dict "enforce" .policy "drains.enforce" (.policy.drains | default dict) -}}
-    {{- if not (kindIs "slice" (dig "enforce" list $section)) -}}
-      {{- fail (printf "%s: expected a list such as [shop] or [], got %s" $path (toJson $section.enforce)) -}}
+{{/* Fails unless `enforce` and `drains.enforce` of a merged policy are lists. */}}
+{{- define "bayplan.requireLists" -}}
+  {{- range $path, $names := dict "enforce" .enforce "drains.enforce" .drains.enforce -}}
+    {{- if not (kindIs "slice" $names) -}}
+      {{- fail (printf "%s: expected a list such as [shop] or [], got %s" $path (toJson $names)) -}}
     {{- end -}}
-  {{- end -}}
-  {{- $own := include "bayplan.ownSettings" .root | fromJson -}}
-  {{- range $section, $acts := dict "eviction" (or .policy.enforce (.policy.drains).enforce) "plan" true -}}
-    {{- $mode := dig $section "mode" "enforce" $own -}}
-    {{- if and (not $acts) (eq (toString $mode) "enforce") }}{{ $mode = "observe" }}{{ end -}}
-    {{- include "bayplan.merge" (dict "into" $.policy "patch" (dict $section (dict "mode" $mode))) -}}
   {{- end -}}
 {{- end -}}
 
 {{/* Fails on lists of .policy that the services would reject. Rights follow the lists, also where no hook checks them. */}}
 {{- define "bayplan.checkLists" -}}
   {{- $definitions := (.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
-  {{- $drains := .policy.drains | default dict -}}
-  {{- if and (hasKey $drains "enforce") (not (hasKey .policy "enforce")) -}}
-    {{- fail "drains.enforce adds to enforce, which is not set: add --set 'enforce={}' to protect drains and do nothing else" -}}
-  {{- end -}}
+  {{- $drains := .policy.drains -}}
   {{- if and $drains.enforce (include "bayplan.singleRuns" .root) -}}
     {{- fail "drains.enforce needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set 'drains.enforce={}'" -}}
   {{- end -}}
@@ -35,7 +26,7 @@
       {{- end -}}
     {{- end -}}
   {{- end -}}
-  {{- range $name := without (.policy.enforce | default list) "*" -}}
+  {{- range $name := without .policy.enforce "*" -}}
     {{- range $how, $names := $barred -}}
       {{- if has $name $names -}}
         {{- fail (printf "enforce: %s %s, so no pod may move there; to protect only its drains, name it in drains.enforce" $name $how) -}}
@@ -47,12 +38,11 @@
   {{- end -}}
 {{- end -}}
 
-{{/* A policy's text as JSON: its `lists`, its eviction `mode`, and the `rest` of its documents without eviction.paused. */}}
+{{/* A policy's text as JSON: its `lists`, and the `rest` of its documents without eviction.paused. */}}
 {{- define "bayplan.listsAndRest" -}}
-  {{- $lists := dict }}{{ $rest := list }}{{ $mode := "" -}}
+  {{- $lists := dict }}{{ $rest := list -}}
   {{- range regexSplit "(?m)^---([ \t].*)?\r?$" . -1 -}}
     {{- $document := omit (include "bayplan.readDocument" . | fromJson) "kind" -}}
-    {{- if kindIs "map" $document.eviction }}{{ $mode = dig "mode" $mode $document.eviction | toString }}{{ end -}}
     {{- range $name, $section := dict "enforce" $document "drains" $document.drains -}}
       {{- if not (and (kindIs "map" $section) (hasKey $section "enforce")) }}{{ continue }}{{ end -}}
       {{- $names := $section.enforce -}}
@@ -62,11 +52,11 @@
       {{- $_ := unset $lists $name -}}
       {{- if kindIs "slice" $names }}{{ $_ := set $lists $name (toStrings $names) }}{{ end -}}
     {{- end -}}
-    {{- include "bayplan.merge" (dict "into" $document "patch" (dict "enforce" nil "drains" (dict "enforce" nil) "eviction" (dict "mode" nil "paused" nil))) -}}
+    {{- include "bayplan.merge" (dict "into" $document "patch" (dict "enforce" nil "drains" (dict "enforce" nil) "eviction" (dict "paused" nil))) -}}
     {{- range list "drains" "eviction" }}{{ if not (get $document .) }}{{ $_ := unset $document . }}{{ end }}{{ end -}}
     {{- with $document }}{{ $rest = append $rest . }}{{ end -}}
   {{- end -}}
-  {{- dict "lists" $lists "mode" $mode "rest" $rest | toJson -}}
+  {{- dict "lists" $lists "rest" $rest | toJson -}}
 {{- end -}}
 
 {{/* The same of the installed policy. */}}
@@ -74,26 +64,12 @@
   {{- include "bayplan.listsAndRest" (lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "") -}}
 {{- end -}}
 
-{{/* Fails if .policy has lost the installed list, and an eviction.mode from before it would act beyond it. */}}
-{{- define "bayplan.checkListKept" -}}
-  {{- $reach := include "bayplan.reach" . | fromJson -}}
-  {{- if not (or $reach.listed $reach.observing) -}}
-    {{- $was := include "bayplan.installedLists" .root | fromJson | dig "lists" "enforce" (list "*") -}}
-    {{- $scope := $reach.namespaces | default (list "*") -}}
-    {{- range $scope -}}
-      {{- if not (or (has . $was) (has "*" $was)) -}}
-        {{- fail (printf "enforce: [%s] is installed, but these values have no list, so their eviction.mode would let Bayplan act in %s. Add --set 'enforce={%[1]s}'. To do without the list, first upgrade with --set policy.eviction.mode=observe" (join "," $was) (include "bayplan.where" $scope)) -}}
-      {{- end -}}
-    {{- end -}}
-  {{- end -}}
-{{- end -}}
-
 {{/* "true" if the policy differs from the installed one only by narrower lists. That must work when no pod can start. */}}
 {{- define "bayplan.onlyNarrows" -}}
   {{- $old := include "bayplan.installedLists" . | fromJson -}}
   {{- $new := include "bayplan.listsAndRest" (print (include "bayplan.policy" .) "\n") | fromJson -}}
-  {{- $narrows := and (hasKey $new.lists "enforce") (deepEqual $old.rest $new.rest) (not (deepEqual $old.lists $new.lists)) -}}
-  {{- $acted := dig "enforce" (ternary (list "*") list (eq $old.mode "enforce")) $old.lists -}}
+  {{- $narrows := and (deepEqual $old.rest $new.rest) (not (deepEqual $old.lists $new.lists)) -}}
+  {{- $acted := $old.lists.enforce | default list -}}
   {{- range $name, $names := $new.lists -}}
     {{- $before := concat $acted (get $old.lists $name | default list) -}}
     {{- range $names }}{{ $narrows = and $narrows (or (has . $before) (has "*" $before)) }}{{ end -}}

@@ -1,4 +1,4 @@
-{{/* "true" unless the hooks that clean up are left out. --reuse-values from an earlier chart brings no `hooks`. */}}
+{{/* "true" unless the hooks that clean up are left out. */}}
 {{- define "bayplan.cleansUp" -}}
   {{- if ne (toString (.Values.hooks).cleanUp) "false" }}true{{ end -}}
 {{- end -}}
@@ -48,13 +48,11 @@ which marks the installed policy as checked. It is decided once, since it may li
   {{- $wanted := toString (.Values.hooks).checkPolicy -}}
   {{- $forced := eq $wanted "true" -}}
   {{- $check := dict "events" "pre-install,pre-upgrade" -}}
-  {{- /* These two make no policy invalid, and must work when no pod can start. */ -}}
+  {{- /* Pausing makes no policy invalid, and must work when no pod can start. */ -}}
   {{- $judged := omit (.Values.policy | default dict) "eviction" -}}
-  {{- with omit ((.Values.policy).eviction | default dict) "mode" "paused" }}{{ $_ := set $judged "eviction" . }}{{ end -}}
+  {{- with omit ((.Values.policy).eviction | default dict) "paused" }}{{ $_ := set $judged "eviction" . }}{{ end -}}
   {{- with include "bayplan.valuePatches" . | fromJsonArray | last }}{{ $_ := set $judged "lists" . }}{{ end -}}
-  {{- if not (or $forced .Values.preset .Values.policyText $judged) -}}
-    {{- $check = dict -}}{{/* the chart's tests load every default */}}
-  {{- else if eq $wanted "false" -}}
+  {{- if eq $wanted "false" -}}
     {{- $check = dict "whyNot" "hooks.checkPolicy is false" -}}
   {{- else if lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "cluster-admin" -}}
     {{- $pod := (include "bayplan.checkJob" . | fromJson).spec.template.spec -}}

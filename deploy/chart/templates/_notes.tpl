@@ -37,56 +37,34 @@ large cluster it skips the numerous kinds, and says "unknown" for "no". A Deploy
 {{- end -}}
 
 {{/*
-Whether the installation can do its work, as JSON: `idle` continues "Bayplan can do nothing", and `switch` leads to
-recommended-v2, observing. `bayplan status` and `bayplan doctor` print the same.
+Why the installation cannot do its work, as JSON: `reason` continues "Bayplan can do nothing", and `sets` are the values
+that end that. `bayplan status` and `bayplan doctor` give the same reasons.
 */}}
-{{- define "bayplan.standing" -}}
+{{- define "bayplan.idle" -}}
   {{- $root := .root }}{{ $layout := .root.Values.layout -}}
   {{- $enrols := and (include "bayplan.enrolment" $root) (dig "scope" "enrolment" false .policy) -}}
   {{- $others := without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler" -}}
-  {{- $inUse := and (eq $layout "base") (not $enrols) (not $others) (include "bayplan.schedulerInUse" $root) | toString -}}
-  {{- $unused := eq $inUse "no" -}}
-  {{- $blind := and (ne $layout "descheduler") (include "bayplan.lacksPrometheus" .) -}}
-  {{- $readsMetrics := and (ne $layout "descheduler") (eq (dig "signals" "source" "" .policy) "metrics-server") -}}
+  {{- $unused := and (eq $layout "base") (not $enrols) (not $others) (eq (include "bayplan.schedulerInUse" $root) "no") -}}
+  {{- $measures := ne $layout "descheduler" -}}
   {{- $hasMetrics := $root.Capabilities.APIVersions.Has "metrics.k8s.io/v1beta1" -}}
-  {{- $unlabelled := and (or $enrols (eq $layout "webhook")) (not (hasKey .policy "enforce")) (eq (dig "eviction" "mode" "" .policy) "enforce") -}}
-  {{- if $unlabelled -}}
-    {{- range (lookup "v1" "Namespace" "" "").items -}}
-      {{- if eq (dig "metadata" "labels" "bayplan.dev/enroll" "" .) "true" }}{{ $unlabelled = false }}{{ end -}}
-    {{- end -}}
-  {{- end -}}
-
-  {{- $idle := "" -}}
+  {{- $reasons := list }}{{ $sets := list -}}
   {{- if $unused -}}
-    {{- $idle = ": no pod uses bayplan-scheduler" -}}
-  {{- else if and $unlabelled (or (not $enrols) (and (not (has "default-scheduler" $others)) (eq (include "bayplan.schedulerInUse" $root) "no"))) -}}
-    {{- $idle = ": no namespace is labelled bayplan.dev/enroll=true" -}}
-  {{- else if $blind -}}
-    {{- $idle = print ": there is no Prometheus at " .policy.signals.prometheus.url -}}
-  {{- else if and $readsMetrics (not $hasMetrics) -}}
-    {{- $idle = ": there is no metrics-server" -}}
-  {{- else if and (eq $layout "descheduler") (not (include "bayplan.worksUnaided" .)) -}}
-    {{- $idle = ": the policy has no rule that works in this layout" -}}
-  {{- else if and (eq $inUse "unknown") (not (include "bayplan.v2" $root)) -}}
-    {{- $idle = " unless pods name bayplan-scheduler" -}}
-  {{- end -}}
-
-  {{- $sets := list "preset=recommended-v2" "'enforce={}'" -}}
-  {{- $declined := or (include "bayplan.recommended" $root) (eq (toString ($root.Values.enrolment).enabled) "false") -}}
-  {{- if and $unused (not (include "bayplan.enrolment" $root)) (or $declined (semverCompare "<1.36-0" $root.Capabilities.KubeVersion.Version)) -}}
+    {{- $reasons = append $reasons "no pod uses bayplan-scheduler" -}}
     {{- $sets = append $sets "layout=webhook" -}}
-  {{- else if and $unused (not (include "bayplan.ownSettings" $root | fromJson | dig "scope" "enrolment" true)) -}}
-    {{- $sets = append $sets "policy.scope.enrolment=true" -}}
+    {{- if ($root.Values.enrolment).enabled }}{{ $sets = append $sets "enrolment.enabled=false" }}{{ end -}}
   {{- end -}}
-  {{- if and $readsMetrics (not $hasMetrics) -}}
+  {{- if and $measures (include "bayplan.lacksPrometheus" .) -}}
+    {{- $reasons = append $reasons (print "there is no Prometheus at " .policy.signals.prometheus.url) -}}
+    {{- $sets = append $sets (ternary "policy.signals.source=metrics-server" "kubelets=unverified" $hasMetrics) -}}
+  {{- else if and $measures (eq (toString .policy.signals.source) "metrics-server") (not $hasMetrics) -}}
+    {{- $reasons = append $reasons "there is no metrics-server" -}}
     {{- $sets = concat $sets (list "policy.signals.source=kubelet" "kubelets=unverified") -}}
-  {{- else if or $readsMetrics (and $blind $hasMetrics) -}}
-    {{- $sets = append $sets "policy.signals.source=metrics-server" -}}
-  {{- else if $blind -}}
-    {{- $sets = append $sets "kubelets=unverified" -}}
+  {{- else if not (or $measures (include "bayplan.worksUnaided" .)) -}}
+    {{- $reasons = append $reasons "the policy has no rule that works in this layout" -}}
   {{- end -}}
-  {{- if (.policy.drains).enforce }}{{ $sets = append $sets "'drains.enforce={}'" }}{{ end -}}
-  {{- dict "idle" $idle "switch" (printf "%s --reset-then-reuse-values --set %s" (include "bayplan.upgrade" $root) (join " --set " $sets)) | toJson -}}
+  {{- /* Only a preset is adapted to these values. */ -}}
+  {{- if not (include "bayplan.preset" $root) }}{{ $sets = list }}{{ end -}}
+  {{- dict "reason" (first $reasons) "sets" $sets | toJson -}}
 {{- end -}}
 
 {{/* Helm does not tell a chart where it came from. */}}
@@ -101,25 +79,19 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
 
 {{/* Says where .policy acts, or how to let it. */}}
 {{- define "bayplan.actingNote" -}}
-  {{- $listed := hasKey .policy "enforce" -}}
-  {{- $names := ternary .policy.enforce (dig "scope" "namespaces" "include" list .policy | default (list "*")) $listed -}}
-  {{- $drained := and (include "bayplan.drains" .root) (.policy.drains).enabled (.policy.drains).enforce -}}
+  {{- $names := .policy.enforce -}}
+  {{- $drained := and (include "bayplan.drains" .root) .policy.drains.enabled .policy.drains.enforce -}}
   {{- /* A later upgrade from the values file would undo a --set. --reuse-values keeps what the file lacks. */ -}}
   {{- $apply := printf "into values.yaml, and run: %s --reuse-values -f values.yaml" (include "bayplan.upgrade" .root) -}}
-  {{- $edits := list -}}
-  {{- if not .policy.enforce }}{{ $edits = append $edits "`enforce: [NAMESPACE]`" }}{{ end -}}
-  {{- if eq (include "bayplan.ownSettings" .root | fromJson | dig "eviction" "mode" "") "observe" -}}
-    {{- $edits = append $edits "`mode: enforce` under `policy.eviction`" -}}
-  {{- end -}}
-  {{- $how := printf "write %s %s" (join " and " $edits) $apply -}}
-  {{- if or (ne (dig "eviction" "mode" "" .policy) "enforce") (not (or $names $drained)) -}}
-    Bayplan only observes. To let it act{{ with .policy.enforce }} in {{ include "bayplan.where" . }}{{ end }}, {{ $how }}
+  {{- $how := print "write `enforce: [NAMESPACE]` " $apply -}}
+  {{- if not (or $names $drained) -}}
+    Bayplan only observes. To let it act, {{ $how }}
   {{- else if dig "eviction" "paused" false .policy -}}
     Bayplan's evictions are paused. To go on, write `paused: false` under `policy.eviction` {{ $apply }}
   {{- else if not $names -}}
     Bayplan only protects drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace, {{ $how }}
   {{- else -}}
-    Bayplan acts in {{ include "bayplan.where" $names }}{{ if and $listed (not (has "*" $names)) }}, and observes the other namespaces in scope{{ end }}.
+    Bayplan acts in {{ include "bayplan.where" $names }}{{ if not (has "*" $names) }}, and observes the other namespaces in scope{{ end }}.
     {{- with $drained }} It also protects drains in {{ include "bayplan.where" . }}.{{ end -}}
   {{- end -}}
 {{- end -}}
@@ -127,8 +99,8 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
 {{/* Names what has left the lists of .policy, or the cluster. Each line begins with a line break. */}}
 {{- define "bayplan.listNotes" -}}
   {{- $was := (include "bayplan.installedLists" .root | fromJson).lists -}}
-  {{- $acts := .policy.enforce | default list -}}
-  {{- range $key, $names := dict "enforce" $acts "drains" (concat $acts ((.policy.drains).enforce | default list)) -}}
+  {{- $acts := .policy.enforce -}}
+  {{- range $key, $names := dict "enforce" $acts "drains" (concat $acts .policy.drains.enforce) -}}
     {{- $dropped := get $was $key | default list -}}
     {{- range $names }}{{ $dropped = without $dropped . }}{{ end -}}
     {{- if and $dropped (not (and (eq $key "enforce") (has "*" $names))) }}

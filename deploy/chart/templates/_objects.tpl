@@ -24,9 +24,8 @@
 {{- define "bayplan.schedulerConfiguration" -}}
   {{- $text := .Files.Get "files/kube-scheduler.yaml" -}}
   {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
-  {{- $modes := list (dig "eviction" "mode" "" $policy) (dig "plan" "consolidation" "mode" "" $policy) -}}
-  {{- if and (dig "steering" "sampleNodes" false $policy) (or (without $modes "enforce") (not (dig "enforce" true $policy))) -}}
-    {{- $text = regexReplaceAll "(?m)^percentageOfNodesToScore:.*$" $text "percentageOfNodesToScore: 1  # 100 nodes, by steering.sampleNodes" -}}
+  {{- if not (and $policy.enforce (eq (dig "plan" "consolidation" "mode" "" $policy | toString) "enforce")) -}}
+    {{- $text = regexReplaceAll "(?m)^percentageOfNodesToScore:.*$" $text "percentageOfNodesToScore: 1  # 100 nodes; Bayplan nominates the node of a moved pod" -}}
   {{- end -}}
   {{- $text -}}
 {{- end -}}

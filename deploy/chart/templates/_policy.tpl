@@ -44,99 +44,41 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- list $policy $lists | toJson -}}
 {{- end -}}
 
-{{/* What the user wrote in `policyText` and `policy`, without the preset, as JSON. */}}
-{{- define "bayplan.ownSettings" -}}
-  {{- $own := dict -}}
-  {{- range append (include "bayplan.policyDocuments" . | fromJsonArray) (.Values.policy | default dict) -}}
-    {{- include "bayplan.merge" (dict "into" $own "patch" .) -}}
+{{/* The preset with `policyText` merged over it, as JSON. Unlike bayplan.effectivePolicy, it leaves `add` and `off` as they are. */}}
+{{- define "bayplan.basePolicy" -}}
+  {{- $policy := .Files.Get (printf "files/presets/%s.yaml" (include "bayplan.preset" .)) | fromYaml -}}
+  {{- range include "bayplan.policyDocuments" . | fromJsonArray -}}
+    {{- include "bayplan.merge" (dict "into" $policy "patch" .) -}}
   {{- end -}}
-  {{- toJson $own -}}
+  {{- toJson $policy -}}
+{{- end -}}
+
+{{/* "true" if the policy switches .key of .section on, before the chart adapts it to the components. */}}
+{{- define "bayplan.asksFor" -}}
+  {{- $policy := include "bayplan.basePolicy" .root | fromJson -}}
+  {{- include "bayplan.merge" (dict "into" $policy "patch" .root.Values.policy) -}}
+  {{- $section := get $policy .section -}}
+  {{- if and (kindIs "map" $section) (get $section .key) }}true{{ end -}}
 {{- end -}}
 
 {{/* The name of the preset that the policy is based on. It is empty if `policyText` is a whole policy. */}}
 {{- define "bayplan.preset" -}}
-  {{- $name := .Values.preset | default (include "bayplan.defaultPreset" .) -}}
+  {{- $name := .Values.preset | default "recommended-v2" -}}
   {{- if .Values.policyText -}}
     {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
-  {{- else if and (not .Values.valuesVersion) (eq $name "kubelet-psi") (ne $name (include "bayplan.defaultPreset" .)) -}}
-    {{- $name = include "bayplan.reusedPreset" . -}}
-  {{- else if and (eq .Values.preset "kubelet-psi") (ne $name (include "bayplan.defaultPreset" .)) -}}
-    {{- include "bayplan.refuseReplacedPreset" . -}}
   {{- end -}}
-  {{- if and (or $name (not .Values.policyText)) (not (.Files.Get (printf "files/presets/%s.yaml" $name))) -}}
-    {{- fail (printf "no preset %q: `bayplan policy preset` lists them" $name) -}}
+  {{- if and $name (not (.Files.Get (printf "files/presets/%s.yaml" $name))) -}}
+    {{- $removed := get (.Files.Get "removed.json" | fromJson).presets $name -}}
+    {{- fail ($removed | default (printf "no preset %q: `bayplan policy preset` lists them" $name)) -}}
   {{- end -}}
   {{- $name -}}
-{{- end -}}
-
-{{/* All settings of the preset .name, as JSON. A preset may name another, and have only what differs. */}}
-{{- define "bayplan.presetSettings" -}}
-  {{- $settings := .root.Files.Get (printf "files/presets/%s.yaml" .name) | fromYaml -}}
-  {{- with $settings.preset -}}
-    {{- $patch := omit $settings "preset" -}}
-    {{- $settings = include "bayplan.presetSettings" (dict "root" $.root "name" .) | fromJson -}}
-    {{- $definitions := ($.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
-    {{- include "bayplan.expandLists" (dict "patch" $patch "base" $settings "schema" $definitions.Policy "definitions" $definitions) -}}
-    {{- include "bayplan.merge" (dict "into" $settings "patch" $patch) -}}
-  {{- end -}}
-  {{- toJson $settings -}}
-{{- end -}}
-
-{{/* The name of the whole policy that the preset .name builds on, which may be itself. */}}
-{{- define "bayplan.basePreset" -}}
-  {{- with (.root.Files.Get (printf "files/presets/%s.yaml" .name) | fromYaml).preset -}}
-    {{- include "bayplan.basePreset" (dict "root" $.root "name" .) -}}
-  {{- else -}}
-    {{- .name -}}
-  {{- end -}}
-{{- end -}}
-
-{{/* The preset where none is named. kubelet-psi has rules for measured load only, which layout=descheduler cannot apply. */}}
-{{- define "bayplan.defaultPreset" -}}
-  {{- if eq .Values.layout "descheduler" }}standalone{{ else if or .Values.kubelets (eq .Values.layout "webhook") }}recommended{{ else }}kubelet-psi{{ end -}}
-{{- end -}}
-
-{{/*
-The preset where --reuse-values brings `preset: kubelet-psi` from a chart without `valuesVersion`. There it was the
-default, and stood for bayplan.defaultPreset, but the user may also have named it. What is installed stays.
-*/}}
-{{- define "bayplan.reusedPreset" -}}
-  {{- $default := include "bayplan.defaultPreset" . -}}
-  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" -}}
-  {{- $text := dig "data" "policy.yaml" "" $installed -}}
-  {{- $unchanged := eq (dig "metadata" "annotations" "bayplan.dev/preset-value" "kubelet-psi" $installed) "kubelet-psi" -}}
-  {{- $alike := or (eq $default "standalone") (regexMatch "(?m)^  source: kubelet$" $text) -}}
-  {{- $name := regexFind "^preset: [-a-z0-9]+" $text | trimPrefix "preset: " -}}
-  {{- if and $unchanged $alike (eq (splitList "\n" $text | first) (print "preset: " $default)) -}}
-    {{- $default -}}
-  {{- else if and $text $unchanged (eq .Values.layout "webhook") (ne $name "kubelet-psi") -}}
-    {{- $choices := list $name $default | compact | uniq | join " or --set preset=" -}}
-    {{- fail (printf "preset: %s is installed, but the reused values name kubelet-psi. Choose with --set preset=%s" ($name | default "another policy") $choices) -}}
-  {{- else if and $text (eq $default "recommended") -}}
-    kubelet-psi
-  {{- else -}}
-    {{- fail (printf "preset: cannot tell whether kubelet-psi is your choice or an earlier chart's default. Add --set preset=%s, or use --reset-then-reuse-values in place of --reuse-values" $default) -}}
-  {{- end -}}
-{{- end -}}
-
-{{/*
-Fails where an earlier chart installed its default in place of the named kubelet-psi. The same values would now give
-another policy, which moves pods that the installed one protects.
-*/}}
-{{- define "bayplan.refuseReplacedPreset" -}}
-  {{- $default := include "bayplan.defaultPreset" . -}}
-  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" -}}
-  {{- $earlier := not (hasKey (dig "metadata" "annotations" dict $installed) "bayplan.dev/preset-value") -}}
-  {{- if and $earlier (eq (dig "data" "policy.yaml" "" $installed | splitList "\n" | first) (print "preset: " $default)) -}}
-    {{- fail (printf "preset: your values name kubelet-psi, but %s is installed. Upgrade with --set preset=%s to keep it; after that, you can change to kubelet-psi" $default $default) -}}
-  {{- end -}}
 {{- end -}}
 
 {{/* What adapts a preset to the release's namespace, layout, `kubelets`, `steering` and `drains`, as JSON. Settings in `policyText` are left alone. */}}
 {{- define "bayplan.layoutPatch" -}}
   {{- $patch := dict -}}
   {{- with include "bayplan.preset" . -}}
-    {{- $preset := include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}
+    {{- $preset := $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
     {{- $own := dict -}}
     {{- range include "bayplan.policyDocuments" $ | fromJsonArray -}}
       {{- include "bayplan.merge" (dict "into" $own "patch" .) -}}
@@ -149,9 +91,9 @@ another policy, which moves pods that the installed one protects.
     {{- end -}}
     {{- if eq $.Values.layout "webhook" -}}
       {{- $_ := set $scope "schedulerNames" (include "bayplan.steeredSchedulers" $ | fromJsonArray) -}}
-    {{- else if and (ne $.Values.layout "base") (or $preset.scope (ne $.Values.layout "descheduler")) -}}
+    {{- else if ne $.Values.layout "base" -}}
       {{- $_ := set $scope "schedulerNames" (list "default-scheduler") -}}
-      {{- if ($preset.scope).enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
+      {{- if $preset.scope.enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
     {{- end -}}
     {{- if include "bayplan.enrolmentLeftOut" $ }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
     {{- range $key, $value := pick ($own.scope | default dict) "schedulerNames" "enrolment" -}}
@@ -162,16 +104,11 @@ another policy, which moves pods that the installed one protects.
       {{- end -}}
     {{- end -}}
     {{- with $scope }}{{ $_ := set $patch "scope" . }}{{ end -}}
-    {{- if and (eq $.Values.layout "descheduler") (ne $preset.signals.source "none") (not ($own.signals).source) -}}
+    {{- if and (eq $.Values.layout "descheduler") (not ($own.signals).source) -}}
       {{- $_ := set $patch "signals" (dict "source" "none") -}}
     {{- end -}}
-    {{- if and (eq $.Values.layout "descheduler") (eq . "recommended-v2") (not (hasKey ($own.plan | default dict) "trigger")) -}}
-      {{- $_ := set $patch "plan" (dict "trigger" "off" "alsoFor" list) -}}
-    {{- end -}}
-    {{- $signals := $own.signals | default dict -}}
-    {{- $source := (($.Values.policy).signals).source | default (and $.Values.kubelets "kubelet") | default $signals.source | toString -}}
-    {{- if and (eq $source "kubelet") (not (hasKey $signals "estimatePressure")) (include "bayplan.estimatesPressure" $) -}}
-      {{- $_ := set $patch "signals" (dict "estimatePressure" true) -}}
+    {{- if and (eq $.Values.layout "descheduler") (not (hasKey ($own.plan | default dict) "trigger")) -}}
+      {{- $_ := set $patch "plan" (dict "trigger" "off") -}}
     {{- end -}}
   {{- end -}}
   {{- with .Values.kubelets -}}
@@ -180,16 +117,23 @@ another policy, which moves pods that the installed one protects.
     {{- end -}}
     {{- $_ := set $patch "signals" (merge (dict "source" "kubelet" "kubelet" (dict "insecureSkipVerify" (eq . "unverified"))) ($patch.signals | default dict)) -}}
   {{- end -}}
-  {{- if eq .Values.layout "webhook" }}{{ $_ := set $patch "steering" (dict "by" "webhook" "reserveDestination" true) }}{{ end -}}
+  {{- if eq .Values.layout "webhook" -}}
+    {{- $_ := set $patch "steering" (dict "by" "webhook") -}}
+    {{- if eq (toString ((include "bayplan.basePolicy" . | fromJson).steering).reserveDestination) "false" -}}
+      {{- $_ := set $patch.steering "reserveDestination" true -}}
+    {{- end -}}
+  {{- end -}}
   {{- if include "bayplan.gates" . }}{{ $_ := set $patch.steering "gates" true }}{{ end -}}
   {{- $drains := eq (include "bayplan.drains" .) "true" -}}
-  {{- if or $drains (include "bayplan.v2" .) }}{{ $_ := set $patch "drains" (dict "enabled" $drains) }}{{ end -}}
+  {{- if or $drains ((include "bayplan.basePolicy" . | fromJson).drains).enabled -}}
+    {{- $_ := set $patch "drains" (dict "enabled" $drains) -}}
+  {{- end -}}
   {{- toJson $patch -}}
 {{- end -}}
 
 {{/*
-The policy as the services will see it, as JSON. The chart only reads this, to derive rights and ports and to refuse
-mistakes; it is never deployed.
+The policy as the services will see it, as JSON, with the defaults that templates read. The chart only reads this,
+to derive rights and ports and to refuse mistakes; it is never deployed.
 */}}
 {{- define "bayplan.effectivePolicy" -}}
   {{- if not (hasKey . "effectivePolicy") }}{{ $_ := set . "effectivePolicy" (include "bayplan.mergePolicy" .) }}{{ end -}}
@@ -197,20 +141,25 @@ mistakes; it is never deployed.
 {{- end -}}
 
 {{- define "bayplan.mergePolicy" -}}
+  {{- include "bayplan.dropRemoved" (dict "root" . "from" (toJson .Values | fromJson) "table" "values" "prefix" "") -}}
   {{- $policy := dict -}}
   {{- with include "bayplan.preset" . -}}
-    {{- $policy = include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}
+    {{- $policy = $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
   {{- end -}}
   {{- $patches := prepend (include "bayplan.valuePatches" . | fromJsonArray) (include "bayplan.layoutPatch" . | fromJson) -}}
-  {{- $definitions := (.Files.Get "policy.schema.json" | fromJson).definitions -}}
+  {{- $schema := .Files.Get "policy.schema.json" | fromJson -}}
+  {{- $definitions := $schema.definitions -}}
   {{- range concat (include "bayplan.policyDocuments" . | fromJsonArray) $patches -}}
     {{- $patch := deepCopy . -}}
     {{- include "bayplan.expandLists" (dict "patch" $patch "base" $policy "schema" $definitions.Policy "definitions" $definitions) -}}
     {{- include "bayplan.merge" (dict "into" $policy "patch" $patch) -}}
   {{- end -}}
   {{- include "bayplan.checkNames" $policy -}}
-  {{- if hasKey $policy "enforce" }}{{ include "bayplan.resolveModes" (dict "root" . "policy" $policy) }}{{ end -}}
-  {{- omit $policy "preset" | toJson -}}
+  {{- include "bayplan.dropRemoved" (dict "root" . "from" $policy "table" "settings" "prefix" "policy.") -}}
+  {{- $effective := $schema.default -}}
+  {{- include "bayplan.merge" (dict "into" $effective "patch" (omit $policy "preset")) -}}
+  {{- include "bayplan.requireLists" $effective -}}
+  {{- toJson $effective -}}
 {{- end -}}
 
 {{/* Turns each `add` and `replace` of .patch into the list that it makes of the one in .base, or of its default, and each `off` into what it stands for. */}}
@@ -256,11 +205,4 @@ mistakes; it is never deployed.
 {{/* "true" if a policy measures objectives, for which it may ask Prometheus whatever its source of load. */}}
 {{- define "bayplan.hasObjectives" -}}
   {{- if and (ne (dig "signals" "source" "" .) "none") (or .slos (.objectives).namespaces (.objectives).latency) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the services keep a history from metrics-server under .policy: with recommended-v2, named or saved. */}}
-{{- define "bayplan.keepsUsage" -}}
-  {{- $resources := (.policy.signals).resources | default dict -}}
-  {{- $saved := or (eq (toString ($resources.cpu).node) "usage") (eq (toString ($resources.memory).node) "workingSet") -}}
-  {{- if and (eq (dig "signals" "source" "" .policy) "metrics-server") (or $saved (eq (include "bayplan.preset" .root) "recommended-v2")) }}true{{ end -}}
 {{- end -}}

@@ -22,12 +22,9 @@ A hook gives its own .account and .annotations, and the extender its .account.
 {{/* The namespaces in which .policy moves pods, as JSON. "*" stands for all. */}}
 {{- define "bayplan.movedNamespaces" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
-  {{- $moved := $reach.namespaces | default (list "*") -}}
-  {{- if $reach.listed -}}
-    {{- $moved = $reach.enforced -}}
-    {{- range $reach.protected }}{{ $moved = without $moved . }}{{ end -}}
-  {{- end -}}
-  {{- ternary list $moved $reach.observing | toJson -}}
+  {{- $moved := $reach.enforced -}}
+  {{- range $reach.protected }}{{ $moved = without $moved . }}{{ end -}}
+  {{- toJson $moved -}}
 {{- end -}}
 
 {{/*
@@ -39,7 +36,7 @@ The list `enforce` narrows only the right to evict. Undoing needs the others aft
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $namespaces := $reach.namespaces -}}
   {{- if $namespaces -}}
-    {{- $namespaces = concat $namespaces ($reach.drained | default list) -}}
+    {{- $namespaces = concat $namespaces $reach.drained -}}
     {{- /* A protected namespace that was named for drains need not be in scope. */ -}}
     {{- range include "bayplan.leftNamespaces" . | fromJsonArray -}}
       {{- if and (ne . "*") (not (has . $namespaces)) (lookup "v1" "Namespace" "" .) }}{{ $namespaces = append $namespaces . }}{{ end -}}

@@ -1,6 +1,6 @@
 {{/*
-Where .policy lets Bayplan act, as JSON: nowhere while `observing`, else in `namespaces` (all if empty) but not in
-the `protected` ones. If it is `listed`, then only in `enforced`, and for drains in `drained`; these may have "*".
+Where .policy lets Bayplan act, as JSON: in `enforced`, and for drains in `drained`. There "*" stands for all but the
+`protected` ones. It is `observing` if the policy lists none. `namespaces` is its scope, or empty for all.
 The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reach follow this.
 */}}
 {{- define "bayplan.reach" -}}
@@ -12,25 +12,22 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- $default := (.root.Files.Get "policy.schema.json" | fromJson).definitions.Eviction.properties.protectedNamespaces.default -}}
   {{- $named := dig "eviction" "protectedNamespaces" $default .policy | toStrings -}}
   {{- $reach := dict
-    "observing" (ne (dig "eviction" "mode" "" .policy | toString) "enforce")
+    "observing" (not (or .policy.enforce .policy.drains.enforce))
     "namespaces" (dig "scope" "namespaces" "include" list .policy)
     "protected" (concat $named (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy)) | compact | uniq | sortAlpha)
-    "absent" list
-    "listed" (kindIs "slice" .policy.enforce) -}}
-  {{- if $reach.listed -}}
-    {{- $drains := and (.policy.drains).enabled .policy.drains.enforce | default list -}}
-    {{- range $key, $names := dict "enforced" .policy.enforce "drained" $drains -}}
-      {{- $names = without (toStrings $names) "" $.root.Release.Namespace -}}
-      {{- if and $reach.namespaces (has "*" $names) -}}
-        {{- $names = without $names "*" -}}
-        {{- range $reach.namespaces }}{{ if not (has . $reach.protected) }}{{ $names = append $names . }}{{ end }}{{ end -}}
-      {{- end -}}
-      {{- $_ := set $reach $key (uniq $names | sortAlpha) -}}
+    "absent" list -}}
+  {{- $drains := and .policy.drains.enabled .policy.drains.enforce | default list -}}
+  {{- range $key, $names := dict "enforced" .policy.enforce "drained" $drains -}}
+    {{- $names = without (toStrings $names) "" $.root.Release.Namespace -}}
+    {{- if and $reach.namespaces (has "*" $names) -}}
+      {{- $names = without $names "*" -}}
+      {{- range $reach.namespaces }}{{ if not (has . $reach.protected) }}{{ $names = append $names . }}{{ end }}{{ end -}}
     {{- end -}}
-    {{- if and (not $reach.observing) (lookup "v1" "Namespace" "" "kube-system") -}}
-      {{- range without (concat $reach.enforced $reach.drained) "*" | uniq -}}
-        {{- if ne (lookup "v1" "Namespace" "" . | dig "status" "phase" "") "Active" }}{{ $_ := set $reach "absent" (append $reach.absent .) }}{{ end -}}
-      {{- end -}}
+    {{- $_ := set $reach $key (uniq $names | sortAlpha) -}}
+  {{- end -}}
+  {{- if and (not $reach.observing) (lookup "v1" "Namespace" "" "kube-system") -}}
+    {{- range without (concat $reach.enforced $reach.drained) "*" | uniq -}}
+      {{- if ne (lookup "v1" "Namespace" "" . | dig "status" "phase" "") "Active" }}{{ $_ := set $reach "absent" (append $reach.absent .) }}{{ end -}}
     {{- end -}}
   {{- end -}}
   {{- toJson $reach -}}
@@ -65,14 +62,12 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- ternary list (list (set $term "key" "kubernetes.io/metadata.name")) (has "*" .) | toJson -}}
 {{- end -}}
 
-{{/* Makes .object, enrolment's admission policy, go by the list in place of the label. */}}
+{{/* Narrows .object, enrolment's admission policy, to the namespaces in `enforce`. */}}
 {{- define "bayplan.enrolListed" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
-  {{- if $reach.listed -}}
-    {{- $spared := dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" $reach.protected -}}
-    {{- $terms := prepend (include "bayplan.selectListed" $reach.enforced | fromJsonArray) $spared -}}
-    {{- $_ := set .object.spec.matchConstraints "namespaceSelector" (dict "matchExpressions" $terms) -}}
-  {{- end -}}
+  {{- $spared := dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" $reach.protected -}}
+  {{- $terms := prepend (include "bayplan.selectListed" $reach.enforced | fromJsonArray) $spared -}}
+  {{- $_ := set .object.spec.matchConstraints "namespaceSelector" (dict "matchExpressions" $terms) -}}
 {{- end -}}
 
 {{/* The namespaces that the installed Bayplan may have a move in, and .policy no longer lists, as JSON. It is decided once. */}}
@@ -90,11 +85,9 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- $left := list -}}
   {{- if eq (toString $was.observing) "false" -}}
     {{- $left = concat $left (fromJsonArray $was.enforced) (fromJsonArray $was.drained) -}}
-  {{- else if and $reach.listed (not $was.observing) (include "bayplan.mayHaveMoves" .root) -}}
-    {{- $left = list "*" -}}
   {{- end -}}
   {{- /* Bayplan can write records and holds, so they may keep a namespace here, but add none. */ -}}
-  {{- $earlier := ternary (list "*") (fromJsonArray $was.left) (and $reach.listed (eq (toString $was.windingDown) "true")) -}}
+  {{- $earlier := ternary (list "*") (fromJsonArray $was.left) (eq (toString $was.windingDown) "true") -}}
   {{- range list "EvictionRecord" "EvictionHold" -}}
     {{- if not (and $earlier ($.root.Capabilities.APIVersions.Has (print "bayplan.dev/v1alpha1/" .))) }}{{ continue }}{{ end -}}
     {{- range (lookup "bayplan.dev/v1alpha1" . $.root.Release.Namespace "").items -}}
@@ -103,36 +96,9 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
       {{- if and $kept (eq (toString .spec.mode) "enforce") (not (has $name $left)) }}{{ $left = append $left $name }}{{ end -}}
     {{- end -}}
   {{- end -}}
-  {{- /* Without the list, windingDown stands for "*". */ -}}
-  {{- range ternary (ternary list $reach.enforced $reach.observing) (list "*") $reach.listed -}}
-    {{- $left = without $left . -}}
-  {{- end -}}
-  {{- if not $reach.observing -}}
-    {{- range $reach.drained }}{{ if has . (fromJsonArray $was.drained) }}{{ $left = without $left . }}{{ end }}{{ end -}}
-  {{- end -}}
+  {{- range $reach.enforced }}{{ $left = without $left . }}{{ end -}}
+  {{- range $reach.drained }}{{ if has . (fromJsonArray $was.drained) }}{{ $left = without $left . }}{{ end }}{{ end -}}
   {{- uniq $left | sortAlpha | toJson -}}
-{{- end -}}
-
-{{/* "true" if the cluster shows that a move may be left from enforcing, so never for a renderer without a cluster. */}}
-{{- define "bayplan.mayHaveMoves" -}}
-  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "" -}}
-  {{- $mode := "" -}}
-  {{- range regexSplit "(?m)^---([ \t].*)?\r?$" $installed -1 -}}
-    {{- $eviction := (fromYaml .).eviction -}}
-    {{- if (fromYaml .).enforce }}{{ $mode = "enforce" }}{{ end -}}
-    {{- if kindIs "map" $eviction }}{{ $mode = dig "mode" $mode $eviction | toString }}{{ end -}}
-  {{- end -}}
-  {{- $fence := lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "bayplan-reach" | dig "spec" "variables" list -}}
-  {{- $observed := has (dict "name" "observing" "expression" "true") $fence -}}
-  {{- $may := and (not $observed) (eq $mode "enforce") -}}
-  {{- /* An observer can write records, so they may keep the fence open, but not open it. */ -}}
-  {{- $shut := and $observed (has (dict "name" "windingDown" "expression" "false") $fence) -}}
-  {{- if and (not $may) (not $shut) (.Capabilities.APIVersions.Has "bayplan.dev/v1alpha1/EvictionRecord") -}}
-    {{- range (lookup "bayplan.dev/v1alpha1" "EvictionRecord" .Release.Namespace "").items -}}
-      {{- $may = or $may (eq (dig "spec" "mode" "" .) "enforce") -}}
-    {{- end -}}
-  {{- end -}}
-  {{- if $may }}true{{ end -}}
 {{- end -}}
 
 {{/* Fills in .object, the fence bayplan-reach, in place. The copy for a hook's .account admits nothing but undoing. */}}
@@ -140,10 +106,8 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $_ := set $reach "left" (include "bayplan.leftNamespaces" . | fromJsonArray) -}}
   {{- if .account -}}
-    {{- $left := concat $reach.left ($reach.drained | default list) | uniq -}}
+    {{- $left := concat $reach.left $reach.drained | uniq -}}
     {{- $reach = dict "observing" true "windingDown" true "protected" $reach.protected "left" $left -}}
-  {{- else if not $reach.listed -}}
-    {{- $_ := set $reach "windingDown" (and $reach.observing (not (empty (include "bayplan.mayHaveMoves" .root)))) -}}
   {{- else if has "*" (concat $reach.enforced $reach.drained) -}}
     {{- $excluded := dig "scope" "namespaces" "exclude" list .policy | toStrings -}}
     {{- $_ := set $reach "protected" (concat $reach.protected $excluded | uniq | sortAlpha) -}}

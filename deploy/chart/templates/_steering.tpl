@@ -32,37 +32,19 @@
   {{- if and (dig "steering" "gates" false .policy) (not $gates) -}}
     {{- fail "policy.steering.gates needs the rights to lift gates: use --set layout=webhook,steering.gates=true, or turn them off with --set policy.steering.gates=false" -}}
   {{- else if and $gates (not (include "bayplan.surge" .root)) -}}
-    {{- fail "steering.gates applies only to surges: use --set surge.enabled=true,policy.eviction.surge.enabled=true, or --set steering.gates=false" -}}
+    {{- fail "steering.gates applies only to surges: use --set policy.eviction.surge.enabled=true, or --set steering.gates=false" -}}
   {{- end -}}
   {{- if eq $layout "webhook" -}}
     {{- if not .policy.steering.reserveDestination -}}
       {{- fail "policy.steering.reserveDestination: expected true with layout=webhook, got false. Use --set policy.steering.reserveDestination=true" -}}
     {{- end -}}
-    {{- $plan := .policy.plan | default dict -}}
-    {{- if and $plan.trigger (ne (toString $plan.trigger) "off") (not $plan.alsoFor) -}}
-      {{- fail "policy.plan.trigger needs the extender, and layout=webhook has none: add other-schedulers to policy.plan.alsoFor, or use layout=base" -}}
-    {{- end -}}
-    {{- range $key, $value := pick $plan "keepRoom" "relief" "violations" -}}
+    {{- range $key, $value := pick .policy.plan "keepRoom" "relief" "violations" -}}
       {{- if and $value (ne (toString $value) "off") -}}
         {{- fail (printf "policy.plan.%s needs the extender, and layout=webhook has none: turn it off in the policy, or use layout=base" $key) -}}
       {{- end -}}
     {{- end -}}
     {{- if not (without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler") -}}
       {{- fail "policy.scope.schedulerNames: layout=webhook has no bayplan-scheduler; expected the cluster's own, such as default-scheduler" -}}
-    {{- end -}}
-  {{- end -}}
-  {{- include "bayplan.refuseSwitchedPreset" .root -}}
-{{- end -}}
-
-{{/* Fails where a switch to or from the layout webhook would change an unnamed preset, and with it what is evicted. */}}
-{{- define "bayplan.refuseSwitchedPreset" -}}
-  {{- $switches := ne (eq .Values.layout "webhook") (eq (include "bayplan.steeringInstalled" .) "true") -}}
-  {{- if and .Release.IsUpgrade $switches (not (or .Values.preset .Values.policyText)) -}}
-    {{- $text := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "" -}}
-    {{- $installed := regexFind "^preset: [-a-z0-9]+" $text | trimPrefix "preset: " -}}
-    {{- $default := include "bayplan.defaultPreset" . -}}
-    {{- if and $installed (ne $installed $default) -}}
-      {{- fail (printf "preset: %s is installed, but layout=%s defaults to %s. Choose with --set preset=%s or --set preset=%s" $installed .Values.layout $default $installed $default) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

@@ -1,6 +1,6 @@
 {{/*
 The values of the webhook that .object belongs to, as JSON; empty for other objects. The defaults are repeated here,
-because --reuse-values from an earlier chart brings none.
+because Helm drops that of a key which is left blank.
 */}}
 {{- define "bayplan.webhookValues" -}}
   {{- $values := dict -}}
@@ -9,13 +9,6 @@ because --reuse-values from an earlier chart brings none.
     {{- range $key, $value := get $.root.Values . | default dict }}{{ $_ := set $values $key $value }}{{ end -}}
   {{- end -}}
   {{- toJson $values -}}
-{{- end -}}
-
-{{/* Fails if the values contradict drains.enabled. */}}
-{{- define "bayplan.checkDrains" -}}
-  {{- if and (dig "eviction" "surge" "enabled" false .policy) (not (include "bayplan.surgeForRules" .root)) -}}
-    {{- fail "drains.enabled grants the right to surge, which the policy's rules would use too. Add --set surge.enabled=true to let them, or --set policy.eviction.surge.enabled=false" -}}
-  {{- end -}}
 {{- end -}}
 
 {{/* Fails if .own, the values of a webhook on the host's network, name a port that is taken there. */}}
@@ -100,7 +93,7 @@ because --reuse-values from an earlier chart brings none.
     (dig "eviction" "protectedNamespaces" $definitions.Eviction.properties.protectedNamespaces.default .policy) -}}
   {{- $own := include "bayplan.webhookValues" . | fromJson -}}
   {{- $entry := first .object.webhooks -}}
-  {{- $selector := pick $entry.namespaceSelector "matchLabels" -}}
+  {{- $selector := dict -}}
   {{- if eq $own.section "drains" }}{{ $selector = dig "drains" "namespaceSelector" dict .policy | deepCopy }}{{ end -}}
   {{- $names := concat $spared (values ($selector.matchLabels | default dict)) -}}
   {{- range $selector.matchExpressions }}{{ $names = concat $names (.values | default list) }}{{ end -}}
@@ -117,7 +110,7 @@ because --reuse-values from an earlier chart brings none.
       {{- $spared = without $spared . -}}
       {{- if $included }}{{ $included = append $included . | uniq }}{{ end -}}
     {{- end -}}
-  {{- else if $reach.listed -}}
+  {{- else -}}
     {{- $selector = dict "matchExpressions" (include "bayplan.selectListed" $reach.enforced | fromJsonArray) -}}
   {{- end -}}
   {{- $terms := list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (compact $spared | uniq | sortAlpha)) -}}
@@ -134,7 +127,7 @@ because --reuse-values from an earlier chart brings none.
 {{/* The namespace of the Service in a policy's signals.prometheus.url, if it names one. The services protect it too. */}}
 {{- define "bayplan.prometheusNamespace" -}}
   {{- if or (eq (dig "signals" "source" "prometheus" .) "prometheus") (include "bayplan.hasObjectives" .) -}}
-    {{- $url := dig "signals" "prometheus" "url" "" . -}}
+    {{- $url := .signals.prometheus.url -}}
     {{- $host := (urlParse (ternary $url (print "http://" $url) (contains "://" $url))).hostname | lower -}}
     {{- if regexMatch "^[^.]+[.][^.]+([.]svc([.].*)?)?$" $host }}{{ index (splitList "." $host) 1 }}{{ end -}}
   {{- end -}}

@@ -6,8 +6,8 @@
 {{- range $name, $data := $files -}}
   {{- $metadata := dict "name" $name "namespace" $.Release.Namespace -}}
   {{- if eq $name "bayplan-policy" -}}
-    {{- /* Lets bayplan.reusedPreset see that the value has changed. */ -}}
-    {{- $_ := set $metadata "annotations" (dict "bayplan.dev/preset-value" ($.Values.preset | default "")) -}}
+    {{- /* Tells bayplan.checkUpgrade that the release has had this chart's defaults. */ -}}
+    {{- $_ := set $metadata "annotations" (dict "bayplan.dev/layout" $.Values.layout) -}}
     {{- with include "bayplan.parent" $ }}{{ $_ := set $metadata.annotations "bayplan.dev/parent-chart" . }}{{ end -}}
     {{- with (include "bayplan.policyCheck" $ | fromJson).passed }}{{ $_ := set $metadata.annotations "bayplan.dev/checked" . }}{{ end -}}
   {{- end -}}

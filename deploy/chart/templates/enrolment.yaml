@@ -2,7 +2,7 @@
 {{- $when := "" -}}
 {{- if include "bayplan.enrolment" . -}}
   {{- if eq .Values.layout "webhook" -}}
-    {{- fail "enrolment needs layout=base; layout=webhook goes by the same label without it, so add --set enrolment.enabled=false" -}}
+    {{- fail "enrolment needs layout=base; layout=webhook places moved pods without it, so add --set enrolment.enabled=false" -}}
   {{- else if ne .Values.layout "base" -}}
     {{- fail "enrolment needs layout=base; in the other layouts the cluster's own scheduler calls the extender" -}}
   {{- end -}}

@@ -3,40 +3,32 @@ Gives detached pods back, lifts gates and opens closed nodes when the release is
 A hook runs afterwards, when the descheduler has lost the right, so it brings its own account, rights and fences.
 */ -}}
 {{- $rules := .Files.Get "hook-rules.yaml" | fromYaml -}}
-{{- $pods := dict "rules" (list $rules.cluster.pods) -}}
 {{- $records := dict "rules" (list $rules.ownNamespace.records) -}}
 {{- $_ := set $records "namespaces" (list .Release.Namespace) -}}
 {{- $nodes := dict "rules" (list $rules.cluster.nodes) -}}
-{{- $surge := dict "component" "surge" "name" "bayplan-give-back" "args" (list "give-back") "grants" (list $pods $records) -}}
+{{- $pods := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.replicaSets) -}}
+{{- $surge := dict "component" "surge" "folder" "surge-extended" "name" "bayplan-reattach" "args" (list "give-back") -}}
+{{- $_ := set $surge "grants" (list $pods $records) -}}
 {{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}
-{{- /* It has another account, because the basic fence may be back in force, and would deny its patches. */ -}}
-{{- $more := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.replicaSets) -}}
-{{- $extended := dict "component" "surge-extended" "name" "bayplan-reattach" "args" $surge.args "grants" (list $more (deepCopy $records)) -}}
-{{- $_ := set $extended "enabled" (eq (include "bayplan.extendedFence" .) "true") -}}
 {{- $consolidation := dict "component" "consolidation" "name" "bayplan-open-nodes" "args" (list "give-back" "--only=nodes") "grants" (list $nodes) -}}
 {{- $_ := set $consolidation "enabled" (not (empty (.Values.consolidation).enabled)) -}}
-{{- $hooks := list $extended $surge $consolidation -}}
+{{- $hooks := list $surge $consolidation -}}
 {{- /* Gates come only with surges, whose hook lifts them at uninstalling. */ -}}
 {{- if not (include "bayplan.gates" .) -}}
   {{- $gates := dict "component" "steering-gates" "name" "bayplan-lift-gates" "args" (list "give-back" "--only=gates") -}}
-  {{- $hooks = append $hooks (merge (dict "enabled" false "grants" (list (deepCopy $pods))) $gates) -}}
+  {{- $hooks = append $hooks (merge (dict "enabled" false "grants" (list (dict "rules" (list $rules.cluster.pods)))) $gates) -}}
 {{- end -}}
 
 {{- if not (include "bayplan.cleansUp" .) }}{{ $hooks = list }}{{ end -}}
-{{- $hooked := list -}}
 {{- range $hooks -}}
   {{- $role := print "bayplan-" .component -}}
   {{- if not (or .enabled (and $.Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" $role))) }}{{ continue }}{{ end -}}
   {{- $hook := dict "helm.sh/hook" (ternary "post-delete" "post-upgrade" .enabled) -}}
-  {{- /* The extended hook does the basic one's work too. */ -}}
-  {{- $fence := trimSuffix "-extended" $role -}}
-  {{- if has (print $fence .enabled) $hooked }}{{ continue }}{{ end -}}
-  {{- $hooked = append $hooked (print $fence .enabled) -}}
   {{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 
   {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
   {{- include "bayplan.hookReach" (dict "root" $ "policy" (include "bayplan.effectivePolicy" $ | fromJson) "account" .name "annotations" $first) -}}
-  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $fence .name | splitList "\n---\n" -}}
+  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" (.folder | default .component)) | replace $role .name | splitList "\n---\n" -}}
     {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}
 

@@ -1,11 +1,11 @@
 {{- /* The Kustomize manifests of the layout, which `make docs` copies to files/, with the values applied. */ -}}
+{{- include "bayplan.checkUpgrade" . -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- include "bayplan.checkPolicy" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkLists" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkComponents" . -}}
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkListed" (dict "root" . "policy" $policy) -}}
-{{- include "bayplan.checkListKept" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkParent" . -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}{{/* kinds */}}
@@ -15,10 +15,7 @@
 {{- $consolidation := (.Values.consolidation).enabled -}}
 {{- if $consolidation }}{{ $folders = append $folders "components/consolidation" }}{{ end -}}
 {{- $drains := include "bayplan.drains" . -}}
-{{- if $drains -}}
-  {{- include "bayplan.checkDrains" (dict "root" . "policy" $policy) -}}
-  {{- $folders = append $folders "components/drains" -}}
-{{- end -}}
+{{- if $drains }}{{ $folders = append $folders "components/drains" }}{{ end -}}
 {{- if and $drains (.Values.drains).certManager -}}
   {{- $folders = append $folders "components/drains-cert-manager" -}}
   {{- if (.Values.drains.issuerRef).name }}{{ $skipped = append $skipped "components/drains-cert-manager/authority" }}{{ end -}}
@@ -40,7 +37,7 @@
   {{- $folders = append $folders "components/extender-nominate" -}}
   {{- $skipped = append $skipped "components/extender-nominate/rbac" -}}{{/* see optional-rbac.yaml */}}
 {{- end -}}
-{{- if include "bayplan.loop" (dict "root" . "policy" $policy) -}}
+{{- if not (include "bayplan.singleRuns" .) -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
@@ -57,11 +54,7 @@
 {{- end -}}
 {{- if or $alone $steers }}{{ $skipped = append $skipped "common/extender-" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
-{{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}
-{{- if include "bayplan.extendedFence" . -}}
-  {{- $folders = append $folders "components/surge-extended" -}}
-  {{- $skipped = append $skipped "components/surge/fence" -}}
-{{- end -}}
+{{- if include "bayplan.surge" . }}{{ $folders = concat $folders (list "components/surge" "components/surge-extended") }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 
 {{- range $folders -}}

@@ -14,7 +14,8 @@
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-extender-nominate" "account" "bayplan-extender" "rules" (list $rule) "namespaces" $namespaces) -}}
 {{- end -}}
 
-{{- if has "devices" (dig "plan" "alsoFor" list $policy) -}}
+{{- $plans := not (has (dig "plan" "trigger" "off" $policy | toString) (list "off" "false")) -}}
+{{- if $plans -}}
   {{- $resources := list "resourceslices" "resourceclaims" "resourceclaimtemplates" "devicetaintrules" -}}
   {{- $rule := dict "apiGroups" (list "resource.k8s.io") "resources" $resources "verbs" (list "list" "watch") -}}
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-devices" "rules" (list $rule)) -}}
@@ -29,8 +30,7 @@
   {{- include "bayplan.grant" (merge (dict "name" "bayplan-scalable-owners" "rules" $rules) $scope) -}}
 {{- end -}}
 
-{{- $plans := not (has (dig "plan" "trigger" "off" $policy | toString) (list "off" "false")) -}}
-{{- if and $plans (regexMatch "[1-9]" (dig "plan" "waitForAutoscaler" 0 $policy | toString)) -}}
+{{- if and $plans (regexMatch "[1-9]" (toString $policy.plan.waitForAutoscaler)) -}}
   {{- $status := dict "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list "cluster-autoscaler-status") "verbs" (list "get") -}}
   {{- $claims := dict "apiGroups" (list "karpenter.sh") "resources" (list "nodepools" "nodeclaims") "verbs" (list "list") -}}
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-plan-autoscalers" "rules" (list $status $claims)) -}}

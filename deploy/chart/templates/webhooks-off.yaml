@@ -7,7 +7,6 @@ all else. `helm uninstall` begins with these kinds anyway.
   {{- $_ := set $removed "bayplan-drains" "ValidatingWebhookConfiguration" -}}
 {{- end -}}
 {{- if and (ne .Values.layout "webhook") (include "bayplan.steeringInstalled" .) -}}
-  {{- $_ := set $removed "bayplan-steering" "MutatingWebhookConfiguration" -}}
   {{- $_ := set $removed "zzz-bayplan-steering" "MutatingWebhookConfiguration" -}}
 {{- end -}}
 {{- if not (include "bayplan.cleansUp" .) }}{{ $removed = dict }}{{ end -}}

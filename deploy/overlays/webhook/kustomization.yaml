@@ -15,7 +15,6 @@ resources:
 - service.yaml
 - flow-schema.yaml
 - webhook-configuration.yaml
-- former-configuration.yaml
 components:
 - ../../components/descheduler-deployment
 - ../../components/surge

@@ -1,7 +1,7 @@
-# Older preset. The paper's rules without most safety checks, for experiments. Not for a cluster that matters.
+# The papers' rules without most safety checks, for experiments. Not for a cluster that matters.
 #
-# Signals as in cadvisor-resctrl-perf. The protections that no policy can lift (system, DaemonSet, static and bare
-# pods, PodDisruptionBudgets, vetoes, local volumes) still apply.
+# Needs the hardware counters that deploy/recipes/hardware-counters.yaml describes. The protections that no policy can
+# lift (system, DaemonSet, static and bare pods, PodDisruptionBudgets, vetoes, local volumes) still apply.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
 kind: Policy  # the document type
 scope:  # which pods Bayplan places and evicts
@@ -16,6 +16,7 @@ signals:  # where values come from
     timeout: 5s  # per query; a third of step
     # selector: cluster="prod-eu"  # selects this cluster's series, if Prometheus holds several clusters
   step: 15s  # time between evaluations, independent of the scrape interval
+  calmStep: 0s  # every node is read at every step, and plans are not paced
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # cAdvisor's series carry node, node_exporter's instance
@@ -118,7 +119,6 @@ buoyancy:  # headroom is 1 minus the score of the busiest resource
   maxRefusedNodes: 100%  # every infeasible node is refused
   maxHold: 5m  # the paper has no limit, so a pod could wait forever
 eviction:  # without Bayplan's guards
-  mode: observe  # unlike the paper: decide and record everything, evict nothing
   paused: false  # set to true to stop evictions during an incident
   limits: []  # the paper has none
   victimsPerNode: 1  # one victim, then look again
@@ -127,6 +127,9 @@ eviction:  # without Bayplan's guards
   readyFor: 0s  # the next pod of a workload may go at once
   consecutive: 1  # the average over the window decides alone
   coolDown: {initial: 0s, factor: 1, max: 0s}  # no cool-down
+  restAfter: 0  # a rule never backs off
+  moveCost: {statefulSet: 1, claims: 1}  # all pods cost the same
+  statefulSetsForLoad: always  # whoever owns them
   onlyIfNodeBelow: off  # an SLO breach counts even on an idle node
   maxBreachedShare: 100%  # and even if every replica breaches it
   fallBack: none  # only the heaviest pod; if it is protected, none
@@ -136,9 +139,10 @@ eviction:  # without Bayplan's guards
   maxUnusableNodes: 100%  # even during an upgrade or an outage
 steering:  # where a replacement goes
   avoidSource: 0s  # anywhere, its old node included
+  reserveDestination: false  # kube-scheduler and the extender choose the node
 plan:  # joint decisions as in "A Kubernetes Scheduler Plugin for Cluster-Wide Placement Optimisation"
   trigger: periodic  # its first background mode; stable-queue and scheduling-failure are the others
-  mode: observe  # only show plans; review them, then set enforce
+  mode: enforce  # in the namespaces of `enforce`
   relief: false  # the paper does not consider load
   blocking: false  # its non-blocking mode
   repairs: 0  # an outdated plan is dropped
@@ -153,6 +157,9 @@ plan:  # joint decisions as in "A Kubernetes Scheduler Plugin for Cluster-Wide P
   price: any  # moves cost nothing
   maxDisruptions: 500  # the maximum: the paper has no limit
   maxGrace: 1h  # it waits for every pod
+  waitForSlowPods: 0s  # maxGrace alone decides
+  waitForJobs: 0s  # no Job's pod moves
+  waitForAutoscaler: 0s  # the paper has no autoscaler
   hold: all  # every pod outside the plan waits until it is over
   maxHeld: 100000  # all of them
   beforePreemption: 0s  # DefaultPreemption goes first
