@@ -14,7 +14,7 @@ It differs from a real cluster in these ways:
 * Ties between nodes are broken at random. The real scheduler does so only with an extender's scores, and otherwise
   takes the first node that it examined.
 * Scheduling attempts take no time, apart from the extender's `latency`. A pod is tried at most ten times per instant.
-* Nodes are sampled only with `steering.sampleNodes`, 100 at a time.
+* Nodes are sampled only for the extender, 100 at a time.
 * Nodes that are not Ready take no pods, as if already tainted. The pods of lost nodes are deleted without rate limits
   per zone.
 * No task waits for IO or memory, and no pod is throttled. A node that runs out of memory evicts a pod, and never hangs.

@@ -171,9 +171,8 @@ class SimulatedCluster:
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.set_second_scheduler(running=policy.current.policy.enrols)
 
-    def _is_listed(self, namespace: str) -> bool | None:
-        policy = self._policy.current.policy
-        return None if policy.enforce is None else policy.acts_in(namespace)
+    def _is_listed(self, namespace: str) -> bool:
+        return self._policy.current.policy.acts_in(namespace)
 
     def set_second_scheduler(self, *, running: bool) -> None:
         """Start or stop bayplan-scheduler. While it is stopped, its Lease is not renewed.

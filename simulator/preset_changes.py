@@ -8,17 +8,14 @@ from policies.model.loading import load_preset
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 
-_MODES: Final = ("eviction.mode", "plan.mode")
 _LONGEST: Final = 40  # characters of a value that is shown; queries are longer
 
 
 def describe_changes(base: Policy, policy: Policy) -> list[str]:
-    """Return one phrase for each setting that differs, such as `eviction.mode: enforce`."""
+    """Return one phrase for each setting that differs, such as `enforce: [shop]`."""
     values = {path: value for path, (_, value) in changed_settings(base, policy).items()}
     if policy.plan == Plan() != base.plan:  # it would take twenty lines to say that the section is gone
         values = {path: value for path, value in values.items() if not path.startswith("plan.")} | {"plan": None}
-    if policy.enforce is not None:  # the list implies them
-        values = {path: value for path, value in values.items() if path not in _MODES or value != "enforce"}
     if "slos" in values:
         values["slos"] = [slo.name for slo in policy.slos]
     return [f"{path}: {_shown(value)}" for path, value in values.items()]

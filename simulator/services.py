@@ -148,7 +148,7 @@ class SimulatedExtender:
         clock = opening.clock
         signals = (
             metrics_server_reader(policy, self._scraper, opening.inventory)
-            if policy.signals.keeps_usage
+            if policy.signals.source == "metrics-server"
             else extender_reader(policy, self._scraper, opening.inventory, clock)
         )
         if not opening.wants_slack:
@@ -248,7 +248,7 @@ class SimulatedDescheduler:
             do()
 
     def _open(self, policy: Policy, inventory: InventoryProvider) -> OpenReader:
-        if policy.signals.keeps_usage:
+        if policy.signals.source == "metrics-server":
             return metrics_server_reader(policy, self._scraper, inventory)
         return simulated_reader(policy, self._scraper, inventory, self._clock)
 

@@ -8,19 +8,19 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import Assessment
 from bayplan.assess.fitting.distribution import minor_of
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
-from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, helm_command, is_published
+from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
 
 _MOST_NAMESPACES: Final = 3
-_PRESSURE_SINCE: Final = 34
 _OF_THE_PLATFORM: Final = ("kube-", "openshift-", "gke-", "gmp-", "cattle-")
 
 
@@ -53,17 +53,15 @@ class Invocation:
 def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     """Yield the policy's lines about preset, layout and signals. They set the keys `preset`, `scope` and `signals`."""
     layout = assessment.layout
-    if layout.name is Layout.ALONE:
-        yield f"preset: standalone  # {layout.why}"
-        return
     minor = minor_of(layout.version)
-    preset = assessment.writes
-    yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
-    if preset != PRESET:
-        yield f"# For the newer preset, which may do more, write this file with --policy {PRESET}."
+    adapted = f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else ""
+    yield f"preset: {DEFAULT_PRESET}{adapted}"
     yield "# The chart adds the layout's settings. For Kustomize, copy them from the overlay's policy.yaml."
+    if layout.name is Layout.ALONE:
+        yield f"signals: {{source: none}}  # the layout {layout.name} measures no load"
+        return
     yield from scope_lines(layout)
-    source = _lines_without_prometheus(layout, preset) if layout.signals.url is None else ()
+    source = _lines_without_prometheus(layout.signals) if layout.signals.url is None else ()
     yield from nested("signals", [*source, *prometheus_lines(layout.signals, prometheus)])
 
 
@@ -83,18 +81,14 @@ def gains_from_drains(assessment: Assessment) -> bool:
     )
 
 
-def _lines_without_prometheus(layout: LayoutChoice, preset: str) -> Iterator[str]:
-    if layout.signals.metrics_server and (preset == PRESET or not layout.signals.or_kubelets):
-        yield f"# {printable(layout.signals.why_kubelets)}, so load is read from metrics-server."
+def _lines_without_prometheus(signals: SignalsChoice) -> Iterator[str]:
+    if signals.metrics_server:
+        yield f"# {printable(signals.why_kubelets)}, so load is read from metrics-server."
         yield "source: metrics-server"
         return
-    yield f"# {printable(layout.signals.why_kubelets)}, so load is read from the kubelets."
-    if layout.signals.certificates.signed is None:
+    yield f"# {printable(signals.why_kubelets)}, so load is read from the kubelets."
+    if signals.certificates.signed is None:
         yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."
-    if (minor_of(layout.version) or 0) < _PRESSURE_SINCE:
-        yield f"# With Kustomize on Kubernetes before 1.{_PRESSURE_SINCE}, add estimatePressure: true."
-    if layout.signals.metrics_server:  # scripts of earlier releases install this file with `kubelets`
-        yield "# They may not be verifiable, so the file of --write-values overrides this with metrics-server."
     yield "source: kubelet"
 
 
@@ -111,14 +105,12 @@ def prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[s
         settings.append(f"selector: {json.dumps(signals.selector)}  # it also holds other clusters' series")
     if given is not None and given.cloud_auth is not None:
         settings.append(f"cloudAuth: {given.cloud_auth}  # the pods need a cloud identity: see deploy/recipes")
-    resources = [*resource_lines(signals.missing, load_preset(PRESET).policy)]
+    resources = [*resource_lines(signals.missing, load_preset(DEFAULT_PRESET).policy)]
     return [*nested("prometheus", settings), *nested("resources", resources)]
 
 
-def next_commands(
-    assessment: Assessment, written: Path | None, given: Invocation, *, for_script: bool = True
-) -> list[str]:
-    """Return the commands that write the values, install Bayplan, and let it act. `written` is a policy file.
+def next_commands(assessment: Assessment, given: Invocation, *, for_script: bool = True) -> list[str]:
+    """Return the commands that write the values, install Bayplan, and let it act.
 
     A person is told to edit the values file, since the next upgrade from that file would undo a `--set`.
     A script cannot follow a comment, so its last command has the placeholder NAMESPACE.
@@ -131,45 +123,30 @@ def next_commands(
     chosen = assessment.judged_by
     namespace = given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
-    if written:
-        flags.append(shlex.join(["--set-file", f"policyText={written}"]))
-    has_mode = written is not None and assessment.writes != PRESET
-    if has_mode or (written and layout.name is Layout.ALONE):  # older presets bring none of these
-        if layout.signals.metrics_server and layout.name.has_extender:
-            flags.append("--set descheduler.kind=Deployment")
-        if layout.name is not Layout.ALONE:
-            flags.append("--set surge.fence=extended")
-        if gains_from_drains(assessment):
-            flags.append("--set drains.enabled=true")
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
     names = _namespaces(assessment)
-    # With a policy file, an upgrade that forgets --set-file loses the policy. It must then lose the list too.
-    names_by_flag = for_script or written is not None
-    if names_by_flag:
+    if for_script:
         how_to_act = "name where it may act" + (f", such as {','.join(names)}" if names else "")
     else:
         example = json.dumps(names or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
         how_to_act = f"list namespaces in {printable(str(given.values))}, such as `enforce: {example}`"
-    # Under an older preset, kube-scheduler must search every node. So its file has to be made for that policy.
-    policy_file = written if has_mode and layout.name is Layout.HOST else None
     return [
-        *_writing_values(given, policy_file),
+        *_writing_values(given),
         *_opening_prometheus(layout, given),
         *_preparing(layout, given),
         helm_command(verb, *flags, namespace=namespace),
         *_scheduler_step(layout, given),
         f"# it now observes; when `bayplan status` looks right, {how_to_act}",
-        helm_command("upgrade", *flags, ENFORCE_FLAG * names_by_flag, MODE_FLAG * has_mode, namespace=namespace),
+        helm_command("upgrade", *flags, ENFORCE_FLAG * for_script, namespace=namespace),
     ]
 
 
-def _writing_values(given: Invocation, policy_file: Path | None) -> Iterator[str]:
+def _writing_values(given: Invocation) -> Iterator[str]:
     file = shlex.quote(str(given.values))
     if not given.wrote_values:
         registry = "REGISTRY" if given.lacks_registry else given.registry
         images = "" if registry is None else f" --registry {shlex.quote(registry)}"
-        policy_option = [] if policy_file is None else ["--policy", str(policy_file)]
-        again = shlex.join(["bayplan", "assess", *given.arguments, *policy_option])
+        again = shlex.join(["bayplan", "assess", *given.arguments])
         yield f"{again}{given.cluster_options()} --write-values {file}{images}"
     elif given.lacks_registry:
         yield f"# FIRST fill in image.registry in {printable(file)}, or no pod of Bayplan can start"
@@ -200,7 +177,7 @@ def _scheduler_step(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     if layout.name is Layout.HOST:
         lines = "the configuration above" if given.wrote_values else "the configuration that the first command prints"
         yield f"# then let kube-scheduler call the extender, with {lines}"
-    elif layout.name is Layout.BASE and not layout.by_label:
+    elif layout.name is Layout.BASE and not layout.can_enrol:
         yield "# then set `schedulerName: bayplan-scheduler` in the pod templates"
 
 
@@ -221,7 +198,7 @@ def _namespaces(assessment: Assessment) -> list[str]:
 def _enrollable(names: Iterable[str], layout: LayoutChoice) -> set[str]:
     signals = layout.signals
     reserved = (*_OF_THE_PLATFORM, *layout.platform.own_namespaces)
-    scope = load_preset(PRESET).policy.scope.namespaces
+    scope = load_preset(DEFAULT_PRESET).policy.scope.namespaces
     url = signals.url or signals.latency_url
     protected = url and Prometheus(url=url).namespace
     return {name for name in names if scope.cover(name) and name != protected and not name.startswith(reserved)}

@@ -22,12 +22,12 @@ from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
 from bayplan.assess.workloads import WorkloadRow, WorkloadTable
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.plan.consolidation import pins_by_rail
-from bayplan.policy.choice import ASSESSED_PRESET, ChosenPolicy, Origin
+from bayplan.policy.choice import ChosenPolicy, Origin, default_choice
 from bayplan.terminal import Task, progress
 from policies.eviction.rails.work_in_progress import may_have_work_sign
 from policies.feasibility.occupancy import Occupancy
-from policies.model.loading import load_preset
 from policies.model.policy import Policy, with_prometheus
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.registry import rules_for
 from policies.slo.latency_objectives import find_unreadable_goals
@@ -41,23 +41,7 @@ from sources.prometheus.responses import QueryError
 from sources.runtime import COLLECTOR
 from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
-PRESET: Final = ASSESSED_PRESET
-EARLIER_PRESET: Final = "recommended"
-_ALONE_PRESET: Final = "standalone"
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
-
-
-def default_choice() -> ChosenPolicy:
-    """Return the policy by which a cluster without an installation is judged."""
-    return ChosenPolicy(load_preset(PRESET), Origin.PRESET, PRESET)
-
-
-def _preset_to_write(chosen: ChosenPolicy) -> str:
-    """Return the preset of the advised policy: the user's own if it is a recommended one, else the earlier one."""
-    name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
-    return PRESET
-
-
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for
 
 
@@ -106,7 +90,6 @@ class Assessment:
     unsized: int = 0
     saving_doubt: str | None = None
     input_doubt: str | None = None
-    writes: str = PRESET  # the preset of the advised policy
     has_bayplan: bool = False
     unreadable_objectives: Mapping[str, str] = field(default_factory=dict)
     other_obstacles: Mapping[str, str] = field(default_factory=dict)
@@ -138,7 +121,6 @@ def assess_cluster(
     chosen: ChosenPolicy | None = None,
     namespace: str = DEFAULT_NAMESPACE,
     asked: Layout | None = None,
-    writes: str | None = None,
 ) -> Assessment:
     """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out.
 
@@ -146,23 +128,14 @@ def assess_cluster(
     in the layout that suits the cluster or that is `asked` for.
     """
     chosen = chosen or default_choice()
-    writes = writes or _preset_to_write(chosen)
     with COLLECTOR.paused():  # each full collection would search the whole cluster
-        all_nodes = _needs_all_nodes(chosen.policy, writes)
-        return _Assessor(inputs, chosen, namespace=namespace, asked=asked, all_nodes=all_nodes).assess(past, writes)
-
-
-def _needs_all_nodes(policy: Policy, writes: str) -> bool:
-    """Older presets do not nominate a node that a sample lacks, and consolidation draws new pods to a few nodes."""
-    return writes != PRESET or policy.plan.consolidation.mode == "enforce"
+        return _Assessor(inputs, chosen, namespace=namespace, asked=asked).assess(past)
 
 
 class _Assessor:
     """The steps of one assessment. Those that need the nodes' free room run only if all nodes and pods were read."""
 
-    def __init__(
-        self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None, all_nodes: bool
-    ) -> None:
+    def __init__(self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None) -> None:
         self._inputs = inputs
         self._cluster = inputs.cluster
         self._chosen = chosen
@@ -171,6 +144,7 @@ class _Assessor:
         self._occupancy = Occupancy(ClusterIndex(self._cluster, ()))
         self._workloads = Workloads(self._cluster)
         self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
+        all_nodes = chosen.policy.plan.consolidation.mode == "enforce"  # it draws new pods to a few nodes
         self._layout = choose_layout(
             inputs, pods_wait=bool(self._waiting), asked=asked, namespace=namespace, all_nodes=all_nodes
         )
@@ -184,7 +158,7 @@ class _Assessor:
         url = self._layout.signals.latency_url
         return with_prometheus(policy, url=url) if url and chosen.origin is Origin.PRESET else policy
 
-    def assess(self, past: float, writes: str) -> Assessment:
+    def assess(self, past: float) -> Assessment:
         """Run all steps."""
         inputs = self._inputs
         cluster = self._cluster
@@ -194,7 +168,7 @@ class _Assessor:
             # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
             misplaced = [*find_misplaced(cluster, has_all_pods=self._knows_room)] if inputs.has_nodes else []
             mobility = self._verdicts.count()
-            proposals = self._propose_settings(writes)
+            proposals = self._propose_settings()
             drains = self._preview_drains()
         overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
@@ -244,7 +218,6 @@ class _Assessor:
             workloads=table.rows(self._workloads, samples),
             requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
             proposals=proposals,
-            writes=writes,
             other_obstacles=self._describe_other_obstacles(fewer) if fewer else {},
             has_bayplan=self._has_bayplan(),
             unreadable_objectives=self._unreadable_objectives(),
@@ -303,12 +276,11 @@ class _Assessor:
             return {}
         return {workers[use.pod]: float(use.values[0]) for use in found if use.pod in workers and use.values[0] >= 0}
 
-    def _propose_settings(self, writes: str) -> Proposals:
-        """Propose for the preset of the policy that is written, whichever policy the cluster is judged by."""
-        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else writes
-        if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, name):
+    def _propose_settings(self) -> Proposals:
+        """Propose for the shipped preset, whichever policy the cluster is judged by."""
+        if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, DEFAULT_PRESET):
             return propose_settings(self._verdicts)
-        return propose_settings(self._judge_pods(ChosenPolicy(load_preset(name), Origin.PRESET, name)))
+        return propose_settings(self._judge_pods(default_choice()))
 
     def _read_nodes(self, past: float) -> NodeUse:
         source = self._inputs.source

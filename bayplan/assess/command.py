@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import replace
-from itertools import combinations, count
+from itertools import count
 from pathlib import Path
 from typing import Final, Literal, TypedDict
 
@@ -15,7 +15,7 @@ import click
 from click.core import ParameterSource
 
 from bayplan.assess.advice import Invocation, next_commands
-from bayplan.assess.assessment import EARLIER_PRESET, PRESET, Assessment, assess_cluster
+from bayplan.assess.assessment import Assessment, assess_cluster
 from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
 from bayplan.assess.inputs import AssessInputs
@@ -48,7 +48,7 @@ from bayplan.policy.choice import ChosenPolicy, Origin, given_policy
 from bayplan.policy.command import checked_prometheus_url
 from bayplan.terminal import echo, echo_document
 from policies.model.fields import duration_text
-from policies.model.loading import load_preset
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import name_some
 from sources.output_files import write_whole
@@ -104,17 +104,10 @@ def _registry(_context: click.Context, _option: click.Parameter, value: str | No
     help="Where you pushed Bayplan's images, for the values. Pass '' if the nodes have them.",
 )
 @click.option(
-    "--write-policy",
-    type=click.Path(dir_okay=False, path_type=Path),
-    callback=in_writable_folder,
-    help=f"Write a policy for this cluster to a new file. It builds on {EARLIER_PRESET}, or on {PRESET} if that is "
-    "installed, named by --policy, or written by --write-values.",
-)
-@click.option(
     "--policy",
     "policy_name",
     type=POLICY_NAME,
-    help=f"Policy file or preset. Default: the installed policy, or else {PRESET}.",
+    help=f"Policy file or preset. Default: the installed policy, or else {DEFAULT_PRESET}.",
 )
 @click.option(
     "--layout",
@@ -139,7 +132,6 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     past: float,
     prometheus_url: str | None,
     cloud_auth: Literal["aws", "google", "azure"] | None,
-    write_policy: Path | None,
     html: Path | None,
     kubeconfig: Path | None,
     output: str,
@@ -166,7 +158,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
             f"expected a --past of at most {duration_text(_LONGEST_PAST)}, got {duration_text(past)}"
         )
     check_whole(whole=whole, live=not files)
-    _check_files(write_values, write_policy, html)
+    _check_files(write_values, html)
     refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
     prometheus = _given_prometheus(prometheus_url, cloud_auth)
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
@@ -175,18 +167,14 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
         inputs, chosen = _read(files, whence, stack, prometheus=prometheus, given=given, whole=whole)
         asked = None if layout is None else Layout(layout)
-        writes = PRESET if write_values else None
-        if not (given or write_values or chosen.installed) and (write_policy or output == "json"):
-            writes = EARLIER_PRESET  # scripts install this policy, and must not gain the newer preset's powers
-            chosen = replace(chosen, loaded=load_preset(writes), name=writes) if write_policy else chosen
-        assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked, writes=writes)
+        assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
     invocation = replace(
         _invocation(files, prometheus, past=past, layout=layout, namespace=namespace),
         registry=registry,
         values=write_values or _free_values_file(),
         wrote_values=write_values is not None and not assessment.layout.obstacle,
     )
-    _answer(assessment, invocation, prometheus, output=output, write_policy=write_policy, html=html)
+    _answer(assessment, invocation, prometheus, output=output, html=html)
     if write_values is not None and assessment.layout.obstacle:
         raise click.UsageError(f"{write_values} was not written: {assessment.layout.obstacle}")
 
@@ -199,14 +187,17 @@ def _given_prometheus(url: str | None, cloud_auth: str | None) -> Prometheus | N
     return None
 
 
-def _check_files(values: Path | None, policy: Path | None, html: Path | None) -> None:
-    for file in (policy, None if values and values.is_file() and is_unedited(values) else values):
-        if file is not None and file.is_file():
-            raise click.UsageError(f"{file} exists and may hold your changes; remove it or choose another file")
-    named = {"--write-values": values, "--write-policy": policy, "--html": html}
-    for (first, path), (second, other) in combinations(named.items(), 2):
-        if path is not None and other is not None and path.resolve() == other.resolve():
-            raise click.UsageError(f"expected different files for {first} and {second}, got {path} for both")
+def _refuse_edited(values: Path) -> None:
+    if values.is_file() and not is_unedited(values):
+        raise click.UsageError(f"{values} exists and may hold your changes; remove it or choose another file")
+
+
+def _check_files(values: Path | None, html: Path | None) -> None:
+    if values is None:
+        return
+    _refuse_edited(values)
+    if html is not None and values.resolve() == html.resolve():
+        raise click.UsageError(f"expected different files for --write-values and --html, got {values} for both")
 
 
 def _free_values_file() -> Path:
@@ -220,7 +211,6 @@ def _answer(
     prometheus: Prometheus | None,
     *,
     output: str,
-    write_policy: Path | None,
     html: Path | None,
 ) -> None:
     """Write the files, and print the assessment."""
@@ -228,29 +218,25 @@ def _answer(
     values = write_values_text(assessment, prometheus, registry=given.registry)
     advice = _Advice(
         policy=write_policy_text(assessment, prometheus),
-        commands=looking or next_commands(assessment, write_policy, given, for_script=output == "json"),
+        commands=looking or next_commands(assessment, given, for_script=output == "json"),
         values=None if looking or assessment.layout.obstacle else values,
     )
     try:  # files first, so that a closed pipe does not lose them
         if given.wrote_values:
-            _check_files(given.values, None, None)  # it may have been edited while the cluster was read
+            _refuse_edited(given.values)  # it may have been edited while the cluster was read
             write_whole(values.encode(), given.values)
-        if write_policy is not None:
-            write_whole(advice["policy"].encode(), write_policy)
         if html is not None:
             write_whole(render_report(assessment, **advice).encode(), html)
     finally:
         _print(assessment, output, advice, wrote_values=given.wrote_values)
-    for warning in _warnings(assessment, given, wrote_policy=write_policy is not None, installs=not looking):
+    for warning in _warnings(assessment, given, installs=not looking):
         echo(f"warning: {warning}", err=True)
 
 
-def _warnings(assessment: Assessment, given: Invocation, *, wrote_policy: bool, installs: bool) -> Iterator[str]:
+def _warnings(assessment: Assessment, given: Invocation, *, installs: bool) -> Iterator[str]:
     chosen = assessment.judged_by
-    if wrote_policy and chosen.name != assessment.writes:
-        yield f"this assessment is for {chosen}, but --write-policy writes another policy"
-    elif installs and not wrote_policy and chosen.name != PRESET:
-        warning = f"this assessment is for {chosen}, but --write-values writes the preset {PRESET}"
+    if installs and chosen.name != DEFAULT_PRESET:
+        warning = f"this assessment is for {chosen}, but --write-values writes the preset {DEFAULT_PRESET}"
         if chosen.origin is Origin.FILE:
             warning += f". To install your file instead, give Helm --set-file policyText={chosen.name}"
         yield warning

@@ -13,14 +13,12 @@ from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
 from policies.eviction.rails.two_copies import pod_objections
 from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
-from policies.model.policy import Policy
-from policies.scope import opts_out, why_not_opted_in
-from policies.values.cluster import Cluster, Workload
+from policies.scope import opts_out
+from policies.values.cluster import Workload
 from policies.values.enrolment import ENROLL
 from policies.values.evictions import ObstacleKind, Refusal, SurgeObstacle
 from policies.values.pods import CHECKPOINTS, SAFE_VOLUMES, Pod, is_stateful
 from policies.values.surges import SURGE
-from policies.values.workload_kinds import traits_of
 
 UNSERVED: Final = Refusal(SCOPE, "its scheduler would not call the extender")
 ON_FARGATE: Final = Refusal(SCOPE, "on Fargate, its node is made for it alone")
@@ -54,14 +52,8 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return "local volumes and a sign of state", ASK_OWNER
     if rail == LOCAL_STORAGE and seems_to_keep_data(pod, context):  # a path in the policy would apply to all pods
         return "local volumes", _ASK_ABOUT_DATA
-    if rail == SCOPE:
-        scope = context.policy.scope
-        if context.scope.only_scheduler_differs(pod):
-            if context.policy.steers_by_webhook or opts_out(pod, context.cluster):
-                return _describe_unsteered(pod, context.cluster, context.policy)
-            enrols = scope.enrolment and context.policy.enforce is None and not traits_of(pod.owner).finishes
-            how = "enrol their namespace" if enrols else f"set schedulerName: {scope.scheduler_names[0]}"
-            return "another scheduler", how
+    if rail == SCOPE and context.scope.only_scheduler_differs(pod):
+        return _describe_unsteered(pod, context)
     if rail == JOB and context.policy.plan.wait_for_jobs:
         return _describe_job(pod, context)
     known = RAIL_NAMED[rail]
@@ -104,12 +96,12 @@ def _keeps_host_path(pod: Pod, context: EvictionContext) -> bool:
     )
 
 
-def _describe_unsteered(pod: Pod, cluster: Cluster, policy: Policy) -> tuple[str, str | None]:
-    if opts_out(pod, cluster):
+def _describe_unsteered(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
+    if opts_out(pod, context.cluster):
         return f"the label {ENROLL}=false", None
-    if policy.enforce is None and why_not_opted_in(pod, cluster):
-        return "a namespace without the label", f"label it with {ENROLL}=true"
-    return "another scheduler", "add it to scope.schedulerNames"
+    if context.policy.steers_by_webhook:
+        return "another scheduler", "add it to scope.schedulerNames"
+    return "another scheduler", f"set schedulerName: {context.policy.scope.scheduler_names[0]}"
 
 
 def _describe_few_replicas(

@@ -37,6 +37,7 @@ from bayplan.doctor.versions import SUPPORTED
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
+from policies.model.presets import DEFAULT_PRESET
 from policies.scope import SYSTEM_PRIORITY, is_fargate
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLLED_KINDS, SECOND_SCHEDULER
@@ -69,7 +70,7 @@ _PARTS: Final = {Layout.WEBHOOK: Part.WEBHOOK, Layout.BASE: Part.SECOND_SCHEDULE
 class LayoutChoice:
     """A layout, why it was chosen, and what speaks against it.
 
-    `served` names the schedulers whose pods it would move for load. `by_label` is whether namespaces can be enrolled.
+    `served` names the schedulers whose pods it would move for load. `can_enrol` is whether pods may be enrolled.
     `pods` are those that it would serve. `values` are further flags of Helm, and `obstacle` is why Helm would refuse.
     `instead` is a layout without that obstacle, if there is one. `all_nodes` is whether the policy needs kube-scheduler
     to weigh every node.
@@ -81,7 +82,7 @@ class LayoutChoice:
     managed_by: str | None = None
     schedulers: Sequence[FoundScheduler] = ()
     served: Sequence[str] = ()
-    by_label: bool = True
+    can_enrol: bool = True
     warnings: Sequence[str] = ()
     signals: SignalsChoice = field(default_factory=SignalsChoice)
     autoscalers: AutoscalerAdvice = field(default_factory=AutoscalerAdvice)
@@ -120,7 +121,7 @@ def choose_layout(
     too_old = why_not_installable(version, of_kubelets=not inputs.server_version)
     inputs = replace(inputs, server_version=version)
     api = inputs.surroundings.api(cluster.now)
-    preset = load_preset("recommended-v2").policy
+    preset = load_preset(DEFAULT_PRESET).policy
     signals = choose_signals(inputs, api, preset, namespace=namespace)
     platform = find_platform(api, cluster, version, namespace=namespace)
     pods = _pods_to_serve(cluster)
@@ -143,7 +144,7 @@ def choose_layout(
         managed_by=find_provider(cluster, version),
         schedulers=find_schedulers(cluster),
         served=served,
-        by_label=name is Layout.WEBHOOK or (name is Layout.BASE and _can_enrol(version) is not False),
+        can_enrol=_can_enrol(version) is not False,
         signals=signals,
         autoscalers=autoscalers,
         pods=[str(pod) for pod in pods if pod.scheduler_name in served],

@@ -16,12 +16,12 @@ from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Cluster
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.listing import list_cluster, list_raw
+from sources.metrics_server.lists import NODES_PATH, PODS_PATH
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.discovery import find_prometheus_urls
 from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
 from sources.runtime import SystemClock
-from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.past_use import PresentUse, PrometheusUse
 from sources.signals.prometheus.reader import QuerySource
 from sources.snapshots.snapshot import Snapshot

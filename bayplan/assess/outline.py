@@ -3,10 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import Assessment
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, sections
 from bayplan.cluster.schedulers import describe_admission
 from bayplan.policy.choice import Origin
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.formatting import format_count, format_share
 
 
@@ -24,7 +25,7 @@ def outline(assessment: Assessment) -> list[Section]:
             found.insert(1, Section(title, details))
         else:  # these are the overloads
             found[0] = replace(found[0], headline=title)
-    if (chosen.origin, chosen.name) != (Origin.PRESET, PRESET):
+    if (chosen.origin, chosen.name) != (Origin.PRESET, DEFAULT_PRESET):
         estimate = ""
         if assessment.estimated_for not in (None, chosen):
             estimate = f"; the estimate is for {assessment.estimated_for}"

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 import yaml
 
 from bayplan.assess.advice import gains_from_drains, setup_lines
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
 from bayplan.assess.proposals import WITHOUT_PROBE, Proposal, Proposals
 from policies.model.scratch import MountMatch
@@ -21,8 +21,7 @@ def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> 
 
 def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     yield from setup_lines(assessment, prometheus)
-    if assessment.writes == PRESET:
-        yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
+    yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
     if assessment.layout.name is not Layout.ALONE:
         if apart := sum(trouble.kind == "affinity" for trouble in assessment.misplaced):
             yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
@@ -33,31 +32,25 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
         yield f"drains: {{enabled: true}}  # spares {pods} downtime or a stuck drain; needs the drains' webhook"
     elif assessment.layout.autoscalers.against_drains:
         yield "drains: {enabled: false}  # this version of Karpenter would add needless nodes for delayed evictions"
-    yield from _eviction_lines(assessment.proposals, with_mode=assessment.writes != PRESET)
+    yield from _eviction_lines(assessment.proposals)
 
 
 def _plan_lines(assessment: Assessment) -> Iterator[str]:
-    if assessment.waiting and (assessment.writes == PRESET or assessment.layout.name.has_extender):
+    if assessment.waiting:
         yield f"  trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
-        if assessment.writes != PRESET:
-            yield "  mode: observe  # review the plans, then set enforce"
     if (fewer := assessment.consolidation) is not None and fewer.moves:
         gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
         yield f"  consolidation: {{mode: observe}}  # would free {gain}"
 
 
-def _eviction_lines(proposals: Proposals, *, with_mode: bool) -> Iterator[str]:
+def _eviction_lines(proposals: Proposals) -> Iterator[str]:
     """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
     movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
-    if not (proposals.settings or with_mode):
+    if not proposals.settings:
         if proposals.pods:
             yield f"# The preset lets {movable} move."
         return
-    yield f"eviction:  # the preset lets {movable} move" if proposals.pods else "eviction:"
-    if with_mode:
-        yield "  mode: observe  # review the records, then set enforce"
-    if not proposals.settings:
-        return
+    yield f"eviction:  # the preset lets {movable} move"
     yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
     for proposal in proposals.settings:
         if proposal.setting == WITHOUT_PROBE:

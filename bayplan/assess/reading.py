@@ -10,12 +10,11 @@ from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 
-from bayplan.assess.assessment import default_choice
 from bayplan.assess.drains import is_own_descheduler
 from bayplan.assess.inputs import AssessInputs, read_saved
 from bayplan.assess.live_inputs import read_live
 from bayplan.cluster.access import measure_cluster
-from bayplan.policy.choice import POLICY_MAP, ChosenPolicy, Origin, installed_or, with_installations
+from bayplan.policy.choice import POLICY_MAP, ChosenPolicy, Origin, default_choice, installed_or, with_installations
 from bayplan.terminal import progress
 from policies.model.signals import Prometheus
 from policies.values.cluster import RECORDS

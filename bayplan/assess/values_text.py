@@ -11,11 +11,12 @@ from typing import Any, Final
 import yaml
 
 from bayplan.assess.advice import prometheus_lines, scope_lines
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import Assessment
 from bayplan.assess.fitting.series import nested
 from bayplan.assess.fitting.signals import SignalsChoice
 from bayplan.assess.layout import Layout, LayoutChoice
 from bayplan.helm import is_published
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from sources.input_files import LARGEST_SETTINGS
 
@@ -56,7 +57,7 @@ def _lines(assessment: Assessment, prometheus: Prometheus | None, registry: str 
     layout = assessment.layout
     alone = layout.name is Layout.ALONE
     does = "fixes placement" if alone else "rebalances nodes, protects services and makes room"
-    yield _line("preset", PRESET, does + ("" if layout.autoscalers.against_drains else "; protects drains"))
+    yield _line("preset", DEFAULT_PRESET, does + ("" if layout.autoscalers.against_drains else "; protects drains"))
     yield _line("layout", layout.name.value, layout.why)
     yield from _settings(layout)
     if not alone:

@@ -4,26 +4,30 @@ from pathlib import Path
 from typing import Final
 
 import click
+import yaml
 
 from bayplan.exits import Exit
 from bayplan.helm import VALUES_FILE, helm_command
 from bayplan.importing.finding import FoundPolicy, find_policies
-from bayplan.importing.settings import CannotImportError, Outcome
+from bayplan.importing.settings import CannotImportError, Outcome, Raw
 from bayplan.importing.translation import Translation, translate
 from bayplan.terminal import echo, echo_document
 from policies.model.document import PolicyErrors
 from policies.model.loading import load, yaml_text
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
-_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. While it has `mode: observe`, Bayplan evicts nothing.\n"
+_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until `enforce` lists a namespace.\n"
+_ABOVE_QUERIES: Final = f"# How load is measured. The queries are those of the preset {DEFAULT_PRESET}.\n"
+_QUERY_WIDTH: Final = 100
 # With --set-file, an upgrade that forgets the flag would replace the policy by the preset, while `enforce` stays.
 _ADD_TO_VALUES: Final = f"(echo 'policyText: |'; sed 's/^/  /' FILE) >> {VALUES_FILE}"
 _FOR_CONSOLIDATION: Final = (
     f"Add the policy to the chart's values: {_ADD_TO_VALUES}",
-    "In those values, set descheduler.kind: Deployment and surge.enabled: true.",
-    "Consolidation must choose the new pods' nodes, so set layout: control-plane-host, service or webhook.",
-    "To empty nodes, set plan.consolidation.mode: enforce in the policy and consolidation.enabled: true in the values.",
+    "Consolidation must choose the new pods' nodes, so use the layout webhook, control-plane-host or service.",
+    "To empty nodes, set plan.consolidation.mode: enforce in the policy.",
+    "In the values, set consolidation.enabled: true, and list namespaces under `enforce`.",
 )
 _WIDEST: Final = max(map(len, Outcome))
 
@@ -33,7 +37,7 @@ def import_policy(file: Path, *, interval: float | None, pick: int | None) -> No
     try:
         found = _picked(find_policies(_read(file)), pick)
         translation = translate(found, interval=interval)
-        result = _HEAD + yaml_text(translation.policy)
+        result = _as_text(translation.policy)
         policy = _validated(result)
     except (CannotImportError, InputError) as error:
         echo(f"{file}: {error}", err=True)
@@ -55,6 +59,16 @@ def _picked(found: list[FoundPolicy], pick: int | None) -> FoundPolicy:
     return found[(pick or 1) - 1]
 
 
+def _as_text(policy: Raw) -> str:
+    """Write a policy compactly. Queries are long, so they come last, and each starts a line."""
+    signals = policy["signals"]
+    if signals["source"] != "prometheus":
+        return _HEAD + yaml_text(policy)
+    settings = yaml_text({key: value for key, value in policy.items() if key != "signals"})
+    queries = yaml.safe_dump({"signals": signals}, sort_keys=False, width=_QUERY_WIDTH)
+    return _HEAD + settings + _ABOVE_QUERIES + queries
+
+
 def _validated(text: str) -> Policy:
     try:
         return load(text, file="").policy
@@ -72,15 +86,14 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
     if not policy.rules:
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
     flags = f"-f {VALUES_FILE}"
-    lines += [
+    steering = [f"  # in {VALUES_FILE}, set layout: webhook, because the rule buoyancy must steer the new pods"]
+    return [
+        *lines,
         "Install it, and let it observe:",
         f"  bayplan assess --layout descheduler --write-values {VALUES_FILE} --registry REGISTRY",
+        *(steering if policy.needs_extender else ()),
         f"  {_ADD_TO_VALUES}",
         f"  {helm_command('install', flags)}",
-        f"To let it act, edit {VALUES_FILE}: list namespaces under `enforce`, and remove `mode: observe`. Then run:",
+        f"To let it act, list namespaces under `enforce` in {VALUES_FILE}. Then run:",
         f"  {helm_command('upgrade', flags)}",
     ]
-    if policy.needs_extender:
-        settings = "descheduler.kind=Deployment and surge.enabled=true"
-        lines.append(f"The rule buoyancy needs more: a layout with the extender or the webhook, {settings}.")
-    return lines

@@ -21,7 +21,7 @@ _AFFINITY_RULES: Final = {
     "preferredDuringSchedulingIgnoredDuringExecution": "preferredNodeAffinity",
 }
 _SPREAD_RULES: Final = {"DoNotSchedule": "topologySpread", "ScheduleAnyway": "softTopologySpread"}
-_METRICS_PRESETS: Final = {"KubernetesMetrics": "metrics-server", "Prometheus": "kubelet-psi"}
+_SOURCES: Final = {"KubernetesMetrics": "metrics-server", "Prometheus": "prometheus"}
 
 
 def validate(section: type[BaseModel], settings: Raw) -> None:
@@ -130,22 +130,22 @@ def _low_utilization(args: Settings) -> Rules:
         rule["limits"] = [{"scope": "node", "max": most}]
     limits.refuse_unknown()
     thresholds = {key: percentages(args, key) for key in ("thresholds", "targetThresholds")}
-    if (preset := _metrics_preset(args.section("metricsUtilization"))) is not None:
+    if (source := _metrics_source(args.section("metricsUtilization"))) is not None:
         for key in ("useDeviationThresholds", "numberOfNodes", *thresholds):
             if args.values.get(key):
                 args.note(
                     Outcome.NOT_HERE, key, "pods leave a node when it is overloaded; see `buoyancy` in the policy"
                 )
         args.skip("useDeviationThresholds", "numberOfNodes")
-        return {"buoyancy": rule | {"source": preset}}
+        return {"buoyancy": rule | {"source": source}}
     for key in thresholds:
         args.note(Outcome.SAME, key, "unchanged")
     more = args.carry_over("useDeviationThresholds", bool) | args.carry_over("numberOfNodes", int)
     return {"lowNodeUtilization": thresholds | more | rule}
 
 
-def _metrics_preset(metrics: Settings) -> str | None:
-    """Return the preset that measures what `metricsUtilization` asks for, or None if the plugin goes by requests."""
+def _metrics_source(metrics: Settings) -> str | None:
+    """Return the `signals.source` that `metricsUtilization` asks for, or None if the plugin goes by requests."""
     is_deprecated = metrics.get("metricsServer", bool)
     source = metrics.get("source", str) or ("KubernetesMetrics" if is_deprecated else None)
     prometheus = metrics.section("prometheus")
@@ -156,17 +156,13 @@ def _metrics_preset(metrics: Settings) -> str | None:
         if query:
             prometheus.note(Outcome.NEVER_RAN, "query", "metricsUtilization has no source, so requests count")
         return None
-    if source not in _METRICS_PRESETS:
-        raise CannotImportError(
-            f"{metrics.name('source')}: expected {' or '.join(_METRICS_PRESETS)}, got {shown(source)}"
-        )
-    preset = _METRICS_PRESETS[source]
-    metrics.note(
-        Outcome.OTHERWISE, "", f"preset: {preset}; moves for measured load need the extender or the layout webhook"
-    )
+    if source not in _SOURCES:
+        raise CannotImportError(f"{metrics.name('source')}: expected {' or '.join(_SOURCES)}, got {shown(source)}")
+    text = f"signals.source: {_SOURCES[source]}; moves for measured load need the extender or the layout webhook"
+    metrics.note(Outcome.OTHERWISE, "", text)
     if query:
-        metrics.note(Outcome.NOT_HERE, "prometheus.query", "the preset has its own queries, for nodes and for pods")
-    return preset
+        metrics.note(Outcome.NOT_HERE, "prometheus.query", "signals.resources has Bayplan's own, for nodes and pods")
+    return _SOURCES[source]
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,7 +48,7 @@ def _is_on(flags: Settings, name: str) -> bool:
 def note_running(running: Settings, flags: Settings) -> None:
     """Report the flags and values that neither the policy nor the schedule has used."""
     if _is_on(flags, "dry-run"):
-        flags.note(Outcome.SAME, "dry-run", "eviction.mode: observe")
+        flags.note(Outcome.SAME, "dry-run", "enforce: [], which is the default")
     if "EvictionsInBackground=true" in str(flags.values.get("feature-gates")):
         flags.note(Outcome.NOT_HERE, "feature-gates", "EvictionsInBackground: virtual machines are not migrated")
         flags.skip("feature-gates")

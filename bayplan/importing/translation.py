@@ -17,10 +17,13 @@ from bayplan.importing.profiles import Profile, read_profiles
 from bayplan.importing.running import note_running, settings_in_flags
 from bayplan.importing.schedule import ASSUMED_INTERVAL, Schedule, read_schedule
 from bayplan.importing.settings import CannotImportError, Note, Outcome, Raw, Settings
-from policies.model.eviction import DEFAULT_LIMITS
+from policies.model.eviction import DEFAULT_LIMITS, Eviction
 from policies.model.fields import duration_text
+from policies.model.loading import load
 from policies.model.policy import DEFAULT_SCHEDULER
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.catalog import RULE_TYPES
+from policies.values.pods import MOVE_FOR_LOAD
 
 _LIMITS: Final = {
     "maxNoOfPodsToEvictPerNamespace": "namespace",
@@ -59,14 +62,13 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     profiles = read_profiles(policy)
     rules, evictors = _rules(profiles, schedule, window=window)
     packing = read_packing(profiles, rules, schedule, [*_given_limits(policy, window).values()])
-    preset = rules.get(_LOAD_RULE, {}).pop("source", None)
-    result: Raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"} | ({"preset": preset} if preset else {})
-    result |= _signals(policy, preset)
+    source = rules.get(_LOAD_RULE, {}).pop("source", None)
+    result: Raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": _signals(policy, source)}
     result["scope"] = {"schedulerNames": [DEFAULT_SCHEDULER]} | _nodes(policy) | _shared_selector(rules)
     result["rules"] = {
         name: {key: setting for key, setting in rule.items() if setting != {}} for name, rule in rules.items()
     }
-    result["eviction"] = {"mode": "observe", "minReadyReplicas": 1, "surge": {"enabled": True}}
+    result["eviction"] = {"minReadyReplicas": 1, "surge": {"enabled": True}}
     if any(RULE_TYPES[rule.get("type", name)].must_last for name, rule in rules.items()):
         result["eviction"]["misplacedFor"] = "0s"  # the original acts at first sight, and may run only once a day
     result["eviction"] |= _limits(
@@ -77,6 +79,7 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
         result["scope"] |= packing.scope
         result["eviction"] |= packing.eviction
         result["plan"] = packing.plan
+    _note_restraints(policy, for_load=source is not None, packs=packing is not None)
     _note_the_rest(policy)
     note_running(running, flags)
     return Translation(policy=result, notes=tuple(dict.fromkeys(notes)))
@@ -152,13 +155,13 @@ def _shared_selector(rules: Rules) -> Raw:
     return {"podSelector": selectors[0]}
 
 
-def _signals(policy: Settings, preset: str | None) -> Raw:
-    signals: Raw = {} if preset else {"source": "none"}
-    used = "the policy's signals" if preset else "no enabled plugin asks for metrics"
+def _signals(policy: Settings, source: str | None) -> Raw:
+    signals: Raw = {"source": source or "none"}
+    used = "the policy's signals" if source else "no enabled plugin asks for metrics"
     for provider in policy.sections("metricsProviders"):
-        provider.note(Outcome.OTHERWISE if preset else Outcome.NEVER_RAN, "", used)
+        provider.note(Outcome.OTHERWISE if source else Outcome.NEVER_RAN, "", used)
         prometheus = provider.section("prometheus")
-        if preset and preset != "metrics-server" and (url := prometheus.get("url", str)):
+        if source == "prometheus" and (url := prometheus.get("url", str)):
             prometheus.note(Outcome.SAME, "url", "signals.prometheus.url")
             signals["prometheus"] = {"url": url}
             if prometheus.get("authToken", dict):
@@ -172,9 +175,18 @@ def _signals(policy: Settings, preset: str | None) -> Raw:
         prometheus.note_unknown()
     collector = policy.section("metricsCollector")
     if collector.get("enabled", bool):
-        policy.note(Outcome.OTHERWISE if preset else Outcome.NEVER_RAN, "metricsCollector", used)
+        policy.note(Outcome.OTHERWISE if source else Outcome.NEVER_RAN, "metricsCollector", used)
     collector.note_unknown()
-    return {"signals": signals} if signals else {}
+    return signals | {"resources": _shipped_resources(source)} if source else signals
+
+
+def _shipped_resources(source: str) -> Raw:
+    """Return what the shipped preset measures from a source. Naming the preset would add its rules and plans."""
+    signals = load(f"preset: {DEFAULT_PRESET}\nsignals: {{source: {source}}}", file=DEFAULT_PRESET).policy.signals
+    return {
+        name: resource.model_dump(mode="json", by_alias=True, exclude_defaults=True)
+        for name, resource in signals.resources.items()
+    }
 
 
 def _nodes(policy: Settings) -> Raw:
@@ -225,6 +237,16 @@ def _protections(evictors: list[Evictor], policy: Settings) -> Raw:
     policy.note(Outcome.SAME if is_mandatory else Outcome.OTHERWISE, "annotation prefer-no-eviction", text)
     annotations = {"evictLiftsRails": True, "noEvictionPolicy": "Mandatory" if is_mandatory else "Preferred"}
     return found | {"deschedulerAnnotations": annotations}
+
+
+def _note_restraints(policy: Settings, *, for_load: bool, packs: bool) -> None:
+    """Report the defaults that hold back only moves for load and consolidation."""
+    if for_load or packs:
+        text = f'their pods move for load or consolidation only with the annotation {MOVE_FOR_LOAD}: "true"'
+        policy.note(Outcome.OTHERWISE, "StatefulSets", text)
+    if for_load:
+        text = f"rules.{_LOAD_RULE} pauses after {Eviction().rest_after} in a row (eviction.restAfter)"
+        policy.note(Outcome.OTHERWISE, "moves that do not help", text)
 
 
 def _note_the_rest(policy: Settings) -> None:

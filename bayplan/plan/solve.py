@@ -167,7 +167,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     capacity. `-o wide` adds the solver's figures, and the result at other values of `--price`.
 
     With `--consolidate`, the command prints the nodes that could go, the moves that empty them, and why the other nodes
-    stay. As in `bayplan assess`, recommended-v2 then replaces the built-in defaults.
+    stay.
 
     The command needs the extra `optimiser`.
     """
@@ -198,7 +198,7 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
         _withhold(as_json(ComputedPlan(), ()), "No plan is made", snapshot.partial, output=output)
         return
     if policy.steers_by_webhook and not policy.plan.makes_room:
-        echo("warning: steering.by is webhook, so such a plan needs other-schedulers in plan.alsoFor", err=True)
+        echo("warning: steering.by is webhook, so such a plan needs a plan.trigger other than off", err=True)
     stop = stop_on_signals()
     bench = DryRunner(
         snapshot=snapshot,
@@ -216,13 +216,11 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
     why = bench.why_observed(computed)
     if output == "json":
         whole = json.loads(as_json(computed, points, verdict, room=room))
-        if policy.enforce is not None:
-            unlisted = unlisted_in(computed.plan, policy) if computed.plan else []
-            whole |= {"enforce": policy.enforce, "unlisted": unlisted, "whyObserved": why}
+        unlisted = unlisted_in(computed.plan, policy) if computed.plan else []
+        whole |= {"enforce": policy.enforce, "unlisted": unlisted, "whyObserved": why}
         echo_document(json.dumps(whole, indent=2))
     else:
-        if policy.enforce is not None:
-            echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".", "")
+        echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".", "")
         print_tables(computed, points, console(), verdict, wide=output == "wide")
         if room is not None:
             print_room(room, console())

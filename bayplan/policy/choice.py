@@ -1,4 +1,4 @@
-"""Chooses the policy that a command goes by: the one given with `--policy`, else the installed one, else a default."""
+"""Chooses the policy that a command goes by: the one given with `--policy`, else the installed one, else the preset."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -13,12 +13,12 @@ from bayplan.exits import BadPolicy, exit_on_bad_policy
 from bayplan.options import is_preset, policy_file
 from bayplan.policy.files import read_given_policy
 from bayplan.terminal import echo
-from policies.model.loading import LoadedPolicy, content_hash, load
+from policies.model.loading import LoadedPolicy, load, load_preset
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
 from sources.kube.decode.fields import unix_seconds
 
-ASSESSED_PRESET: Final = "recommended-v2"  # what `assess` goes by, unless a policy is given or installed
 POLICY_MAP: Final = "bayplan-policy"
 
 
@@ -28,7 +28,6 @@ class Origin(StrEnum):
     FILE = "file"
     PRESET = "preset"
     INSTALLED = "installed"
-    DEFAULT = "default"
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +59,6 @@ class ChosenPolicy:
             Origin.FILE: f"the policy {self.name}",
             Origin.PRESET: f"the preset {self.name}",
             Origin.INSTALLED: "the installed policy",
-            Origin.DEFAULT: "the built-in defaults",
         }[self.origin]
 
     def as_json(self) -> dict[str, str]:
@@ -83,11 +81,15 @@ class NoInstalledPolicy(click.UsageError):
         self.absent = absent
 
 
+def default_choice() -> ChosenPolicy:
+    """Return the shipped preset, which a command goes by if no policy is given or installed."""
+    return ChosenPolicy(load_preset(DEFAULT_PRESET), Origin.PRESET, DEFAULT_PRESET)
+
+
 def given_policy(path: Path | None) -> ChosenPolicy:
-    """Load the file or preset that `--policy` names, or the built-in defaults if it names none."""
+    """Load the file or preset that `--policy` names, or the shipped preset if it names none."""
     if path is None:
-        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
-        return ChosenPolicy(LoadedPolicy(policy=policy, hash=content_hash(policy)), Origin.DEFAULT)
+        return default_choice()
     with exit_on_bad_policy():
         return ChosenPolicy(
             read_given_policy(policy_file(path)), Origin.PRESET if is_preset(path) else Origin.FILE, str(path)

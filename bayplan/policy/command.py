@@ -34,10 +34,11 @@ from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy
 from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import preset_names, preset_purpose, preset_text
 from policies.model.reference import default_text, json_schema
+from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from policies.rules.registry import rules_for
-from policies.values.formatting import format_share, name_some
+from policies.values.formatting import format_share
 from sources.policy_file import read_policy
 
 if TYPE_CHECKING:
@@ -206,8 +207,7 @@ def schema() -> None:
 def preset(name: str | None, *, describe: bool = False) -> None:
     """Print the preset NAME, or list all presets.
 
-    Use recommended-v2; the others are older. On a terminal, the list says what each preset is for. In a pipe, it has
-    only the names.
+    On a terminal, the list says what each preset is for. In a pipe, it has only the names.
     """
     if name is not None:
         _require_preset(name)
@@ -222,6 +222,8 @@ def preset(name: str | None, *, describe: bool = False) -> None:
 
 
 def _require_preset(name: str) -> None:
+    if name in REMOVED_PRESETS:
+        raise click.UsageError(describe_removed_preset(name))
     if name not in preset_names():
         raise click.UsageError(f"unknown preset {name!r}; expected one of {', '.join(preset_names())}")
 
@@ -267,11 +269,8 @@ def _print_tables(loaded: LoadedPolicy, name: str) -> None:
     echo(*describe_powers(powers_of(loaded.policy)))
     if loaded.preset is not None:
         wide.print(_differences_table(loaded))
-    if warnings := tuple(warning for warning in loaded.warnings if warning.only_with != "single-run"):
-        wide.print(_warnings(warnings))
-    # A file does not show how the descheduler runs, so this is a fact about the policy and no advice.
-    if paths := [warning.path for warning in loaded.warnings if warning.only_with == "single-run"]:
-        echo(f"Because of {name_some(paths)}, this policy is for a descheduler that runs as a Deployment.")
+    if loaded.warnings:
+        wide.print(_warnings(loaded.warnings))
 
 
 def _differences_table(loaded: LoadedPolicy) -> Table | str:
@@ -309,11 +308,9 @@ def _objectives(policy_: Policy) -> str:
 def _overview(policy_: Policy) -> Table:
     signals = policy_.signals
     eviction = policy_.eviction
-    lists = lists_of(policy_)
     table = Table("setting", "value", title="Summary")
     rows = {
-        "acts" if lists else "mode": (describe_lists(lists) if lists else loaded.policy.mode)
-        + (", paused" if eviction.paused else ""),
+        "acts": describe_lists(lists_of(policy_)) + (", paused" if eviction.paused else ""),
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",
         "objectives": _objectives(policy_),

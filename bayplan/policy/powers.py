@@ -14,7 +14,7 @@ from policies.values.evictions import Action
 
 _NOWHERE: Final = "nowhere"
 _OFF: Final = "off"
-_ANY_POD: Final = "every pod in scope, whatever its scheduler"
+_ANY_POD: Final = "pods of any scheduler"
 _FENCED: Final = {
     True: "these rights can only undo Bayplan's own changes",
     False: "not to undoing, although the policy only observes: see docs/operate/security.md",
@@ -74,13 +74,10 @@ def powers_of(policy: Policy) -> dict[str, Any]:
     }
 
 
-def lists_of(policy: Policy) -> dict[str, Any] | None:
-    """Return the lists that say where a policy acts, and whether a mode overrides them. None if it has none."""
-    if policy.enforce is None:
-        return None
-    drains = [*(policy.drains.enforce)] if policy.drains.enabled else []
-    overridden = bool(policy.enforce or drains) and not policy.acts
-    return {"enforce": [*policy.enforce], "drains": drains, "overridden": overridden}
+def lists_of(policy: Policy) -> dict[str, list[str]]:
+    """Return the namespaces in which a policy moves pods, and the further ones in which it holds drains."""
+    drains = policy.drains.enforce if policy.drains.enabled else ()
+    return {"enforce": [*policy.enforce], "drains": [*drains]}
 
 
 def describe_lists(lists: Mapping[str, Any]) -> str:
@@ -89,9 +86,8 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
         ", ".join(lists[key]).replace(EVERYWHERE, "every namespace in scope that is not protected")
         for key in ("enforce", "drains")
     )
-    if lists["overridden"] or not (moves or drains):
-        why = "eviction.mode: observe overrides the list" if lists["overridden"] else "enforce is empty"
-        return f"{_NOWHERE} ({why}); all namespaces in scope are observed"
+    if not (moves or drains):
+        return f"{_NOWHERE} (enforce is empty); all namespaces in scope are observed"
     where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))
     return where if EVERYWHERE in lists["enforce"] else f"{where}; all else in scope is observed"
 
@@ -109,36 +105,31 @@ def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
 def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     mode = _mode(enforced=policy.moves_pods)
     plan = policy.plan
-    by_label = policy.enforce is None
     placed = f"pods of {', '.join(policy.scope.scheduler_names)}"
     if policy.enrols:
         placed += " and of enrolled namespaces"
-    if policy.steers_by_webhook and by_label:
-        placed += " in labelled namespaces"
-    any_pod = _ANY_POD if by_label else "pods of any scheduler"
     rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
     for_load = {rule.name for rule in rules if rule.needs_signals}
     clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
     swaps = sorted(swapping_rules(policy) & for_load)
     asked = {
-        "trigger": plan.trigger != _OFF,
+        "trigger": plan.makes_room,
         "relief": plan.relief,
         "violations": plan.violations,
         "keepRoom": plan.keep_room,
     }
     switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
-    which_mode = "by eviction.mode, not plan.mode; " if by_label else ""
 
     yield _power("moves for load", mode, for_load, placed)
-    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, any_pod)
-    yield _power("clean-ups", mode, clean_ups, any_pod)
+    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, _ANY_POD)
+    yield _power("clean-ups", mode, clean_ups, _ANY_POD)
     yield _power(
         "surges",
         mode,
         ["eviction.surge"] if policy.eviction.surge.enabled else [],
         "two copies of a Deployment's pod run while it moves",
     )
-    yield _power("swaps", mode, swaps, f"{which_mode}stop them with {switches}")
+    yield _power("swaps", mode, swaps, f"stop them with {switches}")
     yield _power(
         "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
     )
@@ -158,9 +149,9 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
 
 
 def _at_admission(policy: Policy) -> dict[str, Any]:
-    """Describe what is done to the new pods of labelled or listed namespaces."""
+    """Describe what is done to the new pods of listed namespaces."""
     if not policy.steers_by_webhook:
-        detail = f"new pods of {'labelled' if policy.enforce is None else 'listed'} namespaces get {SECOND_SCHEDULER}"
+        detail = f"new pods of listed namespaces get {SECOND_SCHEDULER}"
         return _power("enrolment", "always", ["scope.enrolment"] if policy.enrols else [], detail)
     settings = ["steering.by"]
     detail = "a replacement gets a preferred node"
@@ -194,7 +185,7 @@ def _needed(policy: Policy) -> list[Right]:
         _EVICT: policy.moves_pods,
         _DETACH: policy.eviction.surge.enabled or policy.drains.enabled,  # also while observing, to give pods back
         _UNSTRAND: policy.enrols,
-        _NOMINATE: policy.plan.nominate and policy.enforce != (),
+        _NOMINATE: policy.plan.nominate and policy.moves_pods,
         _CLOSE: policy.consolidates,
         _KEEP: policy.plan.keeper,
         **dict.fromkeys(_FOR_GATES, policy.steering.gates),
@@ -204,7 +195,7 @@ def _needed(policy: Policy) -> list[Right]:
 
 def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     """Return the lines for `powers_of`, to which a cluster may add `rightsGranted`, `onlyUndoing` and `enrolled`."""
-    where = describe_lists(powers["lists"]) if powers.get("lists") else _describe_namespaces(powers["namespaces"])
+    where = describe_lists(powers["lists"])
     head = f"Bayplan acts {where}" if where.startswith(_NOWHERE) else f"What may act, {where}"
     if powers["paused"]:
         head += " (evictions are paused)"
@@ -264,15 +255,6 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
     return [f"  {'restricted':<19}  {_FENCED[fenced]}"]
-
-
-def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:
-    if include := namespaces["include"]:
-        protected = ", ".join(namespace for namespace in include if namespace in namespaces["protected"])
-        note = f" (protected: {protected})" if protected else ""
-        return f"only in {', '.join(include)}{note}"
-    spared = ", ".join(dict.fromkeys([*namespaces["exclude"], *namespaces["protected"]]))
-    return f"in every namespace but {spared}" if spared else "in every namespace"
 
 
 def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:

@@ -16,28 +16,27 @@ from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
-from bayplan.policy.choice import ASSESSED_PRESET, given_policy
+from bayplan.policy.choice import given_policy
 from bayplan.services.logs import LogFormat, LogLevel, set_up_logging
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
-from policies.model.drains import Drains
 from policies.model.fields import EVERYWHERE
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy, enforcing_in
-from policies.values.formatting import name_some
+from policies.model.presets import DEFAULT_PRESET
+from simulator.loads import BANDWIDTH, CACHE
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
 from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
 from simulator.scenarios.objectives import describe_unreadable_objectives
 from simulator.scenarios.trial import AUTOSCALER_NOTE, SCENARIO_NOTES, ScenarioTrial
-from simulator.story.scenario import PRESET
 from simulator.trials.outcome import OutcomeCollector, Trial
 from sources.policy_file import read_yaml_text
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors
 
-_SERVICES_PRESET = "recommended-v2"
+_PRESET_WITH_COUNTERS = "paper"  # it has the queries for the cache and the memory bandwidth
 
 _compare_option = click.option("--compare", type=POLICY_NAME, help="A second policy to compare with the first.")
 _enforce_option = click.option("--enforce", is_flag=True, help="Enforce what the policy only observes, for this run.")
@@ -51,13 +50,13 @@ _seed_option = click.option(
 _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
 
-@click.command(epilog=examples("bayplan simulate", "bayplan simulate misplaced-pods --policy recommended-v2 --enforce"))
+@click.command(epilog=examples("bayplan simulate", "bayplan simulate misplaced-pods"))
 @click.argument("scenario", required=False)
 @click.option(
     "--policy",
     type=POLICY_NAME,
-    help=f"Policy file or preset. Without it, Bayplan enforces the older preset {PRESET} with plans, or "
-    f"{_SERVICES_PRESET} if the scenario has a latency. A scenario with an autoscaler also gets consolidation.",
+    help=f"Policy file or preset. Without it, Bayplan enforces {DEFAULT_PRESET} in every namespace. A scenario "
+    "with an autoscaler also gets consolidation.",
 )
 @_compare_option
 @_enforce_option
@@ -80,8 +79,6 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
     SCENARIO is a YAML file, or the name of a built-in scenario. Leave it out to list those. The command compares the
     result with kube-scheduler alone, or with the policy in `--compare`. It needs no cluster.
-
-    To see what a new installation would do, pass `--policy recommended-v2 --enforce`.
     """
     if scenario is None:
         if policy or compare or html or print_only:
@@ -101,14 +98,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     notes = [*SCENARIO_NOTES, AUTOSCALER_NOTE] if scales else [*SCENARIO_NOTES]
     if not policy:
         notes.insert(0, _describe_default_policy(loaded))
-    if loaded.nodes.devices and not policy:  # no other preset counts them
-        policy = Path("recommended-v2")
-        enforce = True
-    first = (
-        _named_policy(policy, enforce=enforce)
-        if policy
-        else ("Bayplan", _default_policy(consolidates=scales, drains=loaded.has_drains, services=loaded.has_services))
-    )
+    first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy(loaded))
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
     holds = any(tried is not None and tried.drains.enabled for _, tried in (first, second))
     report = TrialReport(
@@ -125,12 +115,13 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     _run_and_print(report, [first, second], open_trial, html=html, output=output)
 
 
-@click.command(epilog=examples("bayplan replay hour.jsonl --policy recommended-v2 --enforce"))
+@click.command(epilog=examples("bayplan replay hour.jsonl --enforce"))
 @click.argument("file", type=click.Path(exists=True, path_type=Path))
 @click.option(
     "--policy",
     type=POLICY_NAME,
-    required=True,
+    default=DEFAULT_PRESET,
+    show_default=True,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
     help="Policy file or preset.",
@@ -206,12 +197,8 @@ def _named_policy(path: Path, *, enforce: bool) -> tuple[str, Policy]:
     return str(path), _enforcing(policy) if enforce else policy
 
 
-def _enforcing(policy: Policy, **plan: str) -> Policy:
-    mode = {"mode": "enforce"}
-    changes = {"eviction": policy.eviction.model_copy(update=mode), "plan": policy.plan.model_copy(update=mode | plan)}
-    enforcing = policy.model_copy(update=changes)
-    if policy.enforce is not None:
-        enforcing = enforcing_in(enforcing, EVERYWHERE)
+def _enforcing(policy: Policy) -> Policy:
+    enforcing = enforcing_in(policy, EVERYWHERE)
     return _consolidating(enforcing) if policy.plan.consolidation.enabled else enforcing
 
 
@@ -221,29 +208,25 @@ def _consolidating(policy: Policy) -> Policy:
 
 
 def _describe_default_policy(scenario: ScenarioSpec) -> str:
-    """Name the policy that runs without `--policy`. It depends on the scenario."""
-    if scenario.nodes.devices:
-        return f"Bayplan enforces the preset {_SERVICES_PRESET}; --policy chooses another."
-    preset = _SERVICES_PRESET if scenario.has_services else PRESET
-    additions = ["plans"]
-    if scenario.autoscaler is not None:
-        additions.append("consolidation")
-    if scenario.has_drains:
-        additions.append("drain protection")
-    sentence = f"Bayplan enforces the preset {preset}, with {name_some(additions)}; --policy chooses another."
-    return sentence if preset == ASSESSED_PRESET else f"{sentence} `bayplan assess` uses {ASSESSED_PRESET}."
+    """Name the policy that runs without `--policy`, and what it gains for the scenario."""
+    additions = ["consolidation"] if scenario.autoscaler is not None else []
+    if scenario.uses_hardware_counters:
+        additions.append("metrics of the cache and the memory bandwidth")
+    more = f", with {' and '.join(additions)}" if additions else ""
+    return f"Bayplan enforces the preset {DEFAULT_PRESET}{more}; --policy chooses another."
 
 
-def _default_policy(*, consolidates: bool = False, drains: bool = False, services: bool = False) -> Policy:
-    policy = load_preset(PRESET).policy
-    if services:  # still measure the cache and the memory bandwidth, which a scenario's pods may use
-        measured = policy.signals.resources
-        policy = load_preset(_SERVICES_PRESET).policy
-        signals = policy.signals.model_copy(update={"resources": {**measured, **policy.signals.resources}})
-        policy = policy.model_copy(update={"signals": signals})
-    policy = _enforcing(policy, trigger="scheduling-failure")
-    policy = policy.model_copy(update={"drains": Drains(enabled=drains)})
-    return _consolidating(policy) if consolidates else policy
+def _default_policy(scenario: ScenarioSpec) -> Policy:
+    policy = _enforcing(load_preset(DEFAULT_PRESET).policy)
+    if scenario.uses_hardware_counters:
+        policy = _with_hardware_counters(policy)
+    return policy if scenario.autoscaler is None else _consolidating(policy)
+
+
+def _with_hardware_counters(policy: Policy) -> Policy:
+    known = load_preset(_PRESET_WITH_COUNTERS).policy.signals.resources
+    resources = policy.signals.resources | {name: known[name] for name in (CACHE, BANDWIDTH)}
+    return policy.model_copy(update={"signals": policy.signals.model_copy(update={"resources": resources})})
 
 
 def _run_and_print(

@@ -172,7 +172,7 @@ def _names_in(policy: Policy) -> Iterator[str]:
     scope = policy.scope
     yield from (*scope.namespaces.include, *scope.namespaces.exclude, *scope.scheduler_names)
     yield from policy.eviction.protected_namespaces
-    yield from (name for name in (*(policy.enforce), *(policy.drains.enforce)) if name != "*")
+    yield from (name for name in (*policy.enforce, *policy.drains.enforce) if name != "*")
     yield from (name for slo in policy.slos for name in slo.namespaces)
     yield from (name for name in (*policy.objectives.namespaces, *policy.objectives.latency) if name != "*")
     for selector in (scope.pod_selector, policy.drains.namespace_selector, *(slo.selector for slo in policy.slos)):

@@ -12,7 +12,6 @@ from sources.kube.decode.pods import controller_of
 from sources.kube.enrolment import NAME, PROBE, decode_enrolment
 
 _ENROLMENTS = kind_named("enrolments")
-_NAMESPACES = kind_named("namespaces")
 
 
 def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
@@ -39,15 +38,7 @@ def _is_enrolled(namespace: str, store: Store) -> bool:
     if switch is None:
         return False
     enrolment = decode_enrolment(switch)
-    return enrolment.admits and enrolment.covers(namespace) and is_selected(namespace, store)
-
-
-def is_selected(namespace: str, store: Store) -> bool:
-    """Return whether admission's namespaceSelector matches: by the list `enforce` or, without one, by the label."""
-    if (listed := store.is_listed(namespace)) is not None:
-        return listed
-    labels = (store.get(_NAMESPACES, ("", namespace)) or {}).get("metadata", {}).get("labels") or {}
-    return labels.get(ENROLL) == "true"
+    return enrolment.admits and enrolment.covers(namespace) and store.is_listed(namespace)
 
 
 def _is_eligible(pod: Raw) -> bool:

@@ -7,7 +7,6 @@ import orjson
 
 from policies.values.enrolment import ENROLL
 from policies.values.steering import PROBE_EVENT
-from simulator.kube.enrolment import is_selected
 from simulator.kube.objects import Raw, ServedKind
 from simulator.kube.store import Store
 
@@ -17,7 +16,7 @@ def steer(kind: ServedKind, raw: Raw, store: Store, replicas: list[Callable[[Raw
     metadata = raw["metadata"]
     if not replicas or (kind.plural != "pods" and (kind.plural, metadata.get("name")) != ("events", PROBE_EVENT)):
         return raw
-    if not is_selected(metadata["namespace"], store) or _enrolment_label(raw) == "false":
+    if not store.is_listed(metadata["namespace"]) or _enrolment_label(raw) == "false":
         return raw
     replicas.append(replicas.pop(0))
     named = {"kind": {"kind": kind.name}, "namespace": metadata["namespace"], "name": metadata["name"]}

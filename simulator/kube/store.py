@@ -99,7 +99,7 @@ class Store:
         self.compacted = 1
         self.changes: list[StoreChange] = []
         self.listeners: list[Callable[[StoreChange], None]] = []
-        self.is_listed: Callable[[str], bool | None] = lambda _: None  # by namespace; None without the list `enforce`
+        self.is_listed: Callable[[str], bool] = lambda _: False  # admission's namespaceSelector: the list `enforce`
 
     def get(self, kind: ServedKind, key: Key) -> Raw | None:
         """Return the stored object; the caller must not modify it."""

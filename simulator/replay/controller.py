@@ -5,13 +5,13 @@ replacement becomes the counterpart. During a surge, the detached pod stays the 
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from policies.feasibility.replacement import Replacements
+from policies.model.policy import Policy
 from policies.scope import with_enrolment
 from policies.values.cluster import Cluster
-from policies.values.enrolment import ENROLL
 from policies.values.pods import Phase, Pod
 from policies.values.surges import TEMPLATE_HASH
 from policies.values.workload_kinds import traits_of
@@ -46,11 +46,10 @@ class ReplayController:
     """Writes recorded states to the server, and replaces the pods that the replay evicts or preempts.
 
     `state` is the recorded cluster; `nodes_by_pod` has the last node of every simulated pod, deleted ones included.
-    The namespaces of `opt_in` get the label that the steering webhook asks for.
     """
 
-    def __init__(self, server: ApiServer, recording: Recording, *, opt_in: Collection[str] = ()) -> None:
-        self._opt_in = opt_in
+    def __init__(self, server: ApiServer, recording: Recording, policy: Policy) -> None:
+        self._policy = policy
         self.state = Cluster(now=0.0)
         self.nodes_by_pod: dict[str, str] = {}
         self._server = server
@@ -70,9 +69,7 @@ class ReplayController:
         self.state = state
         if state is before:
             return
-        labels = {name: {**state.namespace_labels.get(name, {}), ENROLL: "true"} for name in self._opt_in}
-        labelled = replace(state, namespace_labels={**state.namespace_labels, **labels})
-        self._supporting = self._sync(supporting_objects(labelled), self._supporting)
+        self._supporting = self._sync(supporting_objects(state), self._supporting)
         with self._server.writing() as writer:
             for uid in before.pods:
                 if uid not in state.pods:
@@ -138,7 +135,7 @@ class ReplayController:
     def _enrolled(self, writer: Writer) -> Cluster:
         """Return the recorded cluster as it would be with the replayed policy's `scope.enrolment` setting."""
         switch = writer.store.get(kind_named("enrolments"), (OWN, NAME))
-        return with_enrolment(self.state, None if switch is None else decode_enrolment(switch))
+        return with_enrolment(self.state, None if switch is None else decode_enrolment(switch), self._policy)
 
     def gets_ready(self, raw: Raw) -> bool:
         """Return whether a started pod becomes Ready. This is False while the recorded pod is bound but not Ready."""

@@ -66,8 +66,7 @@ class ReplayTrial:
         self.measures: dict[str, float] = {}
         self.cluster = SimulatedCluster(seed=seed)
         self.cluster.clock.jump(recording.start - self.cluster.clock.now())
-        opt_in = {pod.namespace for pod in _all_pods(recording)} if enrol_all and policy.steers_by_webhook else set()
-        self._controller = ReplayController(self.cluster.server, recording, opt_in=sorted(opt_in))
+        self._controller = ReplayController(self.cluster.server, recording, self.policy)
         self._signals = ReplayedSignals(
             self.policy, self._series, times=recording.times, step=recording.header.step, pods=self._controller
         )
@@ -173,7 +172,7 @@ def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str])
     """Return the policy for the simulated cluster, with the recorded rate windows and further schedulers in scope."""
     digests = query_digests(policy, recorded=recording.series)
     recorded = recording.header.rate_windows
-    adaptive = digests if policy.signals.keeps_usage else adaptive_queries(policy)
+    adaptive = digests if policy.signals.source == "metrics-server" else adaptive_queries(policy)
     windows = {name: recorded[digests[name]] for name in adaptive if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)
     served = {"api_version": SCALABLE_KIND.api_version, "resource": SCALABLE_KIND.plural}

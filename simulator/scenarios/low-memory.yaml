@@ -1,6 +1,6 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
-description: A cache grows far beyond its request and fills its node. Try it with the preset recommended-v2.
+description: A cache grows far beyond its request and fills its node, until a neighbour moves.
 duration: 20m
 nodes: {count: 4, cpu: 16, memory: 32Gi, systemMemory: 1Gi}
 workloads:

@@ -1,6 +1,6 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
-description: One node is tainted and another loses a label that pods require. The preset recommended-v2 moves their pods.
+description: One node is tainted and another loses a label that pods require, so those pods have to move.
 duration: 15m
 nodes: {count: 5, cpu: 8, labels: {disk: ssd}}
 workloads:

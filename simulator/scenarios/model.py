@@ -286,9 +286,17 @@ class ScenarioSpec(Section):
     @property
     def uses_memory(self) -> bool:
         """Whether any pod has a working set."""
-        surges = [event.surge for event in self.events if event.surge is not None]
-        usages = (*(workload.usage for workload in self.workloads), *surges)
-        return any(whole(usage.memory) for usage in usages) or any(whole(surge.leak) for surge in surges)
+        leaks = any(event.surge and whole(event.surge.leak) for event in self.events)
+        return leaks or any(whole(usage.memory) for usage in self._usages())
+
+    @property
+    def uses_hardware_counters(self) -> bool:
+        """Whether any pod uses the last-level cache or the memory bandwidth."""
+        return any(usage.cache or usage.bandwidth for usage in self._usages())
+
+    def _usages(self) -> Iterator[PodUsage]:
+        yield from (workload.usage for workload in self.workloads)
+        yield from (event.surge for event in self.events if event.surge is not None)
 
     def _device_conflicts(self) -> Iterator[Remark]:
         if self.nodes.devices and self.autoscaler:

@@ -1,6 +1,6 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
-description: Every workload has one or two replicas, so only a surge (preset recommended-v2) rebalances the nodes.
+description: Every workload has one or two replicas, so only a surge rebalances the nodes.
 duration: 10m
 nodes: {count: 4, cpu: 8}
 workloads:

@@ -141,10 +141,6 @@ class ScenarioTrial:
         self._enforcer = MemoryEnforcer(self.cluster.server, self.cluster.memory) if scenario.uses_memory else None
         self._autoscaler = _start_autoscaler(self.cluster, scenario)
         if installed:
-            by_label = self.policy.enforce is None and (self.policy.enrols or self.policy.steers_by_webhook)
-            if by_label:
-                for workload in scenario.workloads:
-                    self.cluster.enrol(workload.namespace)
             self.cluster.install(dump(self.policy), drained=scenario.has_drains or scenario.autoscaler is not None)
 
     def steps(self) -> Iterator[Sequence[str]]:
@@ -348,7 +344,7 @@ def _start_autoscaler(simulated: cluster.SimulatedCluster, scenario: ScenarioSpe
 
 def _simulated_signals(policy: Policy) -> Signals:
     """Return the signals, with stand-in queries for a source that is not simulated. They decide nothing."""
-    return policy.signals if policy.signals.keeps_usage else with_queries(policy).signals
+    return policy.signals if policy.signals.source == "metrics-server" else with_queries(policy).signals
 
 
 def _kept(given: Policy, adapted: Policy) -> Policy:

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Final
 
 from policies.model.loading import load
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.surges import SurgePhase
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
@@ -136,7 +137,7 @@ class ScenarioRun:
     def _installation(self) -> Iterator[str]:
         if self.policy is not None:
             policy = load(self.policy, file="the demo's policy").policy
-            yield f"Bayplan starts with {describe_policy(scenario.DEMO_PRESET, policy)}"
+            yield f"Bayplan starts with {describe_policy(DEFAULT_PRESET, policy)}"
             yield 'the Deployment frontend has the annotation {}: "{}"'.format(*scenario.ANNOTATION)
 
     def close(self) -> None:

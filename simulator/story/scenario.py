@@ -6,6 +6,7 @@ from typing import Any, Final
 
 import yaml
 
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.pods import LATENCY
 from simulator import cluster
 from simulator.kube.objects import Raw, merged
@@ -19,17 +20,12 @@ MACHINE: Final = Machine(cores=16.0)
 NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 # Cluster Autoscaler's annotation for opting out of eviction, which most clusters already use.
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-DEMO_PRESET: Final = "recommended-v2"  # the demo's policy is this preset with a few changes
-PRESET: Final = "cadvisor-resctrl-perf"  # measures every simulated resource; the default of `bayplan simulate`
+PRESET: Final = DEFAULT_PRESET
 OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
 ANNOTATION: Final = (LATENCY, f"p99 <= {OBJECTIVE * 1000:.0f}ms")
 _HOT: Final = 0.96  # CPU use that overloads a node, but not after its largest movable pod has left
 _BUSY: Final = 0.82  # CPU use that slows a service without overloading the node, so only its objective can help it
-_ENFORCED: Final = {
-    "scope": {"schedulerNames": ["default-scheduler"]},
-    "eviction": {"mode": "enforce"},
-    "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
-}
+_SCOPE: Final = {"schedulerNames": ["default-scheduler"]}
 
 _VOLUMES: Final = {"volumes": [{"name": "tmp", "emptyDir": {}}]}
 _CONTAINER: Final = {
@@ -132,13 +128,14 @@ def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
 
 
 def demo_policy() -> str:
-    """Return the demo's policy: its preset, enforced in the demo's namespace."""
-    return yaml.safe_dump({"preset": DEMO_PRESET, "enforce": [NAMESPACE], "scope": _ENFORCED["scope"]})
+    """Return the demo's policy: the shipped preset, enforced in the demo's namespace."""
+    return yaml.safe_dump({"preset": DEFAULT_PRESET, "enforce": [NAMESPACE], "scope": _SCOPE})
 
 
 def policy(preset: str) -> str:
-    """Return a preset's YAML with the demo's changes, and with the frontend's objective under `slos`."""
+    """Return a preset's YAML, enforced everywhere, with the frontend's objective under `slos`."""
     raw: Raw = yaml.safe_load(preset)
     asked = {"indicator": "http_request_duration_seconds", "age": "time() - timestamp(http_request_duration_seconds)"}
     objective = {"name": "frontend-p99", "selector": {"matchLabels": {"app": FRONTEND.name}}, "atMost": OBJECTIVE}
-    return yaml.safe_dump(merged(raw, {**_ENFORCED, "slos": [objective | asked]}))
+    changes = {"enforce": ["*"], "scope": _SCOPE | {"enrolment": False}, "slos": [objective | asked]}
+    return yaml.safe_dump(merged(raw, changes))

@@ -35,7 +35,7 @@ def pod_differences(outcomes: Sequence[TrialOutcome]) -> list[PodDifference]:
 
 
 def landing_node(record: EvictionRecord) -> str | None:
-    """Return the node of an evicted pod's replacement. In observe mode, return the expected node."""
+    """Return the node of an evicted pod's replacement. If the move was only observed, return the expected node."""
     return record.destination if record.state is RecordState.OBSERVED else record.verification.node
 
 
@@ -104,7 +104,7 @@ def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
     if not policy.plan.active:
         return "plans are off (plan.trigger)"
     if not policy.carries_out_plans:
-        why = policy.why_observing() if policy.enforce == () else "eviction.mode, plan.mode"
+        why = "plan.mode" if policy.moves_pods else policy.why_observing()
         return f"plans are only observed ({why})"
     return (
         "no plan moved this pod at that time"

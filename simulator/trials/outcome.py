@@ -95,7 +95,7 @@ class TrialOutcome:
 
     @property
     def evictions(self) -> list[EvictionRecord]:
-        """The evictions, oldest first, including those only recorded in observe mode."""
+        """The evictions, oldest first, including those that were only observed."""
         return [record for record in self.records.values() if record.state is not RecordState.REFUSED]
 
     def elapsed(self, at: float) -> int:

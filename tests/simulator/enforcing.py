@@ -2,13 +2,12 @@
 
 import yaml
 
-from bayplan.policy.command import preset_text
+from policies.model.presets import DEFAULT_PRESET, preset_text
 
 
 def policy() -> str:
-    """Return a preset that enforces everything."""
-    raw = yaml.safe_load(preset_text("cadvisor-resctrl-perf"))
-    raw["scope"]["schedulerNames"] = ["default-scheduler"]
-    raw["eviction"]["mode"] = "enforce"
-    raw["plan"] |= {"trigger": "scheduling-failure", "mode": "enforce"}
+    """Return the shipped preset, enforced everywhere for the pods of the default scheduler."""
+    raw = yaml.safe_load(preset_text(DEFAULT_PRESET))
+    raw["enforce"] = ["*"]
+    raw["scope"] |= {"schedulerNames": ["default-scheduler"], "enrolment": False}
     return yaml.safe_dump(raw)

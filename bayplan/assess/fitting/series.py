@@ -1,4 +1,4 @@
-"""Adapts the queries of the preset `recommended` to the series that a Prometheus really has."""
+"""Adapts the queries of the shipped preset to the series that a Prometheus really has."""
 
 import textwrap
 from collections.abc import Collection, Iterator

@@ -19,9 +19,9 @@ from policies.scope import left_out_nodes
 from sources.kube.api import KubeApi
 from sources.kube.listing import list_raw
 from sources.loopback import is_loopback_host
+from sources.metrics_server.lists import NODES_PATH
 from sources.prometheus.discovery import find_prometheus_urls
 from sources.prometheus.responses import QueryError
-from sources.signals.metrics_server import NODES_PATH
 from sources.signals.past_use import PrometheusUse
 from sources.snapshots.kubectl import text_at
 
@@ -50,7 +50,6 @@ class SignalsChoice:
     warnings: Sequence[str] = ()
     metrics_server: bool = False
     latency_url: str | None = None
-    or_kubelets: bool = False  # whether they might do in place of metrics-server
     access: Access = field(default_factory=Access)
 
 
@@ -123,7 +122,7 @@ def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why:
     if found.signed:
         return SignalsChoice(why_kubelets=why, certificates=found)
     if has_metrics:
-        return SignalsChoice(why_kubelets=why, metrics_server=True, or_kubelets=True, warnings=[_LOST])
+        return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
     if found.signed is None:
         doubt = "the kubelets' certificates were not checked; if they are self-signed, say kubelets=unverified"
         return SignalsChoice(why_kubelets=why, certificates=found, warnings=[doubt])

@@ -4,8 +4,9 @@ import json
 from dataclasses import dataclass, field, replace
 from random import Random
 
-from bayplan.assess.assessment import assess_cluster, default_choice
+from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.inputs import AssessInputs, saved_metrics
+from bayplan.policy.choice import default_choice
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from sources.signals.past_use import PresentUse

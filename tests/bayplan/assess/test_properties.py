@@ -8,9 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bayplan.assess.assessment import assess_cluster, default_choice
+from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.export import as_json
 from bayplan.assess.inputs import AssessInputs, saved_metrics
+from bayplan.policy.choice import default_choice
 from policies.model.loading import load
 from sources.signals.past_use import PresentUse
 from sources.snapshots.kubectl import parse_objects

@@ -10,8 +10,8 @@ from bayplan.cli import main
 from bayplan.cluster import signals
 from bayplan.exits import Exit
 from bayplan.policy import live_check
+from sources.metrics_server.lists import NODES_PATH, PODS_PATH
 from sources.prometheus.client import PrometheusSource
-from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from tests.raw import raw_node
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
