@@ -15,14 +15,15 @@ from simulator.kube.objects import Raw, copied
 from simulator.kube.rbac import Rights, rights_of
 
 DEPLOY = Path(__file__).resolve().parents[1] / "deploy"
-LAYOUTS = ("base", "overlays/control-plane-host", "overlays/service", "overlays/descheduler-deployment")
+LAYOUTS = ("base", "overlays/control-plane-host", "overlays/service")
+LOOP = "base+descheduler-deployment"  # a layout with a component, for the functions here
 FOR_DRAINS = ("descheduler-deployment", "surge", "surge-extended", "drains")
 NAMESPACE = "bayplan-system"
 EXTENDER_WORKLOADS = {
     "base": ("Deployment", "bayplan-scheduler"),
     "overlays/control-plane-host": ("DaemonSet", "bayplan-extender"),
     "overlays/service": ("Deployment", "bayplan-extender"),
-    "overlays/descheduler-deployment": ("Deployment", "bayplan-scheduler"),
+    LOOP: ("Deployment", "bayplan-scheduler"),
 }
 
 
@@ -43,7 +44,7 @@ def _parsed(text: str) -> list[Raw]:
 
 def rendered(layout: str, *components: str) -> list[Raw]:
     """Return the objects of a layout, with components of deploy/components added."""
-    return copied(_rendered(layout, *components))
+    return copied(_rendered(*layout.split("+"), *components))
 
 
 @cache

@@ -1,5 +1,5 @@
 # Layout "base", for any cluster, managed ones too: a second kube-scheduler with the extender as loopback sidecar.
-# Apply it through the overlay in docs/reference/older-settings.md. Applied directly, it observes, but holds the right to evict.
+# Applied directly, it observes, but holds the right to evict. The chart grants that only in the namespaces of `enforce`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -22,6 +22,6 @@ resources:
 configMapGenerator:
 - name: bayplan-policy
   namespace: bayplan-system
-  files: [policy.yaml]  # the preset kubelet-psi: observe. Replace it in an overlay of your own
+  files: [policy.yaml]  # a dry run. Replace it in an overlay of your own
 generatorOptions:
   disableNameSuffixHash: true  # the services read a changed policy by themselves, without a restart

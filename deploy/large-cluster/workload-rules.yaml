@@ -1,5 +1,5 @@
 # For workload-policy.yaml: the use of workloads, computed once for all replicas. See docs/setup/large-clusters.md.
-# Apply either this or recording-rules.yaml, which includes it. No interval is under a minute, as Azure requires.
+# No interval is under a minute, as Azure requires.
 # - The range of 1m suits scrapes every 15 s. For rarer scrapes, write four times their interval there.
 # - The rules add up whatever their selectors match, and drop the label of the cluster. If Prometheus stores several
 #   clusters, add your matcher to every selector, and give each rule that label under `labels`.

@@ -6,8 +6,7 @@
 # Images by digest: add `digest` to each entry of `images`. For the pause pods of plan.keeper, set the descheduler's
 # BAYPLAN_KEEPER_IMAGE, and patch the same name into the admission policy of the component plan-keeper.
 #
-# The steering webhook: aim patches at the MutatingWebhookConfiguration zzz-bayplan-steering. The one that is named
-# bayplan-steering is empty.
+# The steering webhook: aim patches at the MutatingWebhookConfiguration zzz-bayplan-steering.
 patches:
 # Another port for Prometheus, DNS or the API server. `kubectl get endpointslice kubernetes` shows the API server's.
 - target: {kind: NetworkPolicy, name: bayplan-egress}

@@ -30,7 +30,6 @@
   {{- $_ := set $container "name" "check" -}}
   {{- $_ := set $container "terminationMessagePolicy" "FallbackToLogsOnError" -}}
   {{- $_ := set $container "volumeMounts" (list (dict "name" "policy" "mountPath" "/etc/bayplan" "readOnly" true)) -}}
-  {{- /* Not a flag, which the image of an earlier release would refuse. */ -}}
   {{- $_ := set $container "env" (list (dict "name" "BAYPLAN_AS_SERVICES" "value" "true")) -}}
   {{- toJson $job -}}
 {{- end -}}

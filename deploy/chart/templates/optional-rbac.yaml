@@ -15,7 +15,8 @@
 {{- end -}}
 
 {{- $plans := not (has (dig "plan" "trigger" "off" $policy | toString) (list "off" "false")) -}}
-{{- if $plans -}}
+{{- /* The papers know no devices. */ -}}
+{{- if and $plans (ne (include "bayplan.preset" .) "paper") -}}
   {{- $resources := list "resourceslices" "resourceclaims" "resourceclaimtemplates" "devicetaintrules" -}}
   {{- $rule := dict "apiGroups" (list "resource.k8s.io") "resources" $resources "verbs" (list "list" "watch") -}}
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-devices" "rules" (list $rule)) -}}

@@ -1,5 +1,4 @@
-# The rights to count DRA devices. Add it to the `components` of any layout whose policy has `devices` in plan.alsoFor,
-# as the preset recommended-v2 does.
+# The rights to count DRA devices. Add it to the `components` of any layout whose plan.trigger is not off.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

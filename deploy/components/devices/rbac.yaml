@@ -1,6 +1,6 @@
 # Cluster-wide, because a claim in any namespace takes devices.
 #
-# Installed if `plan.alsoFor` has `devices`, as in the preset.
+# Installed with `plan.trigger`, as in the preset. `paper` does without.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,5 +1,5 @@
-# Gives new pods of ReplicaSets and StatefulSets in labelled namespaces to the second scheduler, while the descheduler
-# keeps the Enrolment switched on.
+# Gives new pods of ReplicaSets and StatefulSets in the namespaces of `enforce` to the second scheduler, while the
+# descheduler keeps the Enrolment switched on.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata:
@@ -10,7 +10,8 @@ spec:
   paramKind: {apiVersion: bayplan.dev/v1alpha1, kind: Enrolment}
   matchConstraints:
     namespaceSelector:
-      matchLabels: {bayplan.dev/enroll: "true"}
+      matchExpressions:  # the chart derives these from the policy
+      - {key: kubernetes.io/metadata.name, operator: NotIn, values: [bayplan-system, kube-system, monitoring]}
     objectSelector:
       matchExpressions:
       - {key: bayplan.dev/enroll, operator: NotIn, values: ["false"]}

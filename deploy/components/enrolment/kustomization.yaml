@@ -1,4 +1,4 @@
-# The label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler. To be put into the `components` of the
+# Gives the pods of the namespaces in `enforce` to bayplan-scheduler. To be put into the `components` of the
 # layout base, with a policy that says scope.enrolment: true. Needs Kubernetes 1.36. Before removing it, run
 # `bayplan enrolment stop`.
 apiVersion: kustomize.config.k8s.io/v1alpha1

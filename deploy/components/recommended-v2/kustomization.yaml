@@ -26,3 +26,10 @@ patches:
       value:
         name: named-if-protected
         expression: "!(request.namespace in ['kube-system', 'monitoring']) || request.namespace in r''' '''.findAll('[-_.*A-Za-z0-9]+')"
+- target: {kind: MutatingWebhookConfiguration, name: zzz-bayplan-steering}
+  patch: |-
+    - op: add
+      path: /webhooks/0/matchConditions/-
+      value:
+        name: listed
+        expression: "r''' '''.findAll('[-_.*A-Za-z0-9]+').exists(name, name in ['*', request.namespace])"

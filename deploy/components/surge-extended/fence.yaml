@@ -4,7 +4,7 @@
 #
 # Allows only what the basic form does, and four more changes: making the Deployment or Rollout a detached pod's
 # controller, the lowest deletion cost, a `karpenter.sh/do-not-disrupt` that expires, and a mark for Cluster Autoscaler.
-# This is the extended form, which the preset installs.
+# This is the extended form, which the chart installs.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

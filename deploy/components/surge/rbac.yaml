@@ -1,4 +1,4 @@
-# Installed with `surge.enabled`, as in the preset.
+# Installed with `eviction.surge.enabled` or with drains, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -12,7 +12,7 @@ configMapGenerator:
 - name: bayplan-policy
   namespace: bayplan-system
   behavior: replace
-  files: [policy.yaml]  # the preset with scope.schedulerNames: [default-scheduler]
+  files: [policy.yaml]
 generatorOptions:
   disableNameSuffixHash: true
 patches:

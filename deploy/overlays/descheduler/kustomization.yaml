@@ -1,4 +1,4 @@
-# The descheduler alone, with the preset standalone: no extender, no second scheduler and no Prometheus.
+# The descheduler alone: no extender, no second scheduler and no Prometheus.
 # A policy with eviction.surge also needs components/surge.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -5,7 +5,6 @@ kind: Kustomization
 resources:
 - ../webhook
 components:
-- ../../components/steering-listed
 - ../../components/page-deployment
 - ../../components/recommended-v2
 - ../../components/enforce

@@ -11,6 +11,5 @@ signals:
     url: http://prometheus.monitoring:9090
 steering:
   by: webhook
-  reserveDestination: true
 scope:
   schedulerNames: [default-scheduler, gke.io/optimize-utilization-scheduler]  # add any that honours preferred node affinity

@@ -1,14 +1,14 @@
 # Only what differs from the preset. `bayplan policy check --effective policy.yaml` prints the whole policy.
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
-preset: recommended
+preset: recommended-v2
+enforce: []  # a dry run; to act, build on an overlay recommended-v2*, which has the components and limits the rights
+drains:
+  enabled: false  # needs the component drains
+plan:
+  waitForAutoscaler: 0s  # needs the component plan-autoscalers
 steering:
   by: webhook
-  reserveDestination: true
 scope:
   schedulerNames: [default-scheduler, gke.io/optimize-utilization-scheduler]  # add any that honours preferred node affinity
-signals:
-  prometheus:
-    url: http://prometheus.monitoring:9090
-eviction:
-  mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
+  enrolment: false

@@ -18,7 +18,6 @@ webhooks:
   sideEffects: NoneOnDryRun
   reinvocationPolicy: Never
   namespaceSelector:
-    matchLabels: {bayplan.dev/enroll: "true"}
     matchExpressions:  # the chart derives these from the policy
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [bayplan-system, kube-system, monitoring]}
   objectSelector:
@@ -31,5 +30,5 @@ webhooks:
     expression: >-
       request.kind.kind != 'Pod' || !has(object.spec.nodeName)
       && object.metadata.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false) && owner.kind != 'DaemonSet')
-  - name: not-steered-yet  # after a rollback that leaves this object behind, the former configuration is called first
+  - name: not-steered-yet  # a pod is steered only once
     expression: "!('bayplan.dev/steered-to' in object.metadata.?annotations.orValue({}))"
