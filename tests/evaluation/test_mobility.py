@@ -31,7 +31,7 @@ def run(tmp_path):
 def test_scratch_space_moves_and_data_stays(run):
     printed = run(rendered("web", "/plugins") + rendered("store", "/data"))
 
-    assert "2 of 2 pods judged; may move: recommended 0 (0%), recommended-v2 1 (50%)" in printed
+    assert "2 of 2 pods judged; may move: as shipped 1 (50%), without likeRollingUpdate 0 (0%)" in printed
     assert "web: freed" in printed
     assert "store: local-storage" in printed
 

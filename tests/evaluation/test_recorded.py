@@ -11,7 +11,7 @@ from evaluation.experiments import ExperimentRun, ResultSet, RunResult
 from evaluation.intervals import paired_ratio
 from evaluation.recorded import convert, goals, services
 from evaluation.recorded.clusters import CORES, KINDS, ClusterKind, build_cluster
-from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, RECOMMENDED, STOCK, STRATEGIES, preset
+from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, RECOMMENDED, STOCK, STRATEGIES, arm_policy
 from evaluation.recorded.traces import MissingTraceError, load_trace, save_trace
 from simulator.estimate.outcome import estimate
 from tests.evaluation.recorded_load import hot_node, waves
@@ -64,7 +64,7 @@ def test_only_the_clairvoyant_rule_acts_before_a_node_is_hot():
 def test_the_services_make_the_moves_of_the_model(name, moves):
     history = hot_node(1)
 
-    played = services.play(history, None if name == STOCK else preset(name), seed=0)
+    played = services.play(history, None if name == STOCK else arm_policy(name), seed=0)
     modelled = estimate(history, STRATEGIES[name]())
 
     assert played["replacements"] == played["on_checked_node"] == len(modelled.moves) == moves

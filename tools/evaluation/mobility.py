@@ -22,6 +22,7 @@ from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import Trait, rails_with
 from policies.model.loading import load_preset
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
 from policies.values.pods import live_pods
@@ -30,8 +31,6 @@ from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw, merged
 from sources.kube.listing import list_cluster
 
-BEFORE: Final = "recommended"
-AFTER: Final = "recommended-v2"
 _KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim"})
 _NO_APPLICATION: Final = rails_with(Trait.PART_OF_NODE) | {
     pod_rails.SCOPE,
@@ -48,7 +47,7 @@ _SETTLE_SECONDS: Final = 900.0  # the longest initial delay of a probe, and then
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Verdict:
-    """What the rails say about one pod under either preset."""
+    """What the rails say about one pod without and with `eviction.likeRollingUpdate`."""
 
     workload: str
     before: Refusal | None
@@ -85,7 +84,7 @@ def _objects(text: str, namespace: str) -> Iterator[Raw]:
 def judge(cluster: Cluster) -> Iterator[Verdict]:
     """Judge the Ready application pods as `bayplan assess` does if they are idle."""
     cluster = with_missing_nodes(cluster)
-    before, after = _verdicts(cluster, BEFORE), _verdicts(cluster, AFTER)
+    before, after = (_verdicts(cluster, like_rolling_update=one) for one in (False, True))
     for uid, refusal in after.first_refusals.items():
         pod = cluster.pods[uid]
         if _NO_APPLICATION.isdisjoint(one.rail for one in after.refusals(pod)):
@@ -94,10 +93,12 @@ def judge(cluster: Cluster) -> Iterator[Verdict]:
             )
 
 
-def _verdicts(cluster: Cluster, preset: str) -> PodVerdicts:
-    policy = load_preset(preset).policy
+def _verdicts(cluster: Cluster, *, like_rolling_update: bool) -> PodVerdicts:
+    policy = load_preset(DEFAULT_PRESET).policy
     schedulers = tuple({pod.scheduler_name for pod in cluster.pods.values()})
-    policy = policy.model_copy(update={"scope": policy.scope.model_copy(update={"scheduler_names": schedulers})})
+    scope = policy.scope.model_copy(update={"scheduler_names": schedulers})
+    eviction = policy.eviction.model_copy(update={"like_rolling_update": like_rolling_update})
+    policy = policy.model_copy(update={"scope": scope, "eviction": eviction})
     verdicts = PodVerdicts(cluster, policy, namespace=DEFAULT_NAMESPACE, enrolled=True, served=None)
     # Charts and dumps have no usage, so the question is what may move while it is idle.
     verdicts.assume_use({CPU: dict.fromkeys(cluster.pods, 0.0)})
@@ -107,7 +108,10 @@ def _verdicts(cluster: Cluster, preset: str) -> PodVerdicts:
 def summarise(verdicts: Sequence[Verdict]) -> str:
     """Say how many pods can be judged, how many of those may move, and which rails keep the others."""
     judged = [one for one in verdicts if one.after is None or one.after.rail != READABLE]
-    counts = {BEFORE: sum(one.before is None for one in judged), AFTER: sum(one.after is None for one in judged)}
+    counts = {
+        "as shipped": sum(one.after is None for one in judged),
+        "without likeRollingUpdate": sum(one.before is None for one in judged),
+    }
     shares = ", ".join(f"{name} {count} ({count / max(1, len(judged)):.0%})" for name, count in counts.items())
     rails = Counter(one.after.rail for one in judged if one.after)
     kept = ", ".join(f"{rail} {count}" for rail, count in rails.most_common())
@@ -126,7 +130,7 @@ def _report(name: str, cluster: Cluster, *, workloads: bool) -> list[Verdict]:
 @click.command()
 @click.option("--workloads", is_flag=True, help="Also list the workloads that are freed, and why the others stay.")
 def main(*, workloads: bool) -> None:
-    """Print the share of application pods that may move under either preset."""
+    """Print the share of application pods that may move, with and without eviction.likeRollingUpdate."""
     folder = os.environ.get("BAYPLAN_DATA")
     charts = sorted(Path(folder, "charts").rglob("*.yaml")) if folder else []
     dumps = sorted(Path(folder, "dumps").glob("*")) if folder else []

@@ -15,6 +15,7 @@ from evaluation.recorded.strategies import BASELINE, RECOMMENDED, preset
 from evaluation.seating import playing as seating
 from policies.model.loading import load
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from simulator.preset_changes import describe_changes
 
 # The other variants change one of these further, as their names say.
@@ -29,18 +30,18 @@ def changes() -> Iterator[tuple[str, str, list[str]]]:
 
 def _policies() -> Iterator[tuple[str, str, Policy]]:
     for cluster, name in product((recorded.MAIN, "16 nodes"), (RECOMMENDED, BASELINE)):
-        yield f"recorded load, {cluster}", name, enforcing(recorded.policy_of(name, cluster))
+        yield f"recorded load, {cluster}, `{name}`", DEFAULT_PRESET, enforcing(recorded.policy_of(name, cluster))
     yield "objectives", objectives.PRESET, enforcing(objectives.policy_of("with"))
-    for arm in (ARMS["consolidation"], ARMS["v2"]):
-        if (consolidating := policy_of(arm)) is not None:
-            yield "consolidation", arm.preset, consolidating
+    for runs, arm in (("consolidation, without other features", "consolidation"), ("consolidation", "v2")):
+        if (consolidating := policy_of(ARMS[arm])) is not None:
+            yield runs, DEFAULT_PRESET, consolidating
     for layout in ("extender", "webhook"):
         yield f"waiting pods, {layout}", seating.PRESET, load(seating.policy_of(layout), file=layout).policy
     unchanged = placement.policy_of("scheduling-failure", placement.VARIANTS[placement.PRESET])
     yield "A: the last column", placement.PRESET, load(unchanged, file="A").policy
     for label in _CONTENTION:
         variant = VARIANTS[label]
-        yield f"B and C: {label}", str(variant.preset), load(str(variant.policy()), file=label).policy
+        yield f"B and C: {label}", "paper", load(str(variant.policy()), file=label).policy
 
 
 def _blocks(_results: pages.ResultsByName) -> Mapping[str, str]:

@@ -61,11 +61,6 @@ class AutoscaledCluster:
         server.join(self._pace)
         server.put(*(raw for one in workloads for raw in _manifests(one, self._namespaces[one.name])))
 
-    @property
-    def namespaces(self) -> list[str]:
-        """The namespaces of the workloads."""
-        return sorted({*self._namespaces.values()})
-
     def play(self, slots: int, *, scrape_interval: float = STEP, sampled: bool = True) -> None:
         """Play the next slots of the trace. The scrape interval changes with the scrape at the first slot's end."""
         cluster, clock = self.cluster, self.cluster.clock
@@ -153,8 +148,6 @@ def play(  # noqa: PLR0913  # the settings of a run
         if not drains:
             played.autoscaler.group = replace(played.autoscaler.group, threshold=_AGENT_REQUEST / CORES)
         if policy is not None:
-            for namespace in played.namespaces if policy.steers_by_webhook else ():
-                cluster.enrol(namespace)
             cluster.install(dump(policy))
         played.play(slots, scrape_interval=interval)
         totals = played.meter.totals(cluster.clock.monotonic())

@@ -12,10 +12,11 @@ from evaluation.autoscaled.workloads import draw_workloads
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import MeanInterval, mean_interval, paired_ratio
 from evaluation.recorded.services import by_webhook, cpu_only, enforcing
-from evaluation.recorded.strategies import RECOMMENDED, preset
+from evaluation.recorded.strategies import RECOMMENDED, arm_policy, preset
 from evaluation.recorded.tables import rounded
 from evaluation.recorded.traces import SLOTS_PER_DAY, load_trace
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -23,11 +24,11 @@ class Arm:
     """What runs beside Cluster Autoscaler. `margin` is that of Bayplan's consolidation; with None, there is no Bayplan.
 
     `packs` is about the extender if there is one, and else about kube-scheduler. `drains` is about the autoscaler.
-    `headroom` is `buoyancy.filterBelow`.
+    `headroom` is `buoyancy.filterBelow`. Without `whole_preset`, pods move only for load and for consolidation.
     """
 
     label: str
-    preset: str = RECOMMENDED
+    whole_preset: bool = False
     margin: float | None = None
     packs: bool = True
     by_webhook: bool = False
@@ -40,7 +41,7 @@ ARMS: Final = {
     "alone": Arm(label="autoscaler alone", packs=False),
     "packing": Arm(label="`MostAllocated`"),
     "consolidation": Arm(label="Bayplan", margin=0.0),
-    "v2": Arm(label="`recommended-v2`", preset="recommended-v2", margin=0.0),
+    "v2": Arm(label="`recommended-v2`", whole_preset=True, margin=0.0),
     "headroom-5": Arm(label="Bayplan, `filterBelow: 0.05`", margin=0.0, headroom=0.05),
     "webhook": Arm(label="Bayplan, layout `webhook`", margin=0.0, packs=False, by_webhook=True),
     "no-window": Arm(label="`peakWindow: 0s`", margin=0.0, peak_window=0.0),
@@ -58,10 +59,10 @@ _PAST_DAYS, _DAYS = 1, 2
 
 
 def policy_of(arm: Arm) -> Policy | None:
-    """Return an arm's preset as it enforces there, or None if the arm has no Bayplan."""
+    """Return an arm's policy as it enforces there, or None if the arm has no Bayplan."""
     if arm.margin is None:
         return None
-    policy = enforcing(cpu_only(preset(arm.preset)))
+    policy = enforcing(cpu_only(preset(DEFAULT_PRESET) if arm.whole_preset else arm_policy(RECOMMENDED)))
     consolidation = policy.plan.consolidation.model_copy(
         update={"mode": "enforce", "margin": arm.margin, "pack": arm.packs, "peak_window": arm.peak_window}
     )

@@ -7,11 +7,11 @@ import math
 import random
 import re
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import closing, contextmanager
 from typing import Any, Final
 from unittest import mock
 
-from evaluation.behaviour.seeds import SHIPPED_SEEDS, scene_of
+from evaluation.behaviour.seeds import scene_of
 from evaluation.crashes.drains import DRAIN
 from evaluation.stage import Stage, app_of
 from simulator.kube.faults import RecordedCall, Serve
@@ -187,11 +187,7 @@ def record(seed: int) -> Recording:
     """Play the scene of a seed, and return its recording."""
     with closing(Stage(seed)) as stage:
         recording = Recording(stage)
-        with ExitStack() as listeners:
-            listeners.enter_context(recording.hearing_solvers())
-            if seed >= SHIPPED_SEEDS.start:  # the older scenes' recordings stay comparable with earlier ones
-                listeners.enter_context(recording.hearing_extender())
-                listeners.enter_context(recording.hearing_webhooks())
+        with recording.hearing_solvers(), recording.hearing_extender(), recording.hearing_webhooks():
             scene_of(seed)(stage, random.Random(seed))  # noqa: S311  # repeatable by design
         recording.note_stored()
     return recording

@@ -1,4 +1,4 @@
-"""Small random clusters under the older preset `recommended`. In each, one feature has work to do within minutes."""
+"""Small random clusters under variations of the shipped preset. In each, one feature has work to do within minutes."""
 
 import random
 from collections.abc import Callable, Sequence
@@ -28,7 +28,6 @@ _UNLIMITED: Final[Raw] = {
     "eviction": {"limits": {"replace": []}, "minReadyReplicas": 0, "minPodAge": "30s", "coolDown": {"initial": "1m"}},
     "steering": {"avoidSource": "1m"},
 }
-_PLANS: Final[Raw] = {"plan": {"mode": "enforce"}}
 _SURGES: Final[Raw] = {"eviction": {"surge": {"enabled": True}}}
 _OBJECTIVE: Final[Raw] = {
     "name": "p99",
@@ -58,8 +57,6 @@ def _play(stage: Stage, dice: random.Random, seconds: int, *changes: Raw, extend
     enrolled = _sometimes(
         dice, 0.15 * extender, {"scope": {"schedulerNames": ["bayplan-scheduler"], "enrolment": True}}
     )
-    if enrolled:
-        stage.cluster.enrol("shop")
     stage.install(recommended(_BRISK, plain, unreserved, enrolled, *changes), after=_AGE, extender=extender)
     ends = stage.clock.monotonic() + seconds
     while not (records := stage.server.all("evictionrecords")) and stage.clock.monotonic() < ends:
@@ -164,7 +161,7 @@ def misplaced(stage: Stage, dice: random.Random) -> None:
     """Every rule is on, with or without limits and the extender."""
     _scatter(stage, dice, add_nodes(stage, dice, dice.randint(3, 6)), apps=6, busy=dice.choice((0.5, 1.5)))
     _spoil_nodes(stage, dice)
-    repairs = _sometimes(dice, 0.3, merged(_PLANS, {"plan": {"violations": True}}))
+    repairs = _sometimes(dice, 0.3, {"plan": {"violations": True}})
     unlimited = _sometimes(dice, 0.7, _UNLIMITED)
     _play(stage, dice, 120, {"rules": FURTHER_RULES}, unlimited, repairs, extender=dice.randrange(3) > 0)
 
@@ -229,7 +226,7 @@ def pending(stage: Stage, dice: random.Random) -> None:
     if dice.randrange(4) == 0:
         _autoscale(stage)
     trigger = dice.choice(("periodic", "stable-queue", "scheduling-failure"))
-    _play(stage, dice, 100, _PLANS, {"plan": {"trigger": trigger, "hold": dice.choice(("reservations", "all"))}})
+    _play(stage, dice, 100, {"plan": {"trigger": trigger, "hold": dice.choice(("reservations", "all"))}})
 
 
 def relief(stage: Stage, dice: random.Random) -> None:
@@ -244,7 +241,7 @@ def relief(stage: Stage, dice: random.Random) -> None:
         stage.taint("n1", "reserved")
         stage.set_load("hog", 1)
     rules = {"rules": {"expectedOverload": dice.choice(({"swaps": False}, {"enabled": False}))}}
-    _play(stage, dice, 140, _PLANS, rules, {"plan": {"relief": True, "violations": True}}, _SURGES)
+    _play(stage, dice, 140, rules, {"plan": {"relief": True, "violations": True}}, _SURGES)
 
 
 def kept_room(stage: Stage, dice: random.Random) -> None:
@@ -252,7 +249,7 @@ def kept_room(stage: Stage, dice: random.Random) -> None:
     _fragment(stage, dice)
     size = {"requests": {"cpu": dice.choice(("4", "5")), "memory": "4Gi"}, "count": dice.choice((1, 1, 2))}
     stage.clock.call_after(_AGE + 70, lambda: stage.deploy("late", [None, None]))
-    _play(stage, dice, 100, _PLANS, {"plan": {"keepRoom": [size], "room": {"quietFor": "10s"}}})
+    _play(stage, dice, 100, {"plan": {"keepRoom": [size], "room": {"quietFor": "10s"}}})
 
 
 def consolidation(stage: Stage, dice: random.Random) -> None:
@@ -293,7 +290,7 @@ def drain(stage: Stage, dice: random.Random) -> None:
         stage.set_load("hog", 0.5)
     Fence(stage.server, extended=True)
     drains = {"drains": {"enabled": True, "deadline": "30s", "longDeadline": "1m"}}
-    stage.install(recommended(_BRISK, drains, _sometimes(dice, 0.1, {"eviction": {"mode": "observe"}})), after=_AGE)
+    stage.install(recommended(_BRISK, drains, _sometimes(dice, 0.1, {"enforce": []})), after=_AGE)
     drainer = Drainer(stage.server)
     drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=dice.choice((0, 0.1)))
     stage.run(dice.choice((2, 20)))
@@ -313,8 +310,8 @@ def _everything(stage: Stage, dice: random.Random, mode: str) -> None:
     _spoil_nodes(stage, dice)
     stage.clock.call_after(_AGE + 50, lambda: stage.deploy("large", [None], cores=7.5))
     room = {"keepRoom": [{"requests": {"cpu": "6"}}], "room": {"quietFor": "10s"}}
-    plans = {"mode": mode, "trigger": "scheduling-failure", "relief": True, "violations": True} | room
-    changes = {"eviction": {"mode": mode}, "rules": FURTHER_RULES, "plan": plans}
+    plans = {"relief": True, "violations": True} | room
+    changes = {"enforce": ["*"] if mode == "enforce" else [], "rules": FURTHER_RULES, "plan": plans}
     evening = {"rules": {"lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"disk": "hdd"}}}}}}
     emptying = {"plan": {"consolidation": {"nodeSelector": {"matchLabels": {"disk": "ssd"}}}}}
     _play(stage, dice, 130, changes, _consolidating(dice, mode), evening, emptying)

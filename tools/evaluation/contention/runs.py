@@ -55,9 +55,9 @@ def _without_warnings() -> Iterator[None]:
 def _cost(name: str, nodes: int) -> float:
     """Estimate processor seconds. Every eviction lists the ledger, so evicting without limits costs quadratic time."""
     variant = VARIANTS[name]
-    if variant.preset is None:
+    if not variant.bayplan:
         return 0.03 * nodes
-    if variant.preset != "paper" or name == "buoyancy":
+    if variant.guarded or name == "buoyancy":
         return 1 + 0.1 * nodes
     return (0.5 + 0.1 * nodes + 0.0007 * nodes**2) * (2 if variant.patience else 1)
 

@@ -15,8 +15,8 @@ WINDOWS: Final = (0, 30, 60)
 THRESHOLDS: Final = (0.0, -0.1, -0.2)
 _NEVER: Final = -1e9  # an average slack that no pod reaches
 _COMMON: Final[Raw] = {
+    "enforce": ["*"],
     "scope": {"schedulerNames": ["default-scheduler"]},
-    "eviction": {"mode": "enforce"},
     "plan": None,
     "slos": {
         "name": "p99",
@@ -26,17 +26,24 @@ _COMMON: Final[Raw] = {
         "atMost": 1,
     },
 }
+# The first patch restores the defaults. As in the paper, a rule never backs off, and kube-scheduler chooses the node.
+_GUARDS: Final[tuple[Raw, ...]] = (
+    {"buoyancy": None, "eviction": None, "steering": None},
+    {"eviction": {"restAfter": 0}, "steering": {"reserveDestination": False}},
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PolicyVariant:
-    """A preset with merge patches (`slos` patches the one SLO), or another descheduler, or neither.
+    """The preset `paper` with merge patches (`slos` patches the one SLO), or another descheduler, or neither.
 
+    With `guarded`, Bayplan's default thresholds and safety checks replace the paper's.
     `patience` is how many seconds a pod may be pending where pods are discarded. With `pinned` the experiment binds
     each replacement to the destination that the descheduler checked, which Bayplan does not do.
     """
 
-    preset: str | None = None
+    bayplan: bool = False
+    guarded: bool = False
     patches: tuple[Raw, ...] = ()
     balancer: LowNodeUtilization | None = None
     patience: float = 0.0
@@ -50,24 +57,25 @@ class PolicyVariant:
 
     def policy(self) -> str | None:
         """Return Bayplan's policy as YAML, None without Bayplan."""
-        if self.preset is None:
+        if not self.bayplan:
             return None
-        raw = reduce(merged, (_COMMON, *self.patches), _preset(self.preset))
+        guards = _GUARDS if self.guarded else ()
+        raw = reduce(merged, (_COMMON, *guards, *self.patches), _preset())
         return yaml.safe_dump(raw | {"slos": [raw["slos"]] if "slos" in raw else []})
 
 
 @cache
-def _preset(name: str) -> Raw:
-    raw: Raw = yaml.safe_load(preset_text(name).replace(": off ", ': "off" '))  # YAML 1.1 would read `off` as false
+def _preset() -> Raw:
+    raw: Raw = yaml.safe_load(preset_text("paper").replace(": off ", ': "off" '))  # YAML 1.1 reads `off` as false
     return raw
 
 
 def _paper(*patches: Raw, patience: float = 0.0) -> PolicyVariant:
-    return PolicyVariant(preset="paper", patches=patches, patience=patience)
+    return PolicyVariant(bayplan=True, patches=patches, patience=patience)
 
 
 def _defaults(*patches: Raw) -> PolicyVariant:
-    return PolicyVariant(preset="cadvisor-resctrl-perf", patches=patches)
+    return PolicyVariant(bayplan=True, guarded=True, patches=patches)
 
 
 def soft_limit(window: int, threshold: float = 0.0) -> str:
@@ -82,10 +90,8 @@ def _setting(path: str, value: object) -> Raw:
 
 
 _WITHOUT_BUOYANCY: Final[Raw] = {"signals": {"resources": None}, "buoyancy": {"includeSlack": "off"}}
-_PLANS: Final[Raw] = {
-    "plan": {"mode": "enforce", "trigger": "periodic", "eviction": {"minPodAge": "0s", "minReadyReplicas": 0}}
-}
-_RELIEF: Final[Raw] = {"plan": {"mode": "enforce", "relief": True}}
+_PLANS: Final[Raw] = {"plan": {"trigger": "periodic", "eviction": {"minPodAge": "0s", "minReadyReplicas": 0}}}
+_RELIEF: Final[Raw] = {"plan": {"relief": True}}
 _LONG_WINDOW: Final = _setting("slos.window", "3m")
 _SWEPT: Final[Mapping[str, tuple[object, ...]]] = {
     "slos.window": ("0s", "3m"),

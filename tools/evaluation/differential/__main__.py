@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from functools import partial
 
 from evaluation.differential.judging import judge_seed
-from evaluation.differential.scenes import PRESETS
 from evaluation.known.tally import Tally
 from evaluation.seeds import play_seeds
 
@@ -16,13 +15,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m evaluation.differential", description=__doc__)
     parser.add_argument("--runs", type=int, default=500, help="number of seeds (default: 500)")
     parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
-    parser.add_argument("--preset", choices=PRESETS, default=PRESETS[0], help=f"the preset (default: {PRESETS[0]})")
+    parser.add_argument("--whole-preset", action="store_true", help="play the shipped preset, and not only held drains")
     parser.add_argument("--timeline", action="store_true", help="print each scene, and what happened in both runs")
     parser.add_argument("--log", action="store_true", help="print the services' logs")
     parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
     given = parser.parse_args(arguments)
     seeds, tally = range(given.seed, given.seed + given.runs), Tally()
-    play = partial(judge_seed, preset=given.preset)
+    play = partial(judge_seed, whole_preset=given.whole_preset)
     for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         if given.timeline:
             print(result.timeline)

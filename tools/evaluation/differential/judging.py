@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from evaluation.differential.comparison import Pair, count_benefits, find_harms
 from evaluation.differential.exceptions import name_exception
 from evaluation.differential.runs import play
-from evaluation.differential.scenes import STANDALONE, Actor, Scene, Workload, draw_scene, draw_v2_scene
+from evaluation.differential.scenes import Actor, Scene, Workload, draw_preset_scene, draw_scene
 from evaluation.known.causes import KnownFinding
 
 
@@ -21,9 +21,9 @@ class Judgement:
     timeline: str
 
 
-def judge_seed(seed: int, preset: str = STANDALONE) -> Judgement:
+def judge_seed(seed: int, *, whole_preset: bool = False) -> Judgement:
     """Judge the scene of a seed."""
-    return judge(draw_scene(seed) if preset == STANDALONE else draw_v2_scene(seed))
+    return judge(draw_preset_scene(seed) if whole_preset else draw_scene(seed))
 
 
 def judge(scene: Scene) -> Judgement:

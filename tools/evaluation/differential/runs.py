@@ -11,7 +11,7 @@ import yaml
 
 from evaluation.differential.acting import Player
 from evaluation.differential.outcomes import Outcome, Recorder
-from evaluation.differential.scenes import NAMESPACE, NEWCOMER, V2, Scene, Workload
+from evaluation.differential.scenes import NAMESPACE, NEWCOMER, PRESET, Scene, Workload
 from policies.values.resources import milli
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, budget, deployment, node
@@ -28,7 +28,7 @@ _ROLES: Final = (
     "common/descheduler-rbac",
     *(f"components/{one}/rbac" for one in ("surge", "surge-extended", "drains")),
 )
-_V2_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment", "devices", "plan-autoscalers")))
+_PRESET_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment", "devices", "plan-autoscalers")))
 _RUNNING_AFTER: Final = 2  # seconds from a pod's binding
 _AGE: Final = 600.0  # of the first pods
 _RETRIED_WITHIN: Final = 15  # seconds, until the scheduler and an autoscaler have looked at a Pending pod again
@@ -38,7 +38,7 @@ _LONGEST: Final = 3600  # seconds
 
 
 def play(scene: Scene, *, bayplan: bool) -> Outcome:
-    """Play a scene. Under `recommended-v2`, it ends with a pod that fits nowhere."""
+    """Play a scene. Under the whole preset, it ends with a pod that fits nowhere."""
     with closing(SimulatedCluster(start_after=_RUNNING_AFTER)) as cluster:
         _populate(cluster, scene)
         if bayplan:
@@ -59,7 +59,7 @@ def play(scene: Scene, *, bayplan: bool) -> Outcome:
             return recorder.now < _LONGEST
 
         rested = rest(after=0)
-        if scene.preset == V2:
+        if scene.whole_preset:
             server.put(deployment(NEWCOMER, namespace=NAMESPACE, replicas=1, cores=_most_free(server) + 1))
             returned = any(one.returns_after < math.inf for one in scene.actors)
             piled = returned and any(len(one.nodes) >= _PILE for one in scene.workloads)
@@ -102,11 +102,12 @@ def _rests(scene: Scene, recorder: Recorder, players: Sequence[Player]) -> bool:
 
 def _populate(cluster: SimulatedCluster, scene: Scene) -> None:
     server = cluster.server
-    if scene.preset == V2:
+    if scene.whole_preset:
         cluster.loads.profiles = {one.name: Profile(cores=one.cores / 10, latency=0.05) for one in scene.workloads}
     else:
-        cluster.scraper.interval = 2 * _LONGEST  # the preset reads no signal
-    cluster.enrol(NAMESPACE)  # the simulator calls an actor's admission only there
+        cluster.scraper.interval = 2 * _LONGEST  # the policy reads no signal
+    with server.writing() as writer:
+        writer.store.is_listed = NAMESPACE.__eq__  # the simulator calls an actor's admission only there
     for name, free in scene.free.items():
         used = sum(one.cores * one.nodes.count(name) for one in scene.workloads)
         labels = {key: value for one in scene.actors if one.node == name for key, value in one.labels.items()}
@@ -140,11 +141,12 @@ def _manifests(workload: Workload) -> list[Raw]:
 
 
 def _install(cluster: SimulatedCluster, scene: Scene) -> None:
-    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "preset": scene.preset}
-    text = yaml.safe_dump({**head, "eviction": {"mode": "enforce"}, "drains": {"enabled": True, **scene.settings}})
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "enforce": [NAMESPACE]}
+    base = {"preset": PRESET} if scene.whole_preset else {"signals": {"source": "none"}}
+    text = yaml.safe_dump({**head, **base, "drains": {"enabled": True, **scene.settings}})
     server, policy = cluster.server, policy_file(text)
     server.put(_read("components/surge-extended/fence")[0])
-    if scene.preset == V2:
+    if scene.whole_preset:
         cluster.install_extender(policy)
     cluster.admission = [
         SimulatedWebhook(server, policy, name=f"webhook-{index}", rights=_rights("webhook", scene))
@@ -156,7 +158,7 @@ def _install(cluster: SimulatedCluster, scene: Scene) -> None:
 
 
 def _rights(service: str, scene: Scene) -> Rights:
-    roles = _V2_ROLES if scene.preset == V2 else _ROLES
+    roles = _PRESET_ROLES if scene.whole_preset else _ROLES
     return rights_of((raw for name in roles for raw in _read(name)), f"bayplan-{service}", namespace=OWN)
 
 

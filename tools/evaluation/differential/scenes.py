@@ -11,7 +11,7 @@ from simulator.kube.objects import Raw
 NAMESPACE: Final = "shop"
 NEWCOMER: Final = "new"
 ANONYMOUS: Final = "anonymous"
-STANDALONE, V2 = PRESETS = "standalone", "recommended-v2"
+PRESET: Final = "recommended-v2"
 _ACCOUNT: Final = "system:serviceaccount:kube-system:"
 _AUTOSCALERS: Final = frozenset({"Cluster Autoscaler", "Karpenter"})
 _PDBS: Final[tuple[Raw, ...]] = ({}, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAvailable": "50%"})
@@ -68,7 +68,7 @@ class Scene:
     actors: tuple[Actor, ...]
     boot_time: int = 0  # of the nodes that an autoscaler adds; 0 if there is none
     settings: Raw = field(default_factory=dict)  # of the policy's section `drains`
-    preset: str = STANDALONE
+    whole_preset: bool = False  # or else the policy only holds drains
 
 
 def draw_scene(seed: int) -> Scene:
@@ -99,9 +99,9 @@ def draw_scene(seed: int) -> Scene:
     return replace(scene, free=dict.fromkeys(nodes, 0) | {nodes[-1]: dice.randrange(1, needed)})
 
 
-def draw_v2_scene(seed: int) -> Scene:
-    """Return the scene of a seed for `recommended-v2`, with a node that returns and an objective."""
-    scene, dice = draw_scene(seed), random.Random(f"{V2} {seed}")  # noqa: S311  # repeatable by design
+def draw_preset_scene(seed: int) -> Scene:
+    """Return the scene of a seed for the whole preset, with a node that returns and an objective."""
+    scene, dice = draw_scene(seed), random.Random(f"{PRESET} {seed}")  # noqa: S311  # repeatable by design
     first, *others = scene.workloads
     if not dice.randrange(3):
         others.append(Workload(name="wide", nodes=("n1", "n2", "n3") * 4))
@@ -110,7 +110,7 @@ def draw_v2_scene(seed: int) -> Scene:
         returns = math.inf
     return replace(
         scene,
-        preset=V2,
+        whole_preset=True,
         workloads=(replace(first, objective=True), *others),
         actors=tuple(replace(one, returns_after=returns) if one.notice == math.inf else one for one in scene.actors),
     )

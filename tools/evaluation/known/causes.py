@@ -7,9 +7,9 @@
   blocks a drain until somebody deletes it, as its Event or record asks.
 * `missed-target`: a plan's replacement misses its target, and lands on a node that a predecessor left within the hour.
 * `back-for-memory`: a node runs out of memory, and as a last resort its pod goes to a node that a predecessor left
-  within the hour. Soak seed 18 of the preset `recommended` shows it.
+  within the hour.
 * `extender-down`: the extender dies between an eviction and the binding of the replacement. kube-scheduler then places
-  the pod alone, and may choose a node without headroom. Soak seed 11 of `recommended` shows it.
+  the pod alone, and may choose a node without headroom.
 
 One more cause is not recognised, and fails the runs as `NEW`. In a swap between two full nodes, the evicted pod's
 replacement waits for the other pod's surge, for up to `buoyancy.maxHold`. It does so even if a node without headroom

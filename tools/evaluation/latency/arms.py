@@ -15,9 +15,11 @@ from controlplane.processes import Command, Program
 from evaluation.experiments import ResultsError
 from evaluation.latency.clients import METRIC, OBJECTIVE
 from evaluation.latency.servers import WEB
+from evaluation.recorded.strategies import LOAD_ALONE
 from launching.cluster_objects import DEPLOY, OWN
 from launching.services import DIRECT, Launch, ServiceProcess, as_in_pod
 from policies.values.status import State
+from simulator.kube.objects import merged
 
 ARMS: Final = {
     "stock": "stock",
@@ -25,12 +27,8 @@ ARMS: Final = {
     "bayplan": "Bayplan",
     "objective": "Bayplan with an objective",
 }
-_PRESETS: Final = {
-    "bayplan": "recommended",
-    "objective": "recommended",
-    "v2": "recommended-v2",
-    "annotated": "recommended-v2",
-}
+_SHIPPED: Final[Object] = {"preset": "recommended-v2"}
+_BASES: Final = {"bayplan": LOAD_ALONE, "objective": LOAD_ALONE, "v2": _SHIPPED, "annotated": _SHIPPED}
 _SCHEDULER: Final = "default-scheduler"
 _WINDOW: Final = "20s"  # the shortest that the kubelet's samples allow
 _REST: Final = "30s"
@@ -48,11 +46,11 @@ _SLO: Final = {
 }
 
 
-def bayplan_policy(prometheus: str, *, objective: bool, preset: str = "recommended") -> Object:
-    """Return a preset as it enforces here, with or without an entry in `slos`."""
+def bayplan_policy(prometheus: str, *, objective: bool, base: Object = LOAD_ALONE) -> Object:
+    """Return `base` as it enforces here, with or without an entry in `slos`."""
     limits = (("workload", 1), ("namespace", 5), ("node", 1), ("cluster", 10))
-    return {
-        "preset": preset,
+    changes = {
+        "enforce": ["*"],
         "scope": {"schedulerNames": [_SCHEDULER], "enrolment": False},
         "signals": {
             "prometheus": {"url": prometheus},
@@ -63,7 +61,6 @@ def bayplan_policy(prometheus: str, *, objective: bool, preset: str = "recommend
         "slos": [_SLO] if objective else [],
         "buoyancy": {"descheduleAfter": "15s"},
         "eviction": {
-            "mode": "enforce",
             "limits": {"replace": [{"scope": scope, "max": most, "window": _REST} for scope, most in limits]},
             "minPodAge": "15s",
             "readyFor": "5s",
@@ -71,13 +68,15 @@ def bayplan_policy(prometheus: str, *, objective: bool, preset: str = "recommend
         },
         "steering": {"avoidSource": _REST},
     }
+    policy: Object = merged(base, changes)
+    return policy
 
 
 @contextmanager
 def running(arm: str, plane: ControlPlane, prometheus: str) -> Iterator[None]:
     """Run kube-scheduler and an arm's programs within the block."""
-    if arm in _PRESETS:
-        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective", preset=_PRESETS[arm])):
+    if arm in _BASES:
+        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective", base=_BASES[arm])):
             yield
         return
     plane.start_scheduler("kube-scheduler", configs.without_extender())

@@ -2,20 +2,25 @@
 # It has no signals, so only plans act. Solver, order, price and hold are Bayplan's defaults.
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
+enforce: ["*"]
 scope:
   schedulerNames: [default-scheduler]
+signals:
+  calmStep: 0s  # plans are not paced
 eviction:
-  mode: enforce
   limits: []
   readyFor: 0s
   coolDown: {initial: 0s, factor: 1, max: 0s}
 steering:
   avoidSource: 0s
+  reserveDestination: false
 plan:
-  mode: enforce
   trigger: periodic
   timeLimit: 0.5s
   realiseWithin: 4s
+  waitForSlowPods: 0s
+  waitForJobs: 0s
+  waitForAutoscaler: 0s
   eviction:
     limits: []
     victimsPerWorkload: any

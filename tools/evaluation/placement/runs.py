@@ -53,7 +53,7 @@ def _paper_mode(*, seconds: int, blocking: bool, preemption: bool) -> tuple[str,
 
 
 def _algorithm_8(solver: str) -> PlacementVariant:
-    plan = yaml.safe_load(preset_text("paper"))["plan"] | {"solver": solver, "mode": "enforce"}
+    plan = yaml.safe_load(preset_text("paper"))["plan"] | {"solver": solver}
     return PlacementVariant(plan=plan, seconds=16.0, effort=16.0, cost=100.0)
 
 
@@ -81,7 +81,7 @@ def policy_of(trigger: str, variant: PlacementVariant) -> str:
     """Return the policy of a run as YAML."""
     if variant.preset:
         scope = {"schedulerNames": ["default-scheduler"], "enrolment": False}
-        return yaml.safe_dump({"preset": variant.preset, "scope": scope, "eviction": {"mode": "enforce"}})
+        return yaml.safe_dump({"preset": variant.preset, "enforce": ["*"], "scope": scope})
     plan = variant.plan | {"trigger": trigger, "timeLimit": f"{variant.seconds:g}s"}
     return yaml.safe_dump(merged(yaml.safe_load(_POLICY.read_bytes()), {"plan": plan}))
 

@@ -1,4 +1,4 @@
-"""Prints how the preset `recommended` compares with `kubelet-psi` in the fast model, to tune the rule by."""
+"""Prints how the rule `expectedOverload` compares with `buoyancy` in the fast model, to tune it by."""
 
 import json
 from collections.abc import Sequence
@@ -11,7 +11,7 @@ import numpy as np
 
 from evaluation import pages
 from evaluation.recorded.clusters import KINDS, build_cluster
-from evaluation.recorded.strategies import BASELINE, STRATEGIES, preset
+from evaluation.recorded.strategies import BASELINE, RECOMMENDED, STRATEGIES, arm_policy
 from evaluation.recorded.traces import TRACES, MissingTraceError, load_trace
 from policies.buoyancy.expected_overload import RiskModel
 from simulator.estimate.cluster import Strategy
@@ -30,11 +30,11 @@ _OTHER_GOALS: Final = (1.0, np.inf, np.inf)
 @click.option("--seeds", nargs=2, type=click.IntRange(0), default=(100, 104), show_default=True, help="First and last.")
 @click.option("--kind", "kinds", multiple=True, type=click.Choice([*KINDS]), default=_JUDGED, show_default=True)
 @click.option("--trace", "traces", multiple=True, type=click.Choice([*TRACES]), default=[*TRACES], show_default=True)
-@click.option("--cache", type=click.Path(path_type=Path), help="A file that keeps the figures of kubelet-psi.")
+@click.option("--cache", type=click.Path(path_type=Path), help="A file that keeps the figures of the baseline.")
 def main(
     *, settings: Sequence[str], seeds: tuple[int, int], kinds: Sequence[str], traces: Sequence[str], cache: Path | None
 ) -> None:
-    """Print ratios to kubelet-psi, with ! after each missed goal, and then the figures themselves.
+    """Print ratios to the rule buoyancy, with ! after each missed goal, and then the figures themselves.
 
     Each of SETTINGS is one variant of RiskModel, such as price=0.002,error=0.03. Tune on seeds from 100 on, because
     the published figures use those from 0.
@@ -62,7 +62,7 @@ def main(
                 if (key := f"{kind}/{trace}/{seed}") not in known:
                     known[key] = _figures(history, STRATEGIES[BASELINE](), seed=seed)
                 baseline.append(known[key])
-                rules = [OverloadStrategy(preset("recommended"), model) for model in models.values()]
+                rules = [OverloadStrategy(arm_policy(RECOMMENDED), model) for model in models.values()]
                 found.append([_figures(history, rule, seed=seed) for rule in rules])
             for text, ours in zip(models, np.mean(found, axis=0), strict=True):
                 goals = _GOALS[trace] if kind == _JUDGED[0] else _OTHER_GOALS

@@ -21,7 +21,7 @@ _MOVES: Final = "moves per 100 pods and day"
 
 
 def draw(results: pages.ResultsByName, folder: Path) -> None:
-    """Write the plot, once stock and both presets have run on every trace."""
+    """Write the plot, once stock and both arms of Bayplan have run on every trace."""
     model = tables.results_of(results, "recorded-model").where(cluster=MAIN, hours=0)
     if all(model.where(trace=trace, strategy=name) for trace in TRACES for name in (STOCK, BASELINE, RECOMMENDED)):
         with mpl.rc_context({"svg.hashsalt": "bayplan", "svg.fonttype": "none", "font.size": 9}):

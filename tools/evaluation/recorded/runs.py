@@ -1,6 +1,6 @@
 """The experiments on recorded load.
 
-Those whose names end in `-rule` depend on the preset `recommended`. The others stay valid when that changes.
+Those whose names end in `-rule` depend on the rule `expectedOverload`. The others stay valid when that changes.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -19,7 +19,7 @@ from evaluation.recorded.strategies import (
     RECOMMENDED,
     STOCK,
     STRATEGIES,
-    preset,
+    arm_policy,
 )
 from evaluation.recorded.traces import SLOTS_PER_DAY, TRACES, load_trace
 from policies.model.policy import Policy
@@ -27,7 +27,7 @@ from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import estimate
 
 MAIN: Final = "50 nodes"
-# Other kinds of cluster, and what `recommended` is compared with there.
+# Other kinds of cluster, and what that rule is compared with there.
 OTHER_KINDS: Final = {
     "20 nodes": BASELINE,
     "peak 88%": BASELINE,
@@ -38,7 +38,7 @@ OTHER_KINDS: Final = {
 SEEDS: Final = range(10)
 # What the shipped services play: a kind of cluster, and how many of its busiest hours. Elsewhere 0 hours mean all.
 DAYS: Final = (("16 nodes", 24), ("16 nodes, ordinary replicas", 6), (MAIN, 2))
-WEBHOOK: Final = "webhook"  # `recommended`, steered by the webhook
+WEBHOOK: Final = "webhook"  # the arm `RECOMMENDED`, steered by the webhook
 _SECONDS_PER_HOUR: Final = 5.0  # of processor time, with the services
 
 
@@ -62,10 +62,10 @@ def _measure_model(run: ExperimentRun) -> Figures:
 
 
 def policy_of(name: str, cluster: str) -> Policy:
-    """Return what the shipped services run in a kind of cluster: the whole preset in the main one."""
+    """Return what the shipped services run in a kind of cluster: all resources in the main one."""
     if name == WEBHOOK:
         return services.by_webhook(policy_of(RECOMMENDED, cluster))
-    return preset(name) if cluster == MAIN else services.cpu_only(preset(name))
+    return arm_policy(name) if cluster == MAIN else services.cpu_only(arm_policy(name))
 
 
 def _measure_services(run: ExperimentRun) -> Figures:

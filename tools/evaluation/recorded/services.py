@@ -156,8 +156,6 @@ def play(
         cluster.server.join(pace)
         _play_past(cluster, loads, use[: history.start], step=history.step)
         if policy is not None:
-            for workload in range(history.workloads if policy.steers_by_webhook else 0):
-                cluster.enrol(_namespace(history, workload))
             cluster.install(dump(enforcing(policy)))
         for slot in range(history.start, len(use)):
             loads.slot = slot

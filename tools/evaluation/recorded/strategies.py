@@ -5,24 +5,50 @@ from dataclasses import replace
 from functools import cache, partial
 from typing import Final
 
+import yaml
+
 from evaluation.recorded import peers
 from policies.buoyancy.expected_overload import risk_model
-from policies.model.loading import load_preset
+from policies.model.loading import load, load_preset
 from policies.model.policy import Policy
 from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.overload import OverloadStrategy
+from simulator.kube.objects import Raw, merged
 
 STOCK: Final = "stock"
+CLAIRVOYANT: Final = "clairvoyant"
+# Bayplan's two arms, by the labels that the stored runs have.
 BASELINE: Final = "kubelet-psi"
 RECOMMENDED: Final = "recommended"
-CLAIRVOYANT: Final = "clairvoyant"
+
+# The shipped preset without what else moves pods in these experiments. Every node is read at every step.
+LOAD_ALONE: Final[Raw] = {
+    "preset": "recommended-v2",
+    "signals": {"calmStep": "0s"},
+    "rules": {"objectives": "off", "evenOut": "off"},
+    "drains": {"enabled": False},
+    "plan": {"trigger": "off"},
+}
+# The paper's rule `buoyancy` in place of `expectedOverload`: plain evictions, and no chosen destination.
+_BY_BUOYANCY: Final[Raw] = {
+    "rules": {"expectedOverload": "off"},
+    "eviction": {"surge": {"enabled": False}, "restAfter": 0},
+    "steering": {"reserveDestination": False},
+}
+_ARMS: Final = {RECOMMENDED: LOAD_ALONE, BASELINE: merged(LOAD_ALONE, _BY_BUOYANCY)}
 
 
 @cache
 def preset(name: str) -> Policy:
     """Return a preset's policy."""
     return load_preset(name).policy
+
+
+@cache
+def arm_policy(arm: str) -> Policy:
+    """Return the policy of `RECOMMENDED` or `BASELINE`."""
+    return load(yaml.safe_dump(_ARMS[arm]), file=arm).policy
 
 
 # The settings with the least overloaded time on some trace, of 22 that were tried on another seed.
@@ -49,7 +75,7 @@ CURVE: Final = {
 
 
 def _priced(factor: float) -> Strategy:
-    policy = preset(RECOMMENDED)
+    policy = arm_policy(RECOMMENDED)
     model = risk_model(policy.buoyancy)
     return OverloadStrategy(policy, replace(model, price=factor * model.price))
 
@@ -57,7 +83,7 @@ def _priced(factor: float) -> Strategy:
 STRATEGIES: Final[Mapping[str, Callable[[], Strategy]]] = {
     STOCK: Strategy,
     **PEERS,
-    BASELINE: lambda: BuoyancyStrategy(preset(BASELINE)),
+    BASELINE: lambda: BuoyancyStrategy(arm_policy(BASELINE)),
     **{name: partial(_priced, factor) for name, factor in CURVE.items()},
-    CLAIRVOYANT: lambda: peers.Clairvoyant(preset(RECOMMENDED)),
+    CLAIRVOYANT: lambda: peers.Clairvoyant(arm_policy(RECOMMENDED)),
 }

@@ -16,7 +16,7 @@ TOOLS: Final = tuple(dict.fromkeys(name.split()[0] for name in PEERS))
 
 
 def results_of(results: pages.ResultsByName, name: str) -> ResultSet:
-    """Return the runs of `recorded-model` or `recorded-services`, with those of the preset `recommended`.
+    """Return the runs of `recorded-model` or `recorded-services`, with those of the rule `expectedOverload`.
 
     Settings of which a seed is missing are left out, so that all means are over the same clusters.
     """
@@ -106,7 +106,7 @@ def _steering(results: ResultSet) -> Iterator[list[str]]:
 
 
 def _landed(services: ResultSet) -> Iterator[str]:
-    """Yield for each preset how many of all replacements landed on the node that was checked."""
+    """Yield for each arm how many of all replacements landed on the node that was checked."""
     for name in (RECOMMENDED, BASELINE):
         if runs := services.where(strategy=name):
             landed, total = (sum(runs.values(figure)) for figure in ("on_checked_node", "replacements"))

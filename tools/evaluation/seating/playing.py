@@ -42,7 +42,6 @@ def play(
     with closing(Stage(seed, cores=case.node.milli_cpu / 1000)) as stage:
         gaps = GapMeter(stage.clock)
         stage.server.join(gaps)
-        stage.cluster.enrol(_NAMESPACE)
         room = dict.fromkeys(("allocatable", "capacity"), _quantities(case.node))
         stage.server.put(*(merged(node(f"node-{at}"), {"status": room}) for at in range(case.count)))
         for index, app in enumerate(case.apps):

@@ -1,6 +1,6 @@
 """Soak a disturbed cluster with every feature on, and with the preset alone.
 
-Under recommended-v2, even seeds leave a namespace out of the list enforce.
+Even seeds leave a namespace out of the list enforce.
 Exits with 1 if a finding has no known cause. A missed goal is only printed.
 """
 
@@ -13,7 +13,7 @@ from evaluation.known.tally import Tally
 from evaluation.seeds import play_seeds
 from evaluation.soak.comparison import SoakPair, run_pair, totals
 from evaluation.soak.runs import Soak, run
-from evaluation.soak.setting import PRESETS, STEERINGS, V2
+from evaluation.soak.setting import STEERINGS
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -23,7 +23,6 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
     parser.add_argument("--minutes", type=float, default=180, help="how long disturbances begin (default: 180)")
     parser.add_argument("--no-comparison", action="store_true", help="skip the runs under the preset alone")
-    parser.add_argument("--preset", choices=PRESETS, default=V2, help=f"the preset (default: {V2})")
     parser.add_argument("--steering", choices=STEERINGS, default="extender", help="what steers (default: extender)")
     parser.add_argument("--story", action="store_true", help="print the disturbances, moves, plans and nodes")
     parser.add_argument("--log", action="store_true", help="print the services' logs")
@@ -33,7 +32,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     tally, pairs = Tally(), list[SoakPair]()
     # A worker that is not forked cannot import a function from `__main__`.
     runner: Callable[..., Soak | SoakPair] = run if given.no_comparison else run_pair
-    play = partial(runner, minutes=given.minutes, steering=given.steering, preset=given.preset)
+    play = partial(runner, minutes=given.minutes, steering=given.steering)
     for seed, played, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         lines = [*played.story] if given.story else []
         if isinstance(played, SoakPair):

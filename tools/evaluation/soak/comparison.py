@@ -12,7 +12,6 @@ from typing import Final, NamedTuple
 
 from evaluation.known.causes import KnownFinding
 from evaluation.soak.runs import CYCLE, Soak, run
-from evaluation.soak.setting import V1
 
 _TOLERANCE: Final = CYCLE + 1.0  # the cycles of two runs drift apart by fractions of a second
 _KINDS: Final = ("load", "memory")
@@ -61,9 +60,9 @@ class SoakPair(NamedTuple):
             yield f"lost for memory: {', '.join(together.lost)}; alone only {len(alone.lost)} pods"
 
 
-def run_pair(seed: int, *, minutes: float, steering: str = "extender", preset: str = V1) -> SoakPair:
+def run_pair(seed: int, *, minutes: float, steering: str = "extender") -> SoakPair:
     """Run a seed with every feature on, and under the preset alone."""
-    play = partial(run, seed, minutes=minutes, steering=steering, preset=preset)
+    play = partial(run, seed, minutes=minutes, steering=steering)
     return SoakPair(play(), play(optional=False))
 
 

@@ -28,15 +28,11 @@ from evaluation.soak.achievements import count_observed, count_plans, node_minut
 from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
 from evaluation.soak.setting import (
+    APART,
     HEADROOM,
     HOLDS,
     LIMITS,
-    NAMESPACES,
     RULE_LIMITS,
-    V1,
-    V2,
-    V2_APART,
-    V2_LIMITS,
     add_crowded_apps,
     autoscale,
     enforcing,
@@ -150,15 +146,14 @@ def run(
     optional: bool = True,
     steering: str = "extender",
     full_capacity: bool = False,
-    preset: str = V1,
 ) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
 
     Every fourth seed has the basic fence, under which drains cannot be held.
     """
     extended = (seed + 1) % 4 != 0
-    holding, unlisted = optional and extended, unlisted_in(seed, preset)
-    alone = enforcing(preset, unlisted)
+    holding, unlisted = optional and extended, unlisted_in(seed)
+    alone = enforcing(unlisted)
     text = policy(alone, optional=optional, drains=holding, steering=steering, full_capacity=full_capacity)
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
@@ -168,9 +163,9 @@ def run(
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
         for user in (DRAIN, GIVE_BACK):
             stage.server.faults.add(log, user=user, times=math.inf)
-        apps = populate(stage, dice, labelled=unlisted if preset == V2 else NAMESPACES)  # the list heeds no label
+        apps = populate(stage, dice)
         disturbances = Disturbances(stage, apps, drainer)
-        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes, waiting=preset == V2)
+        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
         for app in dice.sample(apps, _AUTOSCALED):
             autoscalers.add(stage.namespaces[app], app, phase=dice.random())
         add_crowded_apps(stage, dice)
@@ -185,7 +180,7 @@ def run(
         ends = stage.clock.now() + _LONGEST_CALM
         while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
             stage.run(CYCLE)
-        rules = _rules(stage, drainer, preset=preset, optional=optional)
+        rules = _rules(stage, drainer, optional=optional)
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
     written = {one.revision for one in log.writes if one.user in rules.users}
     outside = Unlisted(namespaces=unlisted, users=rules.users, written=written)
@@ -215,10 +210,10 @@ def run(
     )
 
 
-def _rules(stage: Stage, drainer: Drainer, *, preset: str, optional: bool) -> SoakRules:
+def _rules(stage: Stage, drainer: Drainer, *, optional: bool) -> SoakRules:
     return SoakRules(
-        limits=V2_LIMITS if preset == V2 else LIMITS,
-        apart=V2_APART if preset == V2 else {},
+        limits=LIMITS,
+        apart=APART,
         rule_limits=RULE_LIMITS if optional else {},
         users=frozenset({*stage.users, GIVE_BACK}),
         outsiders=frozenset({DRAIN}),

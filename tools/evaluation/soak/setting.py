@@ -23,7 +23,6 @@ _SCAN_INTERVAL: Final = 10
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 
-V1, V2 = PRESETS = "recommended", "recommended-v2"
 _RULES: Final[Raw] = {
     # The policy refuses to even out and to empty the same nodes.
     "lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}},
@@ -34,8 +33,6 @@ _RULES: Final[Raw] = {
 _OPTIONAL: Final[Raw] = {
     "rules": FURTHER_RULES | _RULES,
     "plan": {
-        "mode": "enforce",
-        "trigger": "scheduling-failure",
         "relief": True,
         "violations": True,
         "keepRoom": [{"requests": {"cpu": "5", "memory": "5Gi"}}],
@@ -45,7 +42,7 @@ _OPTIONAL: Final[Raw] = {
 _BY_WEBHOOK: Final[Raw] = {
     "steering": {"by": "webhook"},
     "scope": {"schedulerNames": ["default-scheduler"]},
-    "plan": dict.fromkeys(("trigger", "relief", "violations", "keepRoom")),  # as the preset has them
+    "plan": dict.fromkeys(("relief", "violations", "keepRoom")),  # as the preset has them
 }
 STEERINGS: Final[Mapping[str, Raw]] = {
     "extender": {},
@@ -53,14 +50,13 @@ STEERINGS: Final[Mapping[str, Raw]] = {
     "gates": merged(_BY_WEBHOOK, {"steering": {"gates": True}}),
 }
 # Restated from the preset and the defaults, so that the auditor does not take Bayplan's word for them.
+_PLANS: Final = (Limit("workload", 8, 600, or_replicas=True), Limit("node", 16, 600), Limit("cluster", 40, 600))
 LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     SINGLE: (Limit("workload", 1, 600), Limit("namespace", 5, 600), Limit("node", 1, 180), Limit("cluster", 10, 600)),
-    PLAN: (Limit("workload", 1, 600), Limit("node", 5, 600), Limit("cluster", 40, 600)),
+    PLAN: _PLANS,
     CONSOLIDATION: (Limit("workload", 3, 600), Limit("cluster", 60, 600)),
 }
-_V2_PLANS: Final = (Limit("workload", 8, 600, or_replicas=True), Limit("node", 16, 600), Limit("cluster", 40, 600))
-V2_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {**LIMITS, PLAN: _V2_PLANS}
-V2_APART: Final[Mapping[str, Sequence[Limit]]] = {"plan": _V2_PLANS, "evenOut": (Limit("cluster", 50, 600),)}
+APART: Final[Mapping[str, Sequence[Limit]]] = {"plan": _PLANS, "evenOut": (Limit("cluster", 50, 600),)}
 RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     "duplicates": (Limit("cluster", 3, 600),),
     "expectedOverload": (Limit("cluster", 4, 600),),
@@ -77,16 +73,14 @@ HEADROOM: Final = HeadroomRules(
 HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
-def unlisted_in(seed: int, preset: str) -> Sequence[str]:
+def unlisted_in(seed: int) -> Sequence[str]:
     """Return the namespaces that a run only observes. Never `shop`, whose pods relieve the emergencies."""
-    return (("search",), (), ("billing",), ())[seed % 4] if preset == V2 else ()
+    return (("search",), (), ("billing",), ())[seed % 4]
 
 
-def enforcing(preset: str, unlisted: Sequence[str]) -> Raw:
-    """Return a preset as its users switch it on."""
-    if preset == V1:
-        return {"preset": preset, "eviction": {"mode": "enforce"}}
-    return {"preset": preset, "enforce": [name for name in NAMESPACES if name not in unlisted]}
+def enforcing(unlisted: Sequence[str]) -> Raw:
+    """Return the shipped preset as its users switch it on."""
+    return {"preset": "recommended-v2", "enforce": [name for name in NAMESPACES if name not in unlisted]}
 
 
 def policy(alone: Raw, *, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False) -> str:
@@ -115,11 +109,9 @@ def autoscale(stage: Stage) -> None:
     autoscaler = stage.autoscale(NodeGroup(template=template, threshold=0.01, max_size=2 * _NODES))
 
 
-def populate(stage: Stage, dice: random.Random, *, labelled: Sequence[str]) -> list[str]:
+def populate(stage: Stage, dice: random.Random) -> list[str]:
     """Let kube-scheduler place workloads that request about half of the nodes, and return the Deployments' names."""
     stage.server.put(*(_node(f"node-{number}", number) for number in range(1, _NODES + 1)))
-    for namespace in labelled:
-        stage.cluster.enrol(namespace)
     stage.deploy("db", FIXED_NODES, cores=1, pinned=True, kind="StatefulSet", spec={"nodeSelector": {"pool": "fixed"}})
     for app in ("queue", "index"):
         stage.deploy(app, [None] * 3, cores=1, starts_in=30, namespace="search", kind="StatefulSet")

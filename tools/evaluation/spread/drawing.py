@@ -35,10 +35,9 @@ def draw_scene(seed: int) -> Scene:
     # Packing saves nothing unless an autoscaler removes the nodes that it leaves empty.
     has_autoscaler = most_allocated or rng.choice((True, False, False))
     min_nodes = math.ceil(_SMALLEST_SHARE * nodes) if has_autoscaler else None
-    preset = rng.choice(("recommended-v2", "recommended-v2", "recommended-v2", "recommended"))
-    is_newest_preset = preset == "recommended-v2"  # only it keeps the history of metrics-server, and reads objectives
-    source = rng.choice(("prometheus", "prometheus", "metrics-server")) if is_newest_preset else "prometheus"
-    has_objectives = is_newest_preset and rng.choice((True, False))
+    is_plain = rng.choice((False, False, False, True))
+    source = "prometheus" if is_plain else rng.choice(("prometheus", "prometheus", "metrics-server"))
+    has_objectives = not is_plain and rng.choice((True, False))
 
     services = [*_draw_services(rng, nodes=nodes, constraint=constraint, has_objectives=has_objectives)]
     events = sorted(_draw_events(rng, services), key=lambda event: event.second)
@@ -56,7 +55,6 @@ def draw_scene(seed: int) -> Scene:
         min_nodes=min_nodes,
         has_drain_webhook=has_autoscaler,
         hours_before_peak=rng.choice((0, 0, 6)),
-        preset=preset,
         source=source,
     )
 

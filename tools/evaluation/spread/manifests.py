@@ -17,9 +17,9 @@ _READINESS_PROBE: Final = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": 5
 
 
 def policy_text(scene: Scene) -> str:
-    """Return the scene's preset, enforced on the cluster's own scheduler as in the layout `control-plane-host`."""
+    """Return the shipped preset, enforced on the cluster's own scheduler as in the layout `control-plane-host`."""
     policy = {
-        "preset": scene.preset,
+        "preset": "recommended-v2",
         "enforce": [NAMESPACE],
         "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
         "signals": {"source": scene.source},

@@ -79,7 +79,6 @@ class Scene:
     min_nodes: int | None = None
     has_drain_webhook: bool = False
     hours_before_peak: int = 0
-    preset: str = "recommended-v2"
     source: str = "prometheus"
 
     @property
@@ -97,7 +96,6 @@ class Scene:
             self.constraint,
             "objectives" if has_objectives else "no objectives",
             self.source,
-            self.preset,
         ]
         return ", ".join(traits)
 
