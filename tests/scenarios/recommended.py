@@ -1,4 +1,4 @@
-"""A shop under the preset `recommended` as shipped, enforcing."""
+"""A shop under the shipped preset, enforcing."""
 
 from dataclasses import replace
 
@@ -43,8 +43,7 @@ class RecommendedShop(Shop):
     def enforce(self, *, after=330, **more):
         """Let the pods come of age, then start Bayplan."""
         self.wait(after)
-        self.policy = yaml.safe_dump({"preset": "recommended", "eviction": {"mode": "enforce"}} | more)
-        self.cluster.enrol("shop")
+        self.policy = yaml.safe_dump({"preset": "recommended-v2", "enforce": ["*"]} | more)
         self.cluster.install(self.policy)
         self._listen()
 

@@ -1,13 +1,13 @@
-"""Nodes of 8 cores under the preset `kubelet-psi`, with workloads that start where a test puts them."""
+"""Nodes of 8 cores under a short policy, with workloads that start where a test puts them."""
 
 from collections import Counter
-from importlib.resources import files
 
 import yaml
 
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
+from tests.scenarios.settings import BY_BUOYANCY
 
 
 class Shop:
@@ -36,11 +36,8 @@ class Shop:
 
     def install(self, **changes):
         """Let the pods come of age, then enforce."""
-        policy = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
-        policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
-        base = {"scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"mode": "enforce"}}
         self.run(320)
-        self.cluster.install(yaml.safe_dump(merged(merged(policy, base | {"plan": {"trigger": "off"}}), changes)))
+        self.cluster.install(yaml.safe_dump(merged(BY_BUOYANCY, changes)))
         self.cluster.descheduler.on_cycle(
             lambda result: self.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
         )

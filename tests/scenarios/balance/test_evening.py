@@ -68,7 +68,7 @@ def test_pods_that_are_young_from_an_upgrade_move_once_after_it(layout):
 
 
 def test_observing_names_the_same_moves_once():
-    played = Played(PILED | FEW, minutes=6, policy={"eviction": {"mode": "observe"}})
+    played = Played(PILED | FEW, minutes=6, policy={"enforce": []})
 
     assert played.last == [6, 0, 6]
     assert Counter((one.node, one.destination) for one in played.records) == {

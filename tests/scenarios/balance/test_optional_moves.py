@@ -14,8 +14,8 @@ apiVersion: bayplan.dev/v1alpha1
 kind: Policy
 signals: {source: none}
 rules: {preferredNodeAffinity: {}}
+enforce: ["*"]
 eviction:
-  mode: enforce
   minPodAge: 0s
   limits: []
   coolDown: {initial: 10s}

@@ -10,26 +10,24 @@ from tests.scenarios.shop import Shop
 
 ZONES = {"a1": "a", "a2": "a", "hot": "b", "full": "b"}
 POLICY = """
-preset: {preset}
-scope: {{schedulerNames: [default-scheduler], enrolment: false}}
-signals: {{resources: {{memory: null, io: null}}}}
-eviction: {{mode: enforce}}
+preset: recommended-v2
+scope: {schedulerNames: [default-scheduler], enrolment: false}
+signals: {resources: {memory: null, io: null}}
+enforce: ["*"]
 """
 ANY_ZONE = {"weight": 1, "preference": {"matchExpressions": [{"key": ZONE, "operator": "Exists"}]}}
 PREFERS_ANY_ZONE = {"affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [ANY_ZONE]}}}
 
 
-@pytest.mark.parametrize(
-    ("preset", "spec"), [("recommended-v2", None), ("recommended-v2", PREFERS_ANY_ZONE), ("recommended", None)]
-)
-def test_two_replicas_that_start_together_keep_two_zones(preset, spec):
+@pytest.mark.parametrize("spec", [None, PREFERS_ANY_ZONE])
+def test_two_replicas_that_start_together_keep_two_zones(spec):
     with Shop(nodes=0) as shop:
         for name, zone in ZONES.items():
             shop.server.put(merged(node(name, cores=8, gigabytes=8), {"metadata": {"labels": {ZONE: zone}}}))
         shop.deploy("hog", "hot", uses=7.7, requests=1, annotations={NO_EVICT: "true"})
         shop.deploy("idler", "full", uses=1, requests=7)
         shop.run(270)  # the descheduler needs the last three minutes of the overloaded node
-        shop.cluster.install(POLICY.format(preset=preset))
+        shop.cluster.install(POLICY)
         shop.run(20)
 
         shop.deploy("web", None, None, uses=0.05, spec=spec)

@@ -70,8 +70,6 @@ class Installation(RecommendedShop):
     def start(self):
         """Start the services of the layout. No node is drained, so the webhook for drains is left out."""
         self.starts.append(self.now)
-        if self.setup.layout == "base":
-            self.cluster.enrol("shop")
         if self.setup.layout != "descheduler":
             self.cluster.install_extender(policy_file(self.policy))
         if self.setup.kind == "CronJob":

@@ -20,7 +20,7 @@ _BY_LAYOUT = {
         "scope": {"schedulerNames": ["default-scheduler", "gke.io/optimize-utilization-scheduler"]},
         "steering": {"by": "webhook", "reserveDestination": True},
     },
-    "descheduler": {"scope": _DEFAULT_SCHEDULER_ONLY, "plan": {"trigger": "off", "alsoFor": []}},
+    "descheduler": {"scope": _DEFAULT_SCHEDULER_ONLY, "plan": {"trigger": "off"}},
 }
 
 
@@ -102,6 +102,4 @@ class Setup(NamedTuple):
         signals = self._signals_in_values()
         if self.source == "kubelet":
             signals["source"] = "kubelet"
-        if self.source == "kubelet" and self.layout == "webhook":
-            signals["estimatePressure"] = True
         return signals

@@ -27,7 +27,8 @@ POLICY = {
     "kind": "Policy",
     "scope": {"schedulerNames": ["default-scheduler"]},
     "signals": {"source": "none"},
-    "eviction": {"mode": "enforce", "readyFor": "2s", "surge": {"enabled": True, "withoutProbe": True}},
+    "enforce": ["*"],
+    "eviction": {"readyFor": "2s", "surge": {"enabled": True, "withoutProbe": True}},
     "plan": {"consolidation": {"mode": "enforce", "quietFor": "2m", "removeWithin": "6m"}},
 }
 

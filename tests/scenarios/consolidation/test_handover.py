@@ -1,7 +1,6 @@
 """Consolidation closes a node, empties it and opens it again, with the shipped services in the simulated cluster."""
 
 import math
-from importlib.resources import files
 
 import pytest
 import yaml
@@ -26,6 +25,7 @@ from simulator.services import OWN
 from tests.depth import depth
 from tests.scenarios.consolidation.handover import PINNED, POLICY, QUICK, Kill, SpareNode, pause
 from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.settings import SHIPPED_SIGNALS
 
 HOST = "kubernetes.io/hostname"
 NODE_PATCH = {"method": "PATCH", "path": "/api/v1/nodes/*"}
@@ -311,7 +311,6 @@ def test_next_leader_undoes_what_a_killed_one_left(writes, mode):
 @pytest.mark.parametrize("missing", ["n1 n2 n3", "n1 n3", "cpu.node"])
 @pytest.mark.expects_blind("Ready nodes have fresh signals", "cpu.node: gave no series")
 def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, missing):
-    preset = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
     clock, evaluate = site.cluster.clock, SimulatedPrometheus._evaluate
     back_at = clock.now() + 420
 
@@ -323,7 +322,7 @@ def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, m
     for name in {"n1", "n2", "n3"}.intersection(missing.split()):
         site.cluster.lose_scrapes(name, 420)
     site.run(400)
-    site.start(policy={"signals": preset["signals"] | {"source": "prometheus"}}).hurry().until(site.report)
+    site.start(policy={"signals": SHIPPED_SIGNALS}).hurry().until(site.report)
     assert site.report().node_count == 0
 
     assert site.until(site.is_closed, within=400) <= 180

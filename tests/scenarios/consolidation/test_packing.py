@@ -1,4 +1,4 @@
-"""Where kube-scheduler and the shipped extender put a new pod, under `recommended` with and without `pack`."""
+"""Where kube-scheduler and the shipped extender put a new pod, under the shipped preset with and without `pack`."""
 
 import pytest
 
@@ -9,8 +9,8 @@ from tests.scenarios.shop import Shop
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
-preset: recommended
-eviction: {mode: enforce}
+preset: recommended-v2
+enforce: ["*"]
 plan: {consolidation: {mode: enforce, pack: %s}}
 """
 
@@ -19,7 +19,6 @@ plan: {consolidation: {mode: enforce, pack: %s}}
 @pytest.mark.parametrize(("pack", "expected"), [("true", "n2"), ("false", "n3")])
 def test_a_new_replica_goes_to_the_fullest_node_that_its_use_fits_on(pack, expected):
     with Shop(nodes=4) as shop:
-        shop.cluster.enrol("shop")
         shop.deploy("busy", "n1", uses=5.5, requests=6, annotations=PINNED)
         shop.deploy("calm", "n2", uses=2, requests=5, annotations=PINNED)
         shop.deploy("idle", "n3", uses=0.1, requests=0.5, annotations=PINNED)

@@ -18,7 +18,7 @@ def policy(mode):
         "kind": "Policy",
         "signals": {"source": "none"},
         "scope": {"schedulerNames": ["default-scheduler"]},
-        "eviction": {"mode": "enforce"},
+        "enforce": ["*"],
         "plan": {"consolidation": {"mode": mode}},
     }
     return policy_file(yaml.safe_dump(settings))

@@ -1,4 +1,4 @@
-"""The list `enforce` acts as scope, label and modes did together, and observes all other namespaces."""
+"""The list `enforce` acts as if only its namespaces were in scope, and observes all others."""
 
 import random
 from dataclasses import replace
@@ -24,7 +24,7 @@ from tests.scenarios.settings import LAYOUTS
 pytestmark = pytest.mark.slow
 
 LISTED = {"enforce": ["shop"]}
-SWITCHES = {"scope": {"namespaces": {"include": ["shop"]}}, "eviction": {"mode": "enforce"}}
+SCOPED = {"scope": {"namespaces": {"include": ["shop"]}}, "enforce": ["*"]}
 ONE_MOVE = {"maxRecords": 1, "limits": [{"scope": "cluster", "max": 1, "window": "1h"}]}
 
 
@@ -78,7 +78,6 @@ def _random_run(seed, settings, monkeypatch):
                 teams.add(f"{rng.choice(namespaces)}/app{node}{at}", f"n{node}", uses=cores)
         for name in ("search/index", "shop/web"):
             teams.add(name, *["n5"] * 10, uses=0.02)
-        teams.cluster.enrol("search" if "enforce" in settings else "shop")  # the list does not heed the label
         teams.start(settings, monkeypatch)
         before = teams.server.all("pods", "search")
         teams.wait(330)
@@ -88,12 +87,12 @@ def _random_run(seed, settings, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", range(depth(3, 30)))
-def test_the_list_makes_the_moves_of_the_older_switches_and_writes_to_no_other_pod(seed, monkeypatch):
+def test_the_list_makes_the_moves_of_a_narrower_scope_and_writes_to_no_other_pod(seed, monkeypatch):
     layout = [*LAYOUTS.values()][seed % len(LAYOUTS)]
 
     real, observed = _random_run(seed, layout | LISTED, monkeypatch)
 
-    assert (real, []) == _random_run(seed, merged(layout, SWITCHES), monkeypatch)
+    assert (real, []) == _random_run(seed, merged(layout, SCOPED), monkeypatch)
     assert "expectedOverload" in {rule for _, rule, *_ in real}
     assert {(one.namespace, one.hypothetical) for one in observed} == {("search", False)}
 
@@ -204,7 +203,6 @@ def test_the_last_step_refuses_an_unlisted_pod_that_the_rails_let_through(surge,
 def test_only_listed_pods_are_enrolled_and_kept_off_a_hot_node(layout, monkeypatch):
     with _Teams(nodes=2) as teams:
         teams.add("shop/hog", "n1", uses=7.7, annotations=PINNED)
-        teams.cluster.enrol("search")
         teams.start(LAYOUTS[layout] | LISTED, monkeypatch)
         teams.wait(30)
         for name in ("search/index", "shop/web"):

@@ -14,10 +14,12 @@ from descheduler.process.service import Process
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named
+from simulator.services import SimulatedDescheduler, policy_file
 from sources.kube.decode.fields import rfc3339
 from sources.kube.enrolment import NAME, scheduler_is_live, stranded_pods
 from tests.manifests import DEPLOY
 from tests.raw import raw_lease
+from tests.scenarios.settings import BY_BUOYANCY
 from tests.scenarios.shop import Shop
 
 SCOPE = {"schedulerNames": ["bayplan-scheduler"], "enrolment": True}
@@ -42,13 +44,11 @@ def overload(shop):
     """n1 is overloaded, and moving its pod of web helps."""
     shop.deploy("hog", "n1", uses=6.5)
     shop.deploy("web", "n1", "n2", "n3", uses=2)
-    shop.cluster.enrol("shop")
 
 
 def stranded(shop, **policy):
     """Enrol web, end the second scheduler, and add a pod before anything has noticed."""
     shop.deploy("web", "n1", uses=0.1)
-    shop.cluster.enrol("shop")
     shop.install(scope=SCOPE, **policy)
     shop.run(20)
     shop.cluster.set_second_scheduler(running=False)
@@ -104,8 +104,7 @@ def test_admission_is_probed_again_right_before_an_eviction(monkeypatch):
 def test_a_plan_moves_a_running_pod_of_the_default_scheduler():
     with Shop(nodes=2) as shop:
         shop.deploy("web", "n1", "n2", uses=0.1, requests=3)
-        shop.cluster.enrol("shop")
-        plan = {"mode": "enforce", "trigger": "stable-queue", "solver": "repaired"}
+        plan = {"trigger": "stable-queue", "solver": "repaired"}
         shop.install(scope=SCOPE, plan=plan, eviction={"minReadyReplicas": 1})
         shop.run(20)
         shop.deploy("big", None, uses=0.1, requests=6)
@@ -116,10 +115,10 @@ def test_a_plan_moves_a_running_pod_of_the_default_scheduler():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("eviction", [{}, {"mode": "observe"}, {"paused": True}])
-def test_enrolment_fails_open_and_resumes(eviction):
+@pytest.mark.parametrize("changes", [{}, {"eviction": {"paused": True}}])
+def test_enrolment_fails_open_and_resumes(changes):
     with Shop() as shop:
-        stranded(shop, eviction=eviction)
+        stranded(shop, **changes)
         shop.run(GONE_AND_SEEN)
 
         assert schedulers(shop, "web") == ["default-scheduler"] * 2
@@ -134,10 +133,14 @@ def test_enrolment_fails_open_and_resumes(eviction):
 
 
 @pytest.mark.slow
-def test_it_fails_open_after_the_label_is_removed():
+@pytest.mark.parametrize("left", [[], ["search"]])
+def test_it_fails_open_after_the_namespace_has_left_the_list(left):
     with Shop() as shop:
         stranded(shop)
-        shop.cluster.enrol("shop", None)
+        shop.cluster.descheduler.close()
+        shop.cluster.descheduler.process.elector.release()
+        policy = policy_file(yaml.safe_dump(BY_BUOYANCY | {"enforce": left, "scope": SCOPE}))
+        shop.cluster.descheduler = SimulatedDescheduler(shop.server, shop.cluster.scraper, policy)
         shop.run(GONE_AND_SEEN)
 
         assert None not in shop.places("web")
@@ -203,7 +206,6 @@ def test_a_pod_that_gets_bound_meanwhile_is_not_lost(bound_before):
 
 def test_a_protected_namespace_is_not_enrolled():
     with Shop() as shop:
-        shop.cluster.enrol("shop")
         shop.install(scope=SCOPE, eviction={"protectedNamespaces": ["shop"]})
         shop.run(20)
         shop.deploy("web", None, uses=0.1)

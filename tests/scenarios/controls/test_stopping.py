@@ -1,4 +1,4 @@
-"""Every way of stopping undoes the same things, under the preset `recommended`."""
+"""Every way of stopping undoes the same things, under the shipped preset."""
 
 import math
 from dataclasses import replace
@@ -18,10 +18,11 @@ from tests.scenarios.consolidation.handover import PINNED, SpareNode, pause, rig
 from tests.scenarios.plans.outcomes import plans
 
 POLICY = {
-    "preset": "recommended",
+    "preset": "recommended-v2",
     "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
     "signals": {"prometheus": {"url": "http://127.0.0.1:9"}, "resources": {"io": None}},  # disks are not simulated
-    "eviction": {"mode": "enforce", "misplacedFor": "0s"},
+    "enforce": ["*"],
+    "eviction": {"misplacedFor": "0s"},
     "plan": {"consolidation": {"mode": "enforce", "quietFor": "0s"}},
 }
 PROBED = {"tcpSocket": {"port": 80}}
@@ -126,7 +127,7 @@ AT_ONCE, AFTER_A_MINUTE = 6, 85
 WAYS = {
     "bayplan pause": (pause, AT_ONCE, set(), "paused"),
     "eviction.paused": (setting({"eviction": {"paused": True}}), AT_ONCE, set(), "paused"),
-    "observe": (setting({"eviction": {"mode": "observe"}}), AT_ONCE, set(), "switched-off"),
+    "observe": (setting({"enforce": []}), AT_ONCE, set(), "switched-off"),
     "rejected policy": (reject_policy, AT_ONCE, set(), "policy-rejected"),
     "SIGTERM": (terminate, 0, set(), "shutdown"),
     "pods-not-starting": (fail_starts, AFTER_A_MINUTE, set(), "stopped"),

@@ -32,8 +32,8 @@ FENCE = documents(DEPLOY / "components/surge-extended/fence.yaml")[0]
 POLICY = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
-    "preset": "standalone",
-    "eviction": {"mode": "enforce"},
+    "enforce": ["*"],
+    "signals": {"source": "none"},
     "drains": {"enabled": True},
 }
 

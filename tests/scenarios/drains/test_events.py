@@ -36,7 +36,7 @@ def test_a_pause_is_told_with_its_gap_but_without_its_author(new_site):
 
 @pytest.mark.slow
 def test_an_observed_drain_is_not_said_to_be_held(new_site):
-    site = new_site(eviction={"mode": "observe"}).add().start()
+    site = new_site(enforce=[]).add().start()
     site.drain()
     site.run(20)
     assert told(site).keys() == {"Drained", "DrainGap"}

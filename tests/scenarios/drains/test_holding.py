@@ -223,7 +223,7 @@ def test_a_drain_keeps_the_replacement_that_a_rule_has_started(new_site):
 
 
 def test_observing_passes_and_records_the_gaps(new_site):
-    site = new_site(eviction={"mode": "observe"}).add("a").add("b", replicas=2).start()
+    site = new_site(enforce=[]).add("a").add("b", replicas=2).start()
     assert site.drain().took == 0
     site.run(15)
     assert {hold.outcome for hold in site.holds()} == {"observing"}
@@ -235,7 +235,7 @@ def test_observing_passes_and_records_the_gaps(new_site):
 
 
 def test_enforcing_frees_a_drain_that_hung_while_observing(new_site):
-    site = new_site(eviction={"mode": "observe"}).add(pdb={"minAvailable": 1}).start()
+    site = new_site(enforce=[]).add(pdb={"minAvailable": 1}).start()
     drain = site.drain()
     site.run(20)
     site.set_policy()

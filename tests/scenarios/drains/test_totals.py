@@ -25,7 +25,7 @@ def mixed(site):
 
 def test_outages_avoided_are_those_of_the_drain_without_bayplan(new_site):
     alone, ours = mixed(new_site()), mixed(new_site(**QUICK))
-    observing = mixed(new_site(eviction={"mode": "observe", "readyFor": "5s"}))
+    observing = mixed(new_site(enforce=[], eviction={"readyFor": "5s"}))
 
     before, after, _ = drained(alone, installed=False), drained(ours), drained(observing)
 
@@ -38,7 +38,7 @@ def test_outages_avoided_are_those_of_the_drain_without_bayplan(new_site):
 
 @pytest.mark.parametrize("mode", ["enforce", "observe"])
 def test_a_drain_that_would_hang_is_no_outage(new_site, mode):
-    site = new_site(eviction={"mode": mode}).add(replicas=2, pdb={"minAvailable": 2})
+    site = new_site(enforce=["*"] if mode == "enforce" else []).add(replicas=2, pdb={"minAvailable": 2})
 
     took = drained(site)
 

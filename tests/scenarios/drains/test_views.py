@@ -126,7 +126,7 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
     [
         ({"drains": {"enabled": False}}, {}, "with the chart value drains.enabled=true"),
         ({"drains": {"enabled": False}}, RECREATE, "Draining each node: 1 pod with downtime, none hanging\n"),
-        ({"eviction": {"mode": "observe"}}, {}, ", but eviction.mode is observe"),
+        ({"enforce": []}, {}, ", but enforce is empty"),
         ({}, {}, "no pod with downtime, none hanging; without Bayplan, 1 pod with downtime"),
     ],
 )
@@ -172,7 +172,7 @@ def test_without_a_leader_a_hold_is_not_shown_as_held_past_its_deadline(new_site
     [("60s", "s; enforcing would have saved 1 period of downtime ("), ("5s", "s; 1 period of downtime (")],
 )
 def test_observing_shows_the_gaps_that_a_hold_would_have_saved(new_site, desk_at, deadline, words):
-    site = new_site(eviction={"mode": "observe"}, drains={"deadline": deadline, "longDeadline": deadline}).add().start()
+    site = new_site(enforce=[], drains={"deadline": deadline, "longDeadline": deadline}).add().start()
     site.drain()
     site.run(15)
 

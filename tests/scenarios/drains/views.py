@@ -7,10 +7,13 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from policies.drains.preview import DrainPreviewer
 from policies.eviction.context import EvictionContext
-from policies.model.loading import dump, load_preset
+from policies.model.loading import dump, load
 from simulator.services import OWN
 from sources.kube.api import ApiResponse
 from tests.bayplan.status.installation import DEPLOYMENT, listed
+from tests.scenarios.drains.site import POLICY
+
+_NO_SIGNALS = load(json.dumps(POLICY), file="policy.yaml").policy
 
 
 def told(site, kind="Deployment"):
@@ -19,7 +22,7 @@ def told(site, kind="Deployment"):
 
 
 def preview(cluster, policy=None, **how):
-    context = EvictionContext(cluster=cluster, policy=policy or load_preset("standalone").policy, observing=False)
+    context = EvictionContext(cluster=cluster, policy=policy or _NO_SIGNALS, observing=False)
     previewer = DrainPreviewer(context, occupancy=context.new_occupancy(), **how)
     return [previewer.preview(pod) for pod in cluster.pods.values() if pod.node != "n2"]
 

@@ -39,7 +39,6 @@ NEEDED_SETTINGS = {
 }
 QUIET_FOR = depth(180, 300)  # seconds; longer than every wait in the policy below
 IMPATIENT = {
-    "mode": "enforce",
     "limits": [],
     "minReadyReplicas": 0,
     "minPodAge": "30s",
@@ -150,7 +149,7 @@ def test_optional_moves_break_no_hard_constraint(extender):
 
 
 def simulate(rng, *, extender, busy=0.55, more=None):
-    """Return a simulated random cluster under `recommended`, with every rule on and hardly any waiting."""
+    """Return a simulated random cluster under the shipped preset, with every rule on and hardly any waiting."""
     nodes, pods = random_cluster(rng)
     apps = {pod.labels["app"]: pod for pod in pods}
     weights = {app: rng.choice((1, 2, 5)) for app in apps}
@@ -167,9 +166,10 @@ def simulate(rng, *, extender, busy=0.55, more=None):
         created = (one for one in server.all("pods", "default") if one["metadata"]["labels"]["app"] == app)
         for one, node in zip([*created], places, strict=True):
             server.bind(one["metadata"]["name"], node, "default")
-    policy = yaml.safe_load(files("policies").joinpath("presets/recommended.yaml").read_text())
+    policy = yaml.safe_load(files("policies").joinpath("presets/recommended-v2.yaml").read_text())
     policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
     changes = {
+        "enforce": ["*"],
         "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
         "rules": all_rules(rng),
         "eviction": IMPATIENT | {"surge": {"enabled": rng.random() < 0.5, "withoutProbe": True}},

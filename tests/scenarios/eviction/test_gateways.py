@@ -7,7 +7,7 @@ from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.settings import ENFORCE, SURGE
+from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -52,7 +52,7 @@ def test_no_plan_moves_it(labels):
         shop.deploy("site", "n1", uses=0.1, requests=3)
         shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
         mark(shop, labels=labels)
-        shop.install(eviction=SURGE, plan=ENFORCE | {"trigger": "scheduling-failure"})
+        shop.install(eviction=SURGE, plan={"trigger": "scheduling-failure"})
         shop.deploy("new", None, uses=0.1, requests=6)
         wait(shop, 90)
 

@@ -11,7 +11,7 @@ from tests.copies.cluster import full_snapshot
 from tests.scenarios.consolidation.handover import PINNED, SpareNode
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.settings import ENFORCE, SURGE
+from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
 
@@ -41,7 +41,7 @@ def test_a_plan_moves_it_only_if_it_opts_in(plan, willing):
     with Shop(nodes=2) as shop:
         shop.deploy("cache", "n1", uses=0.1, spec=redis(3), annotations={MOVE_FOR_LOAD: willing})
         shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
-        shop.install(eviction=SURGE, plan=ENFORCE | plan)
+        shop.install(eviction=SURGE, plan=plan)
         if "trigger" in plan:
             shop.deploy("new", None, uses=0.1, requests=6)
         wait(shop, 90)

@@ -18,7 +18,6 @@ SLOW = QUICK | {
 }
 _ELSEWHERE = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["n2"]}]}
 NOT_N2 = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_ELSEWHERE]}}}
-PLANS = {"plan": {"trigger": "scheduling-failure", "mode": "enforce"}}
 
 
 class Emptying(SpareNode):
@@ -73,7 +72,7 @@ def test_plan_makes_way_if_its_surge_holds_up_the_workload_that_must_move():
 )
 def test_pending_pod_ends_the_plan_only_if_another_plan_places_it(cores, ends):
     with Emptying(web=()) as site:
-        site.begin(PLANS)
+        site.begin({"plan": {"trigger": "scheduling-failure"}})
         site.deploy("large", None, uses=0.1, requests=cores, spec={"affinity": NOT_N2})
 
         site.run(25)
@@ -111,7 +110,6 @@ STAYS = {"tolerations": [{"key": "old", "operator": "Exists"}]}
 def stage():
     with closing(Stage(1)) as made:
         made.server.put(make_node("n1"), make_node("n2"))
-        made.cluster.enrol("shop")
         yield made
 
 
@@ -131,7 +129,7 @@ def test_slow_surge_off_a_node_does_not_hold_up_its_relief_for_memory(stage, cau
     stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.1, starts_in=540)
     stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
     kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-    stage.install(recommended(PLANS), after=900)
+    stage.install(recommended(), after=900)
     stage.run(30)  # until enrolment is on
     cause(stage)
     stage.run(45)
@@ -179,7 +177,7 @@ def test_plan_does_not_end_for_a_move_that_a_pdb_would_refuse_anyway(stage):
     )
     stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.01, starts_in=240)
     stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
-    stage.install(recommended(PLANS), after=900)
+    stage.install(recommended(), after=900)
     stage.run(30)  # until enrolment is on
     stage.deploy("large", [None], cores=6, uses=0.1, gib=0.1)
     stage.run(45)

@@ -33,13 +33,12 @@ def pod_names(shop, app):
     return [pod["metadata"]["name"] for pod in shop.pods(app)]
 
 
-@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
-def test_a_web_pod_leaves_an_overloaded_node_in_place_of_the_build(preset):
+def test_a_web_pod_leaves_an_overloaded_node_in_place_of_the_build():
     with RecommendedShop() as shop:
         shop.deploy("base", "n1", uses=2.8, annotations=PINNED)
         shop.deploy("runner", "n1", uses=3.5, spec=pod_spec())
         shop.deploy("web", "n1", uses=2.2, spec=pod_spec())
-        shop.enforce(preset=preset)
+        shop.enforce()
         shop.wait(240)
 
         assert shop.evicted() == ["web"]
@@ -50,7 +49,7 @@ def test_a_busy_neighbour_of_a_slow_service_stays_until_it_opts_in():
         shop.deploy("db", "n1", uses=2, annotations=PINNED | {LATENCY: "p99 <= 180ms"})
         shop.use["db"] = replace(shop.use["db"], latency=0.03)
         shop.deploy("sidekiq", "n1", uses=IDLE, spec=pod_spec())
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(60)
         shop.uses("sidekiq", 4.5)
         shop.wait(420)
@@ -91,7 +90,7 @@ def test_a_relief_plan_leaves_a_busy_worker_until_it_opts_in(worker_nodes):
         shop.deploy("base", "n1", uses=5.8, annotations=PINNED)
         shop.deploy(large, "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
         shop.deploy(small, "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
-        shop.enforce(plan={"relief": True, "mode": "enforce"}, rules={"expectedOverload": {"swaps": False}})
+        shop.enforce(plan={"relief": True}, rules={"expectedOverload": {"swaps": False}})
         shop.wait(240)
         assert shop.records() == []
 
@@ -105,7 +104,7 @@ def fragment(shop, *, worker_uses, **policy):
     """Start a worker on n1, whose move to n2 would make room for a pod of 6 cores."""
     shop.deploy("worker", "n1", uses=worker_uses, spec=pod_spec(requests={"cpu": "3"}))
     shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
-    shop.enforce(preset="recommended-v2", **policy)
+    shop.enforce(**policy)
     shop.wait(30)
 
 
@@ -146,7 +145,7 @@ def test_a_single_move_ends_only_if_the_worker_is_still_idle(takes_task):
         shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec())
         shop.edit("n1", spec={"taints": [{"key": "old", "effect": "PreferNoSchedule"}]})
         original = pod_names(shop, "worker")
-        shop.enforce(preset="recommended-v2", rules={"preferNoSchedule": {}})
+        shop.enforce(rules={"preferNoSchedule": {}})
         assert shop.until(shop.records, 900)
 
         shop.uses("worker", BUSY if takes_task else IDLE)
@@ -159,7 +158,7 @@ def test_a_busy_worker_still_leaves_a_node_whose_taint_it_does_not_tolerate():
     with RecommendedShop(nodes=2) as shop:
         shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
         shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
 
         assert shop.until(lambda: shop.places("worker") == {"n2": 1}, 900)
 
@@ -173,7 +172,7 @@ def test_a_repair_takes_the_idle_replica_if_either_would_do(busy_node):
         affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
         shop.deploy("worker", "n1", "n2", uses=IDLE, spec=pod_spec() | {"affinity": affinity})
         keep_busy(shop, shop.name_of("worker", busy_node))
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
 
         assert shop.until(lambda: shop.evicted() == ["worker"], 900)
         assert shop.places("worker") == {busy_node: 1, "n3": 1}

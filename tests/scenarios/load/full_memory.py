@@ -1,11 +1,10 @@
 """A trial in which a node runs out of memory."""
 
-from bayplan.policy.command import load_preset
-from bayplan.trials.commands import _enforcing
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
+from tests.scenarios.settings import enforced
 
-POLICY = _enforcing(load_preset("recommended").policy)
+POLICY = enforced()
 
 
 def trial(surge, *, duration, installed, caches=1, cache_size="18Gi", **web):

@@ -11,10 +11,11 @@ def wait(shop, seconds):
 
 def install(shop, *, window="1m", rules=None):
     policy = {
-        "preset": "recommended",
+        "preset": "recommended-v2",
         "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
         "signals": {"resources": {"cpu": {"rateWindow": window}, "memory": None, "io": None}},
-        "eviction": {"mode": "enforce", "surge": {"withoutProbe": True}},
+        "enforce": ["*"],
+        "eviction": {"surge": {"withoutProbe": True}},
         "rules": rules or {},
     }
     shop.cluster.install(yaml.safe_dump(policy))

@@ -13,7 +13,7 @@ from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
-RELIEF = {"plan": {"relief": True, "mode": "enforce"}, "rules": {"expectedOverload": {"swaps": False}}}
+RELIEF = {"plan": {"relief": True}, "rules": {"expectedOverload": {"swaps": False}}}
 
 
 def single(shop):
@@ -104,7 +104,7 @@ def test_explain_says_that_the_load_has_ended(monkeypatch):
         shop.wait(321)
         shop.uses("batch", 3.5)
         shop.wait(15)
-        policy = policy_file("preset: recommended")
+        policy = policy_file("preset: recommended-v2")
         desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))

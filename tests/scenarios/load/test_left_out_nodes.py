@@ -2,20 +2,20 @@
 
 import math
 from contextlib import closing
+from functools import reduce
 
 import pytest
 import yaml
 
-from bayplan.policy.command import preset_text
 from extender.page.frames import FrameReader
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
+from tests.scenarios.settings import BY_BUOYANCY
 
 WINDOWS = {"kubernetes.io/os": "windows"}
 EXCLUDE = {"scope": {"excludeNodes": [{"matchLabels": WINDOWS}]}}
-UNCOUNTED = {"signals": {"countUnmeasurableNodes": False}}
-PLANS = {"plan": {"mode": "enforce", "trigger": "stable-queue", "solver": "repaired"}}
+PLANS = {"plan": {"trigger": "stable-queue", "solver": "repaired"}}
 
 
 def cluster_of(*names, measured=False):
@@ -45,12 +45,8 @@ def pods(cluster, app):
 
 
 def install(cluster, *changes, seconds=30):
-    policy = yaml.safe_load(preset_text("kubelet-psi").replace("trigger: off", "trigger: 'off'"))
-    policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
-    for change in ({"scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"mode": "enforce"}}, *changes):
-        policy = merged(policy, change)
     cluster.run(420)
-    cluster.install(yaml.safe_dump(policy))
+    cluster.install(yaml.safe_dump(reduce(merged, changes, BY_BUOYANCY)))
     cluster.run(seconds)
 
 
@@ -67,7 +63,7 @@ def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():
     with cluster_of("n1", "n2", "w1", "w2") as cluster:
         deploy(cluster, "hog", "n1")
         deploy(cluster, "web", "n1", "n2", "n2")
-        install(cluster, UNCOUNTED)
+        install(cluster)
         deploy(cluster, "api", None, spec={"nodeSelector": WINDOWS})
         cluster.run(5)
 
@@ -89,16 +85,13 @@ def test_a_measured_node_gives_and_takes_pods_unless_it_is_excluded(source, othe
     with cluster_of("n1", "w1", measured=True) as cluster:
         deploy(cluster, "hog", source)
         deploy(cluster, "web", source, other, other)
-        install(
-            cluster, {"plan": {"mode": "enforce", "relief": True, "solver": "repaired"}}, EXCLUDE if excluded else {}
-        )
+        install(cluster, {"plan": {"relief": True, "solver": "repaired"}}, EXCLUDE if excluded else {})
 
         assert moves(cluster) == ([] if excluded else [(source, other)])
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
-@pytest.mark.expects_blind("to leave out Windows nodes")
 def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
         deploy(cluster, "web", "n1", "w1", cores=3)
@@ -112,11 +105,10 @@ def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
-@pytest.mark.expects_blind("to leave out Windows nodes")
 def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
         deploy(cluster, "web", "n1", "n1", cores=3)
-        install(cluster, {"plan": {"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]}}, seconds=120)
+        install(cluster, {"plan": {"keepRoom": [{"requests": {"cpu": 7}}]}}, seconds=120)
 
         assert cluster.extender.service.memory.room.kept.places == ((("w1",) if measured else ()),)
         assert moves(cluster) == []
@@ -141,20 +133,17 @@ def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest(
     with cluster_of("n1", "n2", "w1") as cluster:
         deploy(cluster, "hog", "n1")
         deploy(cluster, "web", "n1", "n2", "n2", cores=2)
-        install(cluster, UNCOUNTED, seconds=60)
+        install(cluster, seconds=60)
 
         assert [pod["spec"].get("nodeName") for pod in pods(cluster, "web")] == ["n2"] * 3
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("change", "moved"), [({}, []), (EXCLUDE, [("n1", "n2")])])
-@pytest.mark.expects_blind("to leave out Windows nodes")
-def test_unmeasured_nodes_count_against_coverage_unless_the_policy_leaves_them_out(change, moved):
+@pytest.mark.parametrize("change", [{}, EXCLUDE])
+def test_a_windows_node_without_metrics_does_not_count_against_coverage(change):
     with cluster_of("n1", "n2", "w1") as cluster:
         deploy(cluster, "hog", "n1")
         deploy(cluster, "web", "n1", "n2", "n2")
         install(cluster, change)
 
-        assert moves(cluster) == moved
-        report = str([*cluster.server.peek("deschedulerreports")])
-        assert ("to leave out Windows nodes, set signals.countUnmeasurableNodes: false" in report) == (not moved)
+        assert moves(cluster) == [("n1", "n2")]

@@ -17,7 +17,7 @@ def seconds_until_relief(monkeypatch, *, source, resolution, lost_after=None):
         shop.deploy("base", "n1", uses=1, annotations=PINNED)
         for app in ("web", "worker"):
             shop.deploy(app, "n1", uses=2.3, spec=pod_spec())
-        shop.enforce(preset="recommended-v2", signals={"source": source})
+        shop.enforce(signals={"source": source})
         shop.wait(300)
         states = set()
         shop.cluster.descheduler.on_cycle(lambda result: states.add(result.status.state))

@@ -20,7 +20,7 @@ def shop():
 def until_stuck(shop):
     """Wait until just after the first cycle of a calm step."""
     shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
-    shop.enforce(preset="recommended-v2")
+    shop.enforce()
     shop.wait(315 - int(shop.server.now()) % 60)
     assert shop.records() == []
 
@@ -51,7 +51,7 @@ def test_a_leak_is_named_while_a_limit_is_used_up(shop):
     leak = MemoryGrowth(since=shop.server.now(), leak=3.5 * GIB / 630)
     shop.cluster.memory.growth[shop.name_of("web", "n1")] = [leak]
 
-    shop.enforce(after=630, eviction={"mode": "enforce", "limits": [{"scope": "cluster", "max": 0, "window": "10m"}]})
+    shop.enforce(after=630, eviction={"limits": [{"scope": "cluster", "max": 0, "window": "10m"}]})
     shop.wait(60)
 
     assert "memory-leak" in shop.refusals

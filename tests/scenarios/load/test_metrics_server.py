@@ -6,16 +6,13 @@ import pytest
 
 from policies.model.loading import load
 from policies.values.pods import LATENCY
-from simulator import services
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.memory import MemoryGrowth, MemoryProfile
-from simulator.metrics_server import _MetricsApi
 from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
 from sources.prometheus.responses import SourceUnreachable
 from sources.recordings.reading import read_recording
 from sources.recordings.recorder import MetricsServerSampler
-from sources.signals.factory import open_signals
 from tests import recordings
 from tests.builders import GIB
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
@@ -56,21 +53,6 @@ def test_a_full_node_gives_one_pod(shop, resolution):
     (record,) = shop.records()
     assert record.rule == "expectedOverload"
     assert "estimated from usage" in record.reason
-
-
-def test_the_earlier_preset_that_assess_writes_relieves_a_node_too(shop, monkeypatch):
-    api = _MetricsApi(shop.cluster.scraper)
-    for name in ("simulated_reader", "extender_reader"):
-        monkeypatch.setattr(services, name, lambda policy, _, inventory, __: open_signals(policy, inventory, api=api))
-    shop.deploy("base", "n1", uses=4, annotations=PINNED)
-    for app in ("web", "search"):
-        shop.deploy(app, "n1", uses=2.3, spec=pod_spec())
-
-    shop.enforce(**SOURCE | {"preset": "recommended"})
-    shop.wait(600)
-
-    assert len(shop.records()) == 1, shop.refusals
-    assert (shop.places("web") + shop.places("search"))["n1"] == 1
 
 
 @pytest.mark.parametrize(("end", "after"), [("calms", 120), ("calms", 150), ("leaves", 168), ("stays", 168)])
@@ -226,7 +208,7 @@ def test_a_service_at_its_own_limit_stays():
 
 
 def test_a_node_that_fills_with_memory_is_relieved_in_time():
-    policy = load(str(SOURCE | {"eviction": {"mode": "enforce"}}), file="-").policy
+    policy = load(str(SOURCE | {"enforce": ["*"]}), file="-").policy
 
     outcome = run(shipped("low-memory", policy))
 
@@ -237,7 +219,7 @@ def test_a_node_that_fills_with_memory_is_relieved_in_time():
 @pytest.mark.expects_blind("was not measured throughout")  # the recording begins without a past
 def test_a_recording_is_replayed_with_its_history_and_windows(tmp_path):
     metrics = Metrics(**{"web-0": 2, "job": 2})
-    metrics.resolution, policy = 30, load(str(SOURCE | {"eviction": {"mode": "enforce"}}), file="-").policy
+    metrics.resolution, policy = 30, load(str(SOURCE | {"enforce": ["*"]}), file="-").policy
     metrics.others = ("n2", "n3")
     recorder = recordings.recorder(tmp_path / "recording", samplers=[MetricsServerSampler(policy, metrics)])
 

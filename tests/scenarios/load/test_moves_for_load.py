@@ -1,4 +1,4 @@
-"""Only load that is still there moves a pod, and only a pod that matters, under the preset `recommended`."""
+"""Only load that is still there moves a pod, and only a pod that matters, under the shipped preset."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Two pods trade places where no single move pays, with the shipped services under the preset `recommended`."""
+"""Two pods trade places where no single move pays, with the shipped services and preset."""
 
 import pytest
 import yaml
@@ -14,9 +14,10 @@ from tests.scenarios.shop import Shop
 
 SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}
 PINNED = {NO_EVICT: "true"}
+ONE_READY = {"minReadyReplicas": 1}
 
 
-def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, buoyancy=None, **eviction):
+def crowd(shop, *, requests=1, siblings=(), partner=None, **changes):
     """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
     if siblings:
         shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
@@ -26,15 +27,13 @@ def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, buoyancy=No
     shop.deploy("small", "n2", *siblings, uses=1, requests=requests, spec=partner)
     shop.run(320)
     policy = {
-        "preset": "recommended",
+        "preset": "recommended-v2",
         "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
         "signals": {"resources": {"memory": None, "io": None}},
-        "eviction": {"mode": "enforce", "readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}}
-        | eviction,
-        "plan": plan or {},
-        "buoyancy": buoyancy or {},
+        "enforce": ["*"],
+        "eviction": {"readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}},
     }
-    shop.cluster.install(yaml.safe_dump(policy))
+    shop.cluster.install(yaml.safe_dump(merged(policy, changes)))
 
 
 def run_until_a_plan_ends(shop):
@@ -70,7 +69,7 @@ def test_single_replicas_trade_places_without_a_gap(shop):
 def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop):
     shop.server.put(node("n3", cores=8, gigabytes=32))
     shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
-    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, eviction=ONE_READY)
 
     run_until_a_plan_ends(shop)
 
@@ -82,7 +81,7 @@ def test_replacement_waits_for_a_slow_partner_no_longer_than_max_hold(shop):
     shop.server.put(node("n3", cores=8, gigabytes=32))
     shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
     partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
-    crowd(shop, requests=3, siblings=["rest"], partner=partner, buoyancy={"maxHold": "45s"}, minReadyReplicas=1)
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, buoyancy={"maxHold": "45s"}, eviction=ONE_READY)
 
     waited = 0
     for _ in range(120):
@@ -95,7 +94,7 @@ def test_replacement_waits_for_a_slow_partner_no_longer_than_max_hold(shop):
 
 @pytest.mark.slow
 def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
-    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, eviction=ONE_READY)
 
     fewest = run_until_a_plan_ends(shop)
 
@@ -106,7 +105,7 @@ def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(s
 
 @pytest.mark.slow
 def test_both_pods_stay_if_one_replacement_does_not_start(shop):
-    crowd(shop, partner={"containers": [SLOW]}, landingTimeout="20s")
+    crowd(shop, partner={"containers": [SLOW]}, eviction={"landingTimeout": "20s"})
 
     run_until_a_plan_ends(shop)
 
@@ -117,7 +116,7 @@ def test_both_pods_stay_if_one_replacement_does_not_start(shop):
 
 @pytest.mark.slow
 def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
-    crowd(shop, mode="observe")
+    crowd(shop, enforce=[])
 
     shop.run(50)
 
@@ -127,7 +126,7 @@ def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
 
 @pytest.mark.slow
 def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
-    crowd(shop, requests=3, siblings=["rest"], minReadyReplicas=1)
+    crowd(shop, requests=3, siblings=["rest"], eviction=ONE_READY)
     for _ in range(60):
         if shop.evicted():
             break
@@ -144,7 +143,7 @@ def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
 @pytest.mark.slow
 def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
     partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
-    crowd(shop, requests=3, siblings=["rest"], partner=partner, minReadyReplicas=1)
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, eviction=ONE_READY)
     for _ in range(120):
         if any(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("small")):
             break
@@ -165,7 +164,7 @@ def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop)
     shop.server.put(*(merged(node(name, cores=8), pool) for name in ("b1", "b2")))
     shop.deploy("fixed", "b1", uses=0.1, requests=3, annotations=PINNED, spec=in_pool)
     shop.deploy("slow", "b2", uses=0.1, spec=in_pool | {"containers": [SLOW | {"resources": {"requests": {"cpu": 3}}}]})
-    crowd(shop, plan={"trigger": "scheduling-failure", "mode": "enforce", "eviction": {"minPodAge": "1m"}})
+    crowd(shop, plan={"eviction": {"minPodAge": "1m"}})
     shop.server.put(merged(shop.pods("small")[0], {"metadata": {"annotations": PINNED}}))
     shop.deploy("large", None, uses=0.1, requests=7, spec=in_pool)
     shop.run(10)

@@ -64,7 +64,7 @@ def test_explain_reads_the_pods_pressure_too(monkeypatch):
         shop.deploy("limited", "n1", uses=0.08, spec=pod_spec(limits={"cpu": "100m"}))
         shop.deploy("web", "n1", uses=13, spec=pod_spec())
         shop.wait(420)
-        policy = policy_file("preset: recommended")
+        policy = policy_file("preset: recommended-v2")
         desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
@@ -83,7 +83,7 @@ def test_a_large_cluster_is_asked_only_for_the_pods_in_question():
     inventory = Inventory(nodes=nodes, traces=TraceScope(nodes={"n1"}, pods={"shop/web"}))
 
     with closing(
-        NarrowingReader(policy_file("preset: recommended").current.policy, source, lambda: inventory)
+        NarrowingReader(policy_file("preset: recommended-v2").current.policy, source, lambda: inventory)
     ) as reader:
         reader.pod_pressure(900.0, span=300.0)
 

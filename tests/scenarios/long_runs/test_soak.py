@@ -34,7 +34,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
 @pytest.mark.slow
 @pytest.mark.timeout(300)
 def test_all_features_keep_their_promises_under_v2():
-    found = run(1, minutes=12, preset="recommended-v2")  # long enough for a plan that no crash ends
+    found = run(1, minutes=12)  # long enough for a plan that no crash ends
 
     assert not found.findings, "\n".join((*found.story, *found.findings))
     assert found.counts["moves by plan"] > 0
@@ -59,7 +59,7 @@ def test_each_way_to_touch_an_unlisted_pod_is_a_finding(namespace):
 
 
 def test_soak_has_every_rule():
-    policy = policy_file(recommended({"preset": "recommended-v2", "rules": _OPTIONAL["rules"]})).current.policy
+    policy = policy_file(recommended({"rules": _OPTIONAL["rules"]})).current.policy
 
     assert RULE_TYPES.keys() - policy.rules.keys() <= {"buoyancy", "soft-slo"}  # these run without being listed
 

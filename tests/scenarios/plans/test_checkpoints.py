@@ -31,7 +31,7 @@ def start_job(shop, *nodes, grace=30, scheduler="bayplan-scheduler", **job):
 
 
 def arrive(shop):
-    shop.enforce(preset="recommended-v2")
+    shop.enforce()
     shop.wait(45)
     shop.deploy("new", None, uses=0.1, requests=7)
 
@@ -99,9 +99,7 @@ def test_a_scenario_has_jobs(limit):
     spec = ScenarioSpec.model_validate(
         {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "2m"} | parts
     )
-    trial = ScenarioTrial(
-        spec, load("{preset: recommended-v2, eviction: {mode: enforce}}", file="policy").policy, installed=True
-    )
+    trial = ScenarioTrial(spec, load("{preset: recommended-v2, enforce: ['*']}", file="policy").policy, installed=True)
 
     with closing(trial.cluster):
         bound = [
@@ -135,7 +133,7 @@ def test_of_two_like_pods_the_lower_priority_moves_for_load(priorities, moved):
         shop.cluster.scraper.noise = 0
         for app, priority in zip("ab", priorities, strict=True):
             shop.deploy(app, "n1", uses=4.5, spec=ranked(shop, priority, 1))
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
 
         assert shop.until(shop.records, 600)
         assert shop.records()[0].workload.name == moved

@@ -40,7 +40,7 @@ def fragmented(mode):
         "apiVersion": "bayplan.dev/v1alpha1",
         "kind": "Policy",
         "scope": {"schedulerNames": ["default-scheduler"]},
-        "eviction": {"mode": "enforce"},
+        "enforce": ["*"],
         "plan": {"mode": mode, "hold": "all", "blocking": True, "keepRoom": [{"requests": {GPU: 8}}]},
     }
     cluster.install(yaml.safe_dump(policy))
@@ -83,7 +83,6 @@ def test_an_observed_plan_is_shown_and_moves_nothing():
 def test_a_move_that_needs_the_kept_room_is_not_diverted_to_a_node_that_it_would_overload():
     with closing(Stage(1)) as stage:
         stage.server.put(*map(make_node, ("retiring", "empty", "busy")))
-        stage.cluster.enrol("shop")
         stage.deploy("web", ["retiring"], cores=1, uses=3)
         stage.deploy("batch", ["busy"], cores=2, uses=6, pinned=True)
         stage.taint("retiring", "retiring")

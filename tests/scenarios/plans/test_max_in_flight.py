@@ -22,7 +22,7 @@ def crowd(shop, *, strategy=None, limit=None, **spec):
     if strategy:
         shop.server.put(merged(shop.server.find("deployments", "web", "shop"), {"spec": {"strategy": strategy}}))
     limits = {} if limit is None else {"limits": [{"scope": "cluster", "max": limit, "window": "10m"}]}
-    shop.enforce(preset="recommended-v2", eviction={"mode": "enforce"} | limits)
+    shop.enforce(eviction=limits)
     shop.wait(30)
     shop.deploy("large", None, uses=0.2, requests=6)
 
@@ -101,7 +101,7 @@ def test_a_pod_that_is_slow_to_end_moves_only_if_no_other_will_do(other, moved):
     with RecommendedShop(nodes=2) as shop:
         shop.deploy("slow", "n1", uses=0.2, spec=pod_spec(grace=300, requests={"cpu": "3"}))
         shop.deploy("quick", "n2", "n2", uses=0.2, spec=pod_spec(requests={"cpu": "2"}), annotations=other)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.deploy("large", None, uses=0.2, requests=7)
 
         assert shop.until(shop.evicted, 120)
@@ -132,7 +132,7 @@ def test_no_pod_of_a_wave_goes_while_one_replacement_is_unready():
 def test_large_pods_in_a_row_do_not_wait_for_a_limit_or_a_cool_down():
     with RecommendedShop(nodes=6) as shop:
         shop.deploy("web", *[f"n{at % 6 + 1}" for at in range(18)], uses=0.2, spec=pod_spec(requests={"cpu": "1"}))
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         for name in ("first", "second", "third"):
             shop.deploy(name, None, uses=0.2, requests=7.5)
 
@@ -173,7 +173,7 @@ def fill(shop):
     """A third pod of `large` fits only if a pod of `web` is evicted."""
     shop.deploy("web", "n1", "n2", uses=0.2, spec=pod_spec(probe=False, requests={"cpu": "3"}))
     shop.deploy("large", "n3", "n4", uses=0.2, spec=pod_spec(requests={"cpu": "6"}))
-    shop.enforce(preset="recommended-v2")
+    shop.enforce()
     shop.wait(30)
 
 
@@ -208,7 +208,7 @@ def test_three_of_five_replicas_surge_two_at_a_time_for_a_pod_that_fills_their_n
         # The default maxSurge is 25% of 5, rounded up.
         shop.deploy("web", "n1", "n1", "n1", "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
         shop.server.put(budget("web", namespace="shop") | {"spec": ALL_FIVE_STAY_READY})
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.deploy("large", None, uses=0.2, requests=9.6)
 
         detached_counts, ready_counts = set(), set()

@@ -40,7 +40,7 @@ class FullShop(RecommendedShop):
                 uses=0.01,
                 spec=pod_spec(requests={"cpu": "3", "memory": "20Gi"} if full == 1 else {"cpu": "3"}),
             )
-        self.enforce(preset="recommended-v2", **policy)
+        self.enforce(**policy)
         self.wait(30)
         self.gaps.take()
 

@@ -21,7 +21,8 @@ pytestmark = pytest.mark.slow
 
 def policy(mode, **more):
     scope = {"schedulerNames": ["default-scheduler"], "enrolment": False}
-    return yaml.safe_dump({"preset": "recommended-v2", "scope": scope, "eviction": {"mode": mode}, **more})
+    enforce = ["*"] if mode == "enforce" else []
+    return yaml.safe_dump({"preset": "recommended-v2", "enforce": enforce, "scope": scope, **more})
 
 
 @contextmanager

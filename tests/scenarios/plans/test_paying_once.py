@@ -29,7 +29,7 @@ def waiting_pod(*, offset=0, policy=None, **group):
     with RecommendedShop(nodes=2) as shop:
         for app, name in (("left", "n1"), ("right", "n2")):
             shop.deploy(app, name, uses=0.1, spec=pod_spec(requests={"cpu": "3"}))
-        shop.enforce(preset="recommended-v2", **policy or {})
+        shop.enforce(**policy or {})
         pool = NodeGroup(template=partial(node, cores=8, gigabytes=32), min_size=2, **group)
         autoscaler = ClusterAutoscaler(shop.server, pool) if group else None
         shop.wait(45)

@@ -24,7 +24,7 @@ def test_plan_measures_the_node_that_only_looks_full():
             spec = pod_spec(requests={"cpu": str(requests), "memory": f"{requests * 1024:.0f}Mi"})
             shop.deploy(f"base-{name}", name, uses=1.6, spec=spec | {"nodeSelector": {HOSTNAME: name}})
         shop.deploy("web", "n1", "n2", uses=0.2, requests=3)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(30)
         shop.deploy("big", None, uses=0.5, requests=10)
 
@@ -42,7 +42,7 @@ def test_service_that_misses_on_a_half_idle_node_keeps_its_second_node():
         idle_latency = 0.25 / NodeDemand(cpu=0.35).latency(1, "nginx")
         shop.use["web"] = replace(shop.use["web"], latency=idle_latency, curve="nginx")
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(600)
 
         assert shop.places("web") == {"n1": 1, "n2": 1}

@@ -29,17 +29,17 @@ def run_busy(shop, *, cores, seconds):
 
 def hot_node(shop):
     shop.deploy("hog", "n1", uses=5.5, requests=3)
-    shop.install(plan={"mode": "enforce", "relief": True})
+    shop.install(plan={"relief": True})
 
 
 def pending_pod(shop, requests=7):
-    shop.install(plan={"mode": "enforce", "trigger": "stable-queue"})
+    shop.install(plan={"trigger": "stable-queue"})
     shop.run(20)
     shop.deploy("large", None, uses=1, requests=requests)
 
 
 def missing_room(shop):
-    shop.install(plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.install(plan={"keepRoom": [{"requests": {"cpu": 7}}]})
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from policies.values.surges import DETACHED
 from simulator.cluster import node
 from simulator.kube.writes import is_ready
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.settings import ENFORCE, SURGE
+from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
 
@@ -36,7 +36,7 @@ def test_a_single_replica_makes_room_for_a_pending_pod():
     with Shop(nodes=2) as shop:
         shop.deploy("small", "n1", uses=0.1, requests=3)
         shop.deploy("large", "n2", uses=0.1, requests=4)
-        shop.install(eviction=SURGE, plan=ENFORCE | {"trigger": "scheduling-failure", "blocking": True, "hold": "all"})
+        shop.install(eviction=SURGE, plan={"trigger": "scheduling-failure", "blocking": True, "hold": "all"})
         shop.deploy("new", None, uses=0.1, requests=6)
         run_without_gap(shop, 200, "small", "large")
 
@@ -53,7 +53,7 @@ def test_single_replicas_make_kept_room():
     with Shop(nodes=2) as shop:
         shop.deploy("small", "n1", uses=0.1, requests=3)
         shop.deploy("large", "n2", uses=0.1, requests=4)
-        shop.install(eviction=SURGE, plan=ENFORCE | {"keepRoom": [{"requests": {"cpu": 7}}]})
+        shop.install(eviction=SURGE, plan={"keepRoom": [{"requests": {"cpu": 7}}]})
         run_without_gap(shop, 300, "small", "large")
 
         assert outcome(shop)[:2] == ("keep-room", "Completed")
@@ -68,7 +68,7 @@ def test_a_relief_outlasts_its_first_measurements_while_one_surge_makes_room_for
         shop.deploy("aside", "n2", uses=0.1, requests=2.5)
         shop.deploy("stays", "n2", uses=0.1, requests=3.5)
         shop.deploy("full", "n3", uses=0.1, requests=5)
-        shop.install(eviction=SURGE | {"readyFor": "70s"}, plan=ENFORCE | {"relief": True})
+        shop.install(eviction=SURGE | {"readyFor": "70s"}, plan={"relief": True})
         run_without_gap(shop, 600, "web", "aside")
 
         assert outcome(shop) == ("relief", "Completed", [("surge", "aside"), ("surge", "web")]), shop.refusals
@@ -81,9 +81,7 @@ def test_a_pod_takes_a_new_node_and_only_the_surge_for_the_other_pod_goes_on():
         for app, name in (("left", "n1"), ("right", "n2")):
             shop.deploy(app, name, uses=0.1, requests=2.5)
         shop.deploy("large", "n3", uses=0.1, requests=3, annotations={NO_EVICT: "true"})
-        shop.install(
-            eviction=SURGE | {"readyFor": "20s"}, plan=ENFORCE | {"trigger": "stable-queue", "stableFor": "3s"}
-        )
+        shop.install(eviction=SURGE | {"readyFor": "20s"}, plan={"trigger": "stable-queue", "stableFor": "3s"})
         shop.deploy("new", None, None, uses=0.1, requests=6)
         shop.run(15)
         assert [verb for verb, _ in outcome(shop)[2]] == ["surge", "surge", "place", "place"]

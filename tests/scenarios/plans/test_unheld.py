@@ -244,7 +244,7 @@ def test_a_keeper_runs_the_image_that_the_descheduler_is_given(monkeypatch):
 def test_the_neighbours_of_a_keeper_are_not_misplaced():
     with _Crowded("webhook", starts_in=90) as shop:
         shop.add("small", "n1", "n2", cpu=0.1)
-        shop.start(plan={"keeper": True}, eviction={"mode": "enforce", "misplacedFor": "10s"})
+        shop.start(plan={"keeper": True}, eviction={"misplacedFor": "10s"})
         shop.until_surging()
 
         shop.wait(60)

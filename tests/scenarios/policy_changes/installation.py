@@ -35,7 +35,6 @@ class Installation(RecommendedShop):
         self._cycles = deque(maxlen=_CYCLES_COMPARED)
         self.cluster.scraper.noise = 0.0
         Sources(self.cluster, monkeypatch, scrape_interval=scrape_interval)
-        self.cluster.enrol("shop")
         for node in _NODES:
             self.edit(node, metadata={"labels": {"pool": "apps"}})  # the manual's examples select this pool
         self.deploy("batch", "n1", "n1", uses=4.2, annotations=PINNED)

@@ -23,7 +23,7 @@ def test_no_repair_goes_to_an_overloaded_node(monkeypatch, error):
         for name in ("simulated_reader", "extender_reader"):
             monkeypatch.setattr(services, name, lambda policy, _, inventory, __: kubelets.reader(inventory, policy))
         shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
-        shop.enforce(preset="recommended-v2", signals={"source": "kubelet"})
+        shop.enforce(signals={"source": "kubelet"})
         shop.edit("n1", spec={"taints": [{"key": "reserved", "effect": "NoSchedule"}]})
         assert not shop.until(has_moved, 420)
 
@@ -47,7 +47,7 @@ def test_a_repair_waits_no_longer_than_the_signals_of_a_new_leader_fail(monkeypa
         sources = Sources(shop.cluster, monkeypatch, scrape_interval=scrape_interval)
         shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
         shop.cluster.run(600)
-        shop.enforce(preset="recommended-v2", signals={"source": source})
+        shop.enforce(signals={"source": source})
         shop.edit("n1", spec={"taints": [{"key": "reserved", "effect": "NoSchedule"}]})
         assert not shop.until(shop.records, 170)  # the repair is due after three minutes
 

@@ -16,10 +16,11 @@ POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
 rules: {nodeTaints: {}, nodeAffinity: {}, topologySpread: {}, nodeConditions: {conditions: [{type: Hung, for: 0s}]}}
-eviction: {mode: enforce, minPodAge: 0s, readyFor: 0s, surge: {enabled: true, withoutProbe: true}}
+enforce: ["*"]
+eviction: {minPodAge: 0s, readyFor: 0s, surge: {enabled: true, withoutProbe: true}}
 """
 STEERED = "scope: {schedulerNames: [default-scheduler]}\nsteering: {reserveDestination: true}\n"
-PLANS = "plan: {violations: true, mode: enforce, eviction: {minPodAge: 0s, minReadyReplicas: 0}}"
+PLANS = "plan: {violations: true, eviction: {minPodAge: 0s, minReadyReplicas: 0}}"
 TAINT = {"spec": {"taints": [{"key": "repair", "effect": "NoSchedule"}]}}
 HUNG = {"status": {"conditions": [{"type": "Ready", "status": "True"}, {"type": "Hung", "status": "True"}]}}
 

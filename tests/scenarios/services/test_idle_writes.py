@@ -12,14 +12,12 @@ from tests.scenarios.shop import Shop
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
-def test_two_replicas_of_each_service_write_at_most_70_times_a_minute(preset):
+def test_two_replicas_of_each_service_write_at_most_70_times_a_minute():
     election = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())["leaderElection"]
     with Shop() as shop:
         shop.deploy("web", "n1", "n2", uses=0.1)
         shop.run(30)  # until Prometheus has samples
-        shop.cluster.enrol("shop")
-        shop.cluster.install(f"apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: {preset}\n")
+        shop.cluster.install("{preset: recommended-v2, enforce: [shop]}")
         shop.run(60)
         shop.server.calls.clear()
 

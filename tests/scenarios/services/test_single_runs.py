@@ -29,7 +29,7 @@ class CronShop(RecommendedShop):
             self.deploy(app, name, uses=0.1, spec=pod_spec(grace=grace, requests={"cpu": "3"}))
         self.cluster.run(2)
         self.cluster.clock.advance(330)
-        self.enforce(after=60, preset="recommended-v2", signals={"source": source}, **layout)
+        self.enforce(after=60, signals={"source": source}, **layout)
         path.write_text(self.policy)
         self._setting = replace(self.cluster.descheduler.process.setting, stop=self, policy=PolicyFile(path, once=True))
         if source != "prometheus":
@@ -114,13 +114,6 @@ def test_a_run_keeps_the_hash_and_protects_prometheus():
 
     assert (followed.hash, followed.policy.signals.source) == (loaded.hash, "none")
     assert "seen" in protected_namespaces(followed.policy, OWN)
-
-
-def test_an_earlier_preset_is_taken_as_it_is():
-    loaded = load("preset: recommended\nsignals: {source: kubelet, calmStep: 1m}", file="p")
-
-    assert loaded.for_single_run() is loaded
-    assert [one.only_with for one in loaded.warnings] == ["single-run"]
 
 
 def test_a_copy_of_the_preset_adapts_too():

@@ -44,7 +44,7 @@ consolidation would crowd a service:
   minutes: 12
   end: unharmed
   autoscaler: {}
-  policy: {plan: {mode: enforce, consolidation: {mode: enforce}}}
+  policy: {plan: {consolidation: {mode: enforce}}}
   pods:
     web: {at: [1, 2, 3, 4], uses: 1, tolerates: 70}
     worker: {at: [1, 2, 3, 4], replicas: 16, uses: 2, requests: {cpu: 2}}

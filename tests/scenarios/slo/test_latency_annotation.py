@@ -35,7 +35,7 @@ def test_one_line_moves_a_service_that_misses(where):
             web = next(one for one in shop.server.all("deployments") if one["metadata"]["name"] == "web")
             shop.server.put(merged(web, {"metadata": {"annotations": {LATENCY: LINE}}}))
 
-        shop.enforce(preset="recommended-v2", objectives={"latency": {"shop/web": LINE} if where == "policy" else {}})
+        shop.enforce(objectives={"latency": {"shop/web": LINE} if where == "policy" else {}})
 
         assert shop.until(shop.records, 240), shop.refusals
         assert " ms against 250" in shop.records()[0].reason
@@ -48,7 +48,7 @@ def test_bad_lines_are_told_once_and_disable_only_themselves():
         shop.deploy("typo", "n2", uses=0.1, annotations={LATENCY: "p99 <= 250"})
         shop.deploy("mute", "n2", uses=0.1, annotations={LATENCY: LINE})
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(180)
 
         told = warnings(shop)
@@ -82,7 +82,7 @@ def test_a_sensitive_pod_moves_unless_it_is_throttled(limit, moved):
         shop.deploy("base", "n1", uses=5.7, annotations=PINNED)
         shop.deploy("web", "n1", uses=1, spec=pod_spec(limits={"cpu": limit}), annotations={LATENCY: "sensitive"})
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.until(shop.evicted, 180)
 
         assert shop.evicted() == moved
@@ -90,7 +90,7 @@ def test_a_sensitive_pod_moves_unless_it_is_throttled(limit, moved):
 
 
 @pytest.mark.parametrize(("seconds", "moves"), [(60, 0), (135, 1)])
-def test_one_slow_window_moves_nothing_under_recommended(seconds, moves):
+def test_one_slow_window_moves_nothing_for_an_entry_in_slos(seconds, moves):
     slo = {"name": "p99", "selector": {}, "indicator": "latency", "age": "latency_age", "atMost": "250ms"}
     with RecommendedShop() as shop:
         crowd(shop, latency=0.005)
@@ -108,7 +108,7 @@ def test_a_neighbours_burst_must_outlast_one_window(seconds, moves):
     with RecommendedShop() as shop:
         crowd(shop, LINE)
         shop.uses("base", 2)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
 
         for cores, lasts in ((5.7, seconds), (2, 60)):
             shop.uses("base", cores)
@@ -126,7 +126,7 @@ def test_a_newer_workload_of_the_same_name_does_not_void_the_objective(kind):
         shop.wait(30)
         add_namesake(shop, kind)
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         assert shop.until(shop.records, 240), shop.refusals
 
         known = decode_tolerances(*shop.server.all("deschedulerreports"))
@@ -142,7 +142,7 @@ def test_workloads_of_one_name_under_one_slo_are_learned_apart(kind):
         crowd(shop, latency=0.005)
         add_namesake(shop, kind)
 
-        shop.enforce(preset="recommended-v2", slos=[slo])
+        shop.enforce(slos=[slo])
         shop.wait(120)
 
         services = decode_tolerances(*shop.server.all("deschedulerreports")).services
@@ -157,7 +157,7 @@ def test_a_mistyped_key_and_a_label_get_an_event():
         labelled = shop.server.find("deployments", "labelled", "shop")
         shop.server.put(merged(labelled, {"metadata": {"labels": {LATENCY: "sensitive"}}}))
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(60)
 
         ending = f"has no effect: an objective must be an annotation with the key {LATENCY}"

@@ -56,12 +56,11 @@ def test_burst_of_heavy_pods_keeps_its_spread_and_a_move_then_relieves_the_servi
     assert [(move.workload.name, move.rule) for move in outcome.evictions] == [("heavy", "objectives")]
 
 
-@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
 @pytest.mark.parametrize(("tolerates", "moves"), [(0.7, False), (0.82, True)])
-def test_service_is_consolidated_only_as_far_as_it_tolerates(tmp_path, preset, tolerates, moves):
+def test_service_is_consolidated_only_as_far_as_it_tolerates(tmp_path, tolerates, moves):
     outcome = play(
         tmp_path,
-        _consolidating(load_preset(preset).policy),
+        _consolidating(load_preset("recommended-v2").policy),
         duration="20m",
         nodes={"count": 6, "cpu": 16},
         autoscaler={"maxNodes": 10},

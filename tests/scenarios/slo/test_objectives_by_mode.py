@@ -19,7 +19,7 @@ class _CronShop(RecommendedShop):
     """Also stands for the stop event of its runs, so that the cluster goes on while they wait."""
 
     def install(self, mode="enforce"):
-        self.enforce(preset="recommended-v2", eviction={"mode": mode})
+        self.enforce(enforce=["*"] if mode == "enforce" else [])
         self._setting = replace(self.cluster.descheduler.process.setting, stop=self)
         self.cluster.descheduler.close()
         self.cluster.descheduler = None
@@ -64,7 +64,7 @@ def assert_only_observed(shop):
 def test_an_observed_cure_moves_nothing_and_does_not_delay_the_real_one():
     with RecommendedShop(nodes=2) as shop:
         deploy_neighbours(shop)
-        shop.enforce(preset="recommended-v2", eviction={"mode": "observe"})
+        shop.enforce(enforce=[])
         shop.wait(60)
         crowd(shop)
         shop.wait(300)

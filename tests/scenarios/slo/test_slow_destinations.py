@@ -27,7 +27,7 @@ def deploy_witness(shop):
 
 
 def crowd_n1(shop):
-    shop.enforce(preset="recommended-v2")
+    shop.enforce()
     shop.wait(120)
     shop.uses("batch", 5.5)
 

@@ -15,7 +15,7 @@ def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_
     with RecommendedShop(nodes=2) as shop:
         deploy_database(shop)
         shop.deploy("batch", "n1", uses=0.1, spec=pod_spec())
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(60)
         shop.uses("batch", 4.5)
         shop.wait(420)

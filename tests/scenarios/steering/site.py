@@ -19,11 +19,11 @@ GATES = {"gates": True}
 
 
 def policy_text(**changes):
-    return yaml.safe_dump(merged(merged(SHIPPED, {"eviction": {"mode": "enforce"}}), changes))
+    return yaml.safe_dump(merged(SHIPPED | {"enforce": ["shop"]}, changes))
 
 
 class SteeredSite(Stage):
-    """The namespace `shop` has opted in. `created` has every pod as it was admitted."""
+    """The namespace `shop` is in `enforce`. `created` has every pod as it was admitted."""
 
     def __init__(self, nodes=("hot", "busy", "calm")):
         super().__init__(seed=1)
@@ -31,7 +31,6 @@ class SteeredSite(Stage):
         self.on_start = lambda descheduler: descheduler.on_cycle(self.cycles.append)
         self.server.put(*map(make_node, nodes))
         self.server.join(self)
-        self.cluster.enrol("shop")
 
     def react(self, change, _writer):
         """Keep new pods."""

@@ -1,4 +1,4 @@
-"""No kind of move sends a pod to a spoiled destination, with the shipped services under the preset `recommended`.
+"""No kind of move sends a pod to a spoiled destination, with the shipped services and preset.
 
 One replica of `api` is far busier than its siblings. It runs on n1, and only n2 can take it. For a plan, the slow
 starter `guest` has to leave n2 first, which gives time to spoil that node between two steps.
@@ -21,10 +21,10 @@ ARCH = "kubernetes.io/arch"
 SINGLE_MOVES = ["load", "memory", "repair", "optional"]
 PLANS = {
     "swap": {},
-    "relief": {"mode": "enforce", "relief": True},
-    "pending": {"mode": "enforce", "trigger": "scheduling-failure"},
-    "violations": {"mode": "enforce", "violations": True},
-    "kept room": {"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]},
+    "relief": {"relief": True},
+    "pending": {"trigger": "scheduling-failure"},
+    "violations": {"violations": True},
+    "kept room": {"keepRoom": [{"requests": {"cpu": 7}}]},
     "consolidation": {"consolidation": {"mode": "enforce", "margin": "0%"}},
 }
 RULES = {"nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]}, "preferNoSchedule": {}}

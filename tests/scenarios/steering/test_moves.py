@@ -83,18 +83,15 @@ def test_scheduler_chooses_if_the_node_no_longer_fits_and_the_surge_is_given_bac
     assert [pod["metadata"]["uid"] for pod in site.pods("web")] == [before]
 
 
-def test_namespace_without_the_label_stays(site):
-    site.cluster.enrol("shop", None)
-    site.overload().start().run(40)
+def test_namespace_outside_the_list_stays(site):
+    site.overload().start(enforce=["search"]).run(40)
 
-    assert not site.records()
-    assert "shop lacks the label bayplan.dev/enroll=true" in site.refusals()["scope"]
+    assert not [one for one in site.records() if one.happened]
+    assert site.nodes_of("web") == ["hot"]
 
 
-def test_observing_shows_what_the_label_would_bring(site):
-    site.cluster.enrol("shop", None)
-
-    (record,) = site.overload().start(eviction={"mode": "observe"}).run_until(site.records)
+def test_observing_shows_what_listing_the_namespace_would_bring(site):
+    (record,) = site.overload().start(enforce=[]).run_until(site.records)
 
     assert record.reason.startswith("only if placed by the steering webhook: ")
     assert record.reserved_for is None

@@ -85,14 +85,13 @@ def test_the_owners_settings_are_listed(api, names):
         "annotation bayplan.dev/surge='false' on the pod",
         "no replacement starts first: annotation bayplan.dev/surge='false' on the pod",
         "no PDB selects it",
-        "label bayplan.dev/enroll='true' on the namespace",
     ]
 
 
 @pytest.mark.usefixtures("api")
 def test_a_policy_that_is_tried_says_nothing_about_the_mode(names):
-    text = explain("pod", f"shop/{names[1]}", "--policy=standalone")
+    text = explain("pod", f"shop/{names[1]}", "--policy=recommended-v2")
     assert "is only tried here; the cluster's mode is not known" in text
     assert "whether it stays is not known" in text.splitlines()[0]
     assert "moved off hot" in text
-    assert "moved off hot" in explain("pod", f"shop/{names[0]}", "--policy=standalone", code=2)
+    assert "moved off hot" in explain("pod", f"shop/{names[0]}", "--policy=recommended-v2", code=2)

@@ -16,7 +16,7 @@ POLICY = """
 preset: recommended-v2
 scope: {schedulerNames: [default-scheduler], enrolment: false}
 signals: {resources: {memory: null, io: null}}
-eviction: {mode: enforce}
+enforce: ["*"]
 """
 HIGH = {"priorityClassName": "high"}
 

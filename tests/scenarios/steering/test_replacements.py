@@ -6,11 +6,11 @@ from contextlib import closing
 import pytest
 import yaml
 
-from bayplan.policy.command import preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
 from sources.kube.custom_resources import decode_plan
+from tests.scenarios.settings import CPU_SIGNAL
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 BY_HOST = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
@@ -67,7 +67,7 @@ def install(cluster, *, profile=None, **sections):
         "kind": "Policy",
         "scope": {"schedulerNames": ["default-scheduler"]},
         "scheduler": {"profiles": [{"schedulerName": "default-scheduler", **profile}] if profile else []},
-        "eviction": {"mode": "enforce"},
+        "enforce": ["*"],
     }
     cluster.run(420.0)
     cluster.install(yaml.safe_dump(merged(policy, sections)))
@@ -80,8 +80,7 @@ def only_on(*names):
 
 def relieve(cluster, profile=None):
     """Overload n1, and return the messages of the refusals."""
-    preset = yaml.safe_load(preset_text("kubelet-psi"))["signals"]
-    signals = preset | {"resources": {"cpu": preset["resources"]["cpu"]}, "prometheus": {"url": "http://127.0.0.1:9"}}
+    signals = CPU_SIGNAL | {"prometheus": {"url": "http://127.0.0.1:9"}}
     fill(cluster, "n1", 0, app="hog")
     install(cluster, profile=profile, signals=signals)
     messages = []
@@ -143,7 +142,7 @@ def make_room(cluster, *, template, running, taken, profile=None, seconds=75.0):
     resize(cluster, "web", running, on={"n1", "n2", "n3"} if running < template else {"n1"})
     fill(cluster, "n2", taken)
     fill(cluster, "n3", 7)
-    install(cluster, profile=profile, plan={"mode": "enforce", "trigger": "scheduling-failure"})
+    install(cluster, profile=profile, plan={"trigger": "scheduling-failure"})
     deploy(cluster, "big", None, cores=7.5)
     cluster.run(seconds)
     return [decode_plan(raw) for raw in cluster.server.peek("placementplans")]
@@ -175,7 +174,7 @@ def test_room_is_kept_only_on_nodes_that_the_scheduler_may_use():
     with three_nodes() as cluster:
         fill(cluster, "n1", 4)
         keep_room = [{"requests": {"cpu": 6}, "count": 3}]
-        install(cluster, profile=only_on("n1", "n3"), plan={"mode": "enforce", "keepRoom": keep_room})
+        install(cluster, profile=only_on("n1", "n3"), plan={"keepRoom": keep_room})
         cluster.run(3.0)
 
         labels = {"entry": "0", "requests": "cpu=6", "state": "kept"}

@@ -103,8 +103,8 @@ def test_planned_pod_is_nominated_to_its_node():
     leaving = {"spec": {"taints": [{"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}]}}
     with Shop(nodes=1) as shop:
         shop.deploy("web", "n1", uses=0.1, requests=2)
-        plan = {"trigger": "stable-queue", "mode": "enforce", "eviction": {"minReadyReplicas": 0, "minPodAge": "0s"}}
-        eviction = {"mode": "enforce", "maxUnusableNodes": "100%", "surge": {"enabled": False}}
+        plan = {"trigger": "stable-queue", "eviction": {"minReadyReplicas": 0, "minPodAge": "0s"}}
+        eviction = {"maxUnusableNodes": "100%", "surge": {"enabled": False}}
         shop.run(5)
         shop.cluster.install(
             POLICY + yaml.safe_dump({"signals": {"source": "none"}, "plan": plan, "eviction": eviction})

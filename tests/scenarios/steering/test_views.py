@@ -24,7 +24,7 @@ from tests.raw import raw_pod
 from tests.scenarios.steering.page_process import service_pod, start_page
 from tests.scenarios.steering.site import SteeredSite, policy_text
 
-OBSERVING = {"eviction": {"mode": "observe"}}
+OBSERVING = {"enforce": []}
 
 
 def connect(monkeypatch, site, **changes):

@@ -9,10 +9,10 @@ from tests.scenarios.recommended import PINNED, RecommendedShop
 pytestmark = pytest.mark.slow
 
 
-def overload(shop, preset, path):
+def overload(shop, path, **policy):
     shop.deploy("hog", "n1", uses=5, annotations=PINNED)
     shop.deploy("web", "n1", uses=3.6, spec=app(path, resources={"requests": {"cpu": "100m"}}))
-    shop.enforce(preset=preset)
+    shop.enforce(**policy)
 
 
 def assert_two_minutes_of_overlap(shop):
@@ -24,7 +24,7 @@ def assert_two_minutes_of_overlap(shop):
 
 def test_it_leaves_an_overloaded_node():
     with RecommendedShop(nodes=2) as shop:
-        overload(shop, "recommended-v2", "/plugins")
+        overload(shop, "/plugins")
 
         assert_two_minutes_of_overlap(shop)
 
@@ -33,7 +33,7 @@ def test_a_plan_outlasts_the_longer_wait():
     with RecommendedShop(nodes=2) as shop:
         shop.deploy("web", "n1", uses=0.1, spec=app(resources={"requests": {"cpu": "3"}}))
         shop.deploy("other", "n2", uses=0.1, requests=4, annotations=PINNED)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(30)
         shop.deploy("large", None, uses=0.1, requests=6)
 
@@ -41,10 +41,10 @@ def test_a_plan_outlasts_the_longer_wait():
         assert shop.until(lambda: shop.places("large") == {"n1": 1}, 90)
 
 
-@pytest.mark.parametrize(("preset", "path"), [("recommended", "/plugins"), ("recommended-v2", "/data")])
-def test_it_stays_under_the_older_preset_or_with_a_sign(preset, path):
+@pytest.mark.parametrize(("enabled", "path"), [(False, "/plugins"), (True, "/data")])
+def test_it_stays_without_the_setting_or_with_a_sign(enabled, path):
     with RecommendedShop(nodes=2) as shop:
-        overload(shop, preset, path)
+        overload(shop, path, eviction={"likeRollingUpdate": enabled})
 
         assert shop.until(lambda: "local-storage" in shop.refusals, 600)
         assert shop.records() == []

@@ -32,7 +32,7 @@ class ModelShop(RecommendedShop):
 
     def start(self):
         """Let the model load, then start Bayplan."""
-        self.enforce(after=LOADS_FOR + 330, preset="recommended-v2")
+        self.enforce(after=LOADS_FOR + 330)
 
     def wait(self, seconds):
         """Let time pass, and make the pods Ready that have loaded their model."""

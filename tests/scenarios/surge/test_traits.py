@@ -8,7 +8,7 @@ from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.settings import ENFORCE, SURGE
+from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -22,7 +22,7 @@ def test_room_is_not_kept_at_the_price_of_a_replica(most, moves):
         shop.deploy("api", "n1", uses=0.1, requests=3)
         shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
         shop.server.put(manifest("horizontalpodautoscalers", namespace="shop", name="api") | {"spec": spec})
-        shop.install(eviction=SURGE, plan=ENFORCE | {"keepRoom": [{"requests": {"cpu": 7}}]})
+        shop.install(eviction=SURGE, plan={"keepRoom": [{"requests": {"cpu": 7}}]})
         wait(shop, 90)
 
         assert any(one.disruptions for one in plans(shop)) is moves

@@ -39,8 +39,8 @@ def test_a_pod_that_fits_only_after_a_move_is_seated(mode):
         site.run(30)
         assert not site.pods("large")[0]["spec"].get("nodeName")
 
-        plan = {"trigger": "scheduling-failure", "mode": mode}
-        site.start(mode="off", policy={"eviction": {"mode": mode}, "plan": plan}).run(90)
+        plan = {"trigger": "scheduling-failure"}
+        site.start(mode="off", policy={"enforce": ["*"] if mode == "enforce" else [], "plan": plan}).run(90)
 
         assert bool(site.pods("large")[0]["spec"].get("nodeName")) == (mode == "enforce")
         assert totals_in(site.server, observed=mode == "observe") == {"moves": 1, "podsSeated": 1}

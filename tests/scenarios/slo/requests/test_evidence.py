@@ -29,7 +29,7 @@ def test_a_miss_that_load_causes_is_cured(pinned):
             shop.deploy(f"base-{node}", node, uses=2.7, annotations=PINNED)
             shop.deploy(f"neighbour-{node}", node, uses=0.1, spec=pod_spec())
         shop.pass_time(900)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.pass_time(300)
         assert not shop.moves()
 

@@ -24,7 +24,7 @@ def test_each_exporter_measures_its_own_service_without_probes_and_streams():
             shop.deploy(app, "n1", "n2", uses=0.1, annotations={LATENCY: "p99 <= 250ms"})
             shop.use[app] = replace(shop.use[app], latency=0.04)
 
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
         shop.wait(120)
 
         services = decode_tolerances(shop.server.all("deschedulerreports")[0]).services

@@ -37,7 +37,7 @@ def assert_that_hardly_anything_moves(*, hours, seed):
         for app, (times_objective, nodes) in INDEPENDENT_OF_LOAD.items():
             shop.deploy_service(app, *nodes, exporter=app, times_objective=times_objective)
         _follow_the_cycle(shop, 0)
-        shop.enforce(preset="recommended-v2")
+        shop.enforce()
 
         for quarter in range(quarters):
             _follow_the_cycle(shop, quarter / quarters)
