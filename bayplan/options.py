@@ -13,7 +13,7 @@ import click
 
 from bayplan.services.logs import LogFormat, LogLevel
 from policies.model.fields import seconds
-from policies.model.presets import preset_names
+from policies.model.presets import DEFAULT_PRESET, preset_names
 from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
@@ -308,7 +308,7 @@ policy_option = click.option(
     type=POLICY_NAME,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="Policy file or preset. Default: the installed policy, for a live cluster.",
+    help=f"Policy file or preset. Default: the installed policy for a live cluster, or else {DEFAULT_PRESET}.",
 )
 
 whole_option = click.option(

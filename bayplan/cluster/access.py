@@ -54,12 +54,12 @@ class ClusterAccess:
 
 
 def policy_or_default(path: Path | None) -> LoadedPolicy:
-    """Load the policy at `path`, or the default policy if it is None."""
+    """Load the policy at `path`, or the default preset if it is None."""
     return given_policy(path).loaded
 
 
 def live_policy(whence: ClusterAccess, path: Path | None) -> ChosenPolicy:
-    """Load the policy at `path`, or else the installed one, which is announced, or else the default policy."""
+    """Load the policy at `path`, or else the installed one, which is announced, or else the default preset."""
     chosen = given_policy(path)
     if path is None:
         with cluster_connection(whence.kubeconfig) as api:
@@ -103,10 +103,10 @@ class MeasuredCluster:
     why_unmeasured: str = ""
 
 
-def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = False) -> Snapshot:
+def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = False, query: bool = True) -> Snapshot:
     """Take a snapshot of the cluster, reporting unreadable parts on standard error."""
     with cluster_connection(whence.kubeconfig) as api:
-        taken = measure_cluster(api, policy, namespace=whence.namespace, installed=installed)
+        taken = measure_cluster(api, policy, namespace=whence.namespace, installed=installed, query=query)
     if taken.why_unmeasured:
         echo(f"warning: load is not measured: {taken.why_unmeasured}", err=True)
     require_listed(taken.snapshot.cluster.unreadable)
@@ -198,7 +198,8 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     check_destination(file)
     whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
     chosen = live_policy(whence, policy)
-    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed)
+    query = policy is not None or chosen.installed  # nobody has vouched for the default preset's address
+    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed, query=query)
     if masked:
         taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
     try:

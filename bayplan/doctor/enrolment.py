@@ -17,7 +17,6 @@ _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _POLICIES: Final = f"{_ADMISSION}/mutatingadmissionpolicies"
 _NAME: Final = "bayplan-enrolment"
 _INSTALL: Final = "set `enrolment.enabled=true` with Helm, or add deploy/components/enrolment with Kustomize"
-_SETTING: Final = "set `scope.enrolment: true` in the policy"
 
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
@@ -41,13 +40,10 @@ def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
             f"upgrade to Kubernetes 1.36; until then set `schedulerName: {SECOND_SCHEDULER}` in the pod templates",
         )
         return
-    installed = is_installed(installation)
-    if not installed:
-        yield error("the component `enrolment` is not installed, or is incomplete", _INSTALL)
-    if not scope.enrolment:
-        yield error("the policy does not turn enrolment on", _SETTING)
-    elif installed:
+    if is_installed(installation):
         yield from _switched_off(installation, read_enrolment(installation.api, installation.namespace).value)
+    else:
+        yield error("the component `enrolment` is not installed, or is incomplete", _INSTALL)
 
 
 def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[Finding]:

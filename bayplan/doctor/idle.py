@@ -1,6 +1,6 @@
 """Finds out whether an installation can do nothing, for the first line of `status` and `doctor`.
 
-The chart's _notes.tpl gives the same reasons and command. What cannot be read is no reason, and no step lists all pods.
+The chart's _notes.tpl gives the same reasons. What cannot be read is no reason, and no step lists all pods.
 """
 
 import math
@@ -41,7 +41,7 @@ class _Idle(NamedTuple):
 
     reason: str
     flags: str
-    purpose: str = "To fix that, observing"
+    purpose: str = "To change that"
     only_load: bool = True
     edit: str = ""
 
@@ -55,7 +55,7 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
                 command = _upgrade(installation, idle.flags)
                 unaided = installation.serves_drains or any(not rule.needs_signals for rule in rules_for(policy))
                 about = " about load" if idle.only_load and unaided else ""
-                how = _caveat(installation, idle)
+                how = "" if _release(installation) else " (without Helm, see docs/setup/platforms.md)"
                 if "kubelets=unverified" in command:
                     how += ", and without checking the kubelets' certificates"
                 remedy = f"{how}: {command}"
@@ -64,17 +64,6 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
                 message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{remedy}"
                 return {"reason": idle.reason, "command": command, "message": message}
     return None
-
-
-def _caveat(installation: InstallationReader, idle: _Idle) -> str:
-    if not _release(installation):
-        return " (without Helm, see docs/setup/platforms.md)"
-    preset = installation.loaded.preset
-    text = installation.policy_file.text or ""
-    is_own = text.partition("\n---")[0].strip() != f"preset: {preset}"  # the chart then ignores its value `preset`
-    if is_own and preset != DEFAULT_PRESET and DEFAULT_PRESET in idle.flags:
-        return f" (also write `preset: {DEFAULT_PRESET}` into your policy, and add --set-file policyText=FILE)"
-    return ""
 
 
 def next_steps(installation: InstallationReader) -> Iterator[str]:
@@ -131,15 +120,15 @@ def _unused(installation: InstallationReader) -> _Idle | None:
 def _without_source(installation: InstallationReader) -> _Idle | None:
     signals = installation.policy.signals
     if _lacks_prometheus(installation):
-        return _Idle(f"there is no Prometheus at {signals.prometheus.url}", _switch(installation))
+        return _lacking(installation, f"there is no Prometheus at {signals.prometheus.url}")
     if _lacks_metrics(installation):
-        return _Idle("there is no metrics-server", _switch(installation))
+        return _lacking(installation, "there is no metrics-server")
     if signals.source == "kubelet" and _reads_no_kubelet(installation):
         source = _other_source(installation)
         if "metrics-server" in source or not signals.kubelet.insecure_skip_verify:  # else `doctor` has the fix
             if "metrics-server" in source:
                 source += " --set kubelets="
-            return _Idle("no kubelet can be read", _switch(installation, source=source))
+            return _Idle("no kubelet can be read", _flags(source))
     return None
 
 
@@ -148,7 +137,10 @@ def _without_rules(installation: InstallationReader) -> _Idle | None:
         return None
     if any(not rule.needs_signals for rule in rules_for(installation.policy)):
         return None
-    return _Idle("the policy has no rule that works in this layout", _switch(installation, f"preset={DEFAULT_PRESET}"))
+    reason = "the policy has no rule that works in this layout"
+    if installation.loaded.preset is None:
+        return _in_own_policy(reason)
+    return _Idle(reason, _FROM_VALUES, edit="a rule under `policy.rules`")
 
 
 def _never_called(installation: InstallationReader) -> _Idle | None:
@@ -156,25 +148,30 @@ def _never_called(installation: InstallationReader) -> _Idle | None:
         return None
     if not (installation.scheduler_config and lacks_entry(installation)) and not _has_placed_pods(installation):
         return None
-    purpose = f"Configure it ({_OWN_SCHEDULER}), or switch to the layout webhook, observing"
+    purpose = f"Configure it ({_OWN_SCHEDULER}), or switch to the layout webhook"
     return _Idle("kube-scheduler does not call the extender", _switch(installation, "layout=webhook"), purpose)
 
 
-def _switch(installation: InstallationReader, *changes: str, source: str = "") -> str:
-    """Return Helm's flags for these changes and a source of load that exists, acting nowhere."""
-    policy = installation.policy
-    settings = ["'enforce={}'", *changes]
-    if source:
-        settings.append(source)
-    elif _known(_lacks_metrics, installation):
-        settings += ["policy.signals.source=kubelet", "kubelets=unverified"]
-    elif policy.signals.source == "metrics-server":
-        settings.append("policy.signals.source=metrics-server")
-    elif _known(_lacks_prometheus, installation):
-        settings.append(_other_source(installation))
-    if policy.drains.enforce:
-        settings.append("'drains.enforce={}'")
-    return " --set ".join(("--reset-then-reuse-values", *settings))
+def _lacking(installation: InstallationReader, reason: str) -> _Idle:
+    """The chart can give another source of load only to a preset."""
+    return _in_own_policy(reason) if installation.loaded.preset is None else _Idle(reason, _switch(installation))
+
+
+def _in_own_policy(reason: str) -> _Idle:
+    return _Idle(reason, "--reuse-values --set-file policyText=FILE", "Change that in your policy, and run")
+
+
+def _switch(installation: InstallationReader, *settings: str) -> str:
+    """Return Helm's flags for these settings, and for another source of load if the policy's does not exist."""
+    if _known(_lacks_metrics, installation):
+        return _flags(*settings, "policy.signals.source=kubelet", "kubelets=unverified")
+    if _known(_lacks_prometheus, installation):
+        return _flags(*settings, _other_source(installation))
+    return _flags(*settings)
+
+
+def _flags(*settings: str) -> str:
+    return " --set ".join(("--reuse-values", *settings))
 
 
 def _known(fact: Callable[[InstallationReader], bool], installation: InstallationReader) -> bool:

@@ -58,7 +58,6 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
 
     Also report pods that match the scope's namespaces and selector, but whose scheduler is not in scope.
     """
-    wanted = installation.policy.scope
     now = installation.cluster(PODS).now
     live = _live(installation)
     scope = PodScope.under(installation.policy, installation.namespace, installation.cluster())
@@ -69,11 +68,9 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
             f"no scheduler has tried to place {_named(waiting)} for over {_TRIED_WITHIN:.0f} s",
             f"start the kube-scheduler with the profile {names}, or read its log",
         )
-    # Under the default scope, pods opt in by their scheduler name, so other schedulers' pods are expected.
-    explicit = installation.policy.enforce or wanted.namespaces.include or scope.selector.requirements
     if installation.steers_by_webhook:
         return  # the check `steering` says who is left out
-    if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
+    if others := [pod for pod in live if scope.only_scheduler_differs(pod)]:
         yield warning(
             f"another scheduler places {_named(others)}, although the scope's namespaces and podSelector match",
             "\n".join(scheduler_steps(installation, others)),

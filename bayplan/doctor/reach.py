@@ -126,7 +126,7 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
         )
         return
     if reach.observing and policy.acts:
-        yield error(STILL_OBSERVING, f"{_BY_HELM}\nwith Kustomize, take out deploy/components/observing")
+        yield error(STILL_OBSERVING, _BY_HELM)
     else:
         yield from compare_lists(policy, reach)
     if policy.acts:

@@ -366,8 +366,8 @@ class LiveInputs:
         if policy.signals.source == "none":
             return case
         if policy.signals.source != "prometheus":
-            history = "the kubelets' history" if policy.signals.source == "kubelet" else "a history of metrics-server"
-            why = f"only the running descheduler has {history}; see its records and events"
+            kept = "the kubelets' history" if policy.signals.source == "kubelet" else "a history of metrics-server"
+            why = f"only the running descheduler has {kept}; see its records and events"
             self.missing["rules and history"] = why
             return self._with_present_cpu_of_workers(case)
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}

@@ -64,7 +64,7 @@ class SavedInputs:
     ) -> None:
         self.namespace = namespace
         self.records = snapshot.records
-        self.chosen = given_policy(policy or Path(DEFAULT_PRESET))
+        self.chosen = given_policy(policy)
         self.loaded = self.chosen.loaded
         self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}

@@ -27,6 +27,7 @@ _LONGEST_REASON: Final = 170  # characters, or two lines
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes", HELD_EVICTIONS: "delayed evictions"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
 _LOAD_SENTENCE: Final = re.compile(r"^\S+ is at \S+% \S+\. ")  # as in "node-1 is at 123% CPU. "
+_ALTERNATIVE: Final = re.compile(r"(?<=;) (?=or )")
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
@@ -267,7 +268,9 @@ def _unreadable(status: _Json) -> Iterator[Section]:
     if unreachable := status.get("unreachablePods"):
         cause = f"{name_some(unreachable)} cannot be reached, or you may use neither pods/proxy nor pods/portforward"
         parts_by_cause[cause] = ["failing tasks"]
-    if notes := [f"{', '.join(parts)}: {cause}" for cause, parts in parts_by_cause.items()]:
+    notes = [f"{', '.join(parts)}: {cause}" for cause, parts in parts_by_cause.items()]
+    # The layout cuts a long sentence, so a remedy's alternative is a sentence of its own.
+    if notes := [sentence for note in notes for sentence in _ALTERNATIVE.split(note)]:
         yield Section(title="Could not read", notes=notes, is_trouble=True)
 
 
