@@ -58,7 +58,7 @@ class PolicyFile:
         self.rejected = 0
         _log_warnings(loaded)
         if once:
-            log_single_run_warnings(loaded)
+            _LOG.info("%s", loaded.left_out_of_single_runs)
 
     @property
     def current(self) -> LoadedPolicy:
@@ -177,14 +177,4 @@ def _digest(content: bytes) -> str:
 
 def _log_warnings(loaded: LoadedPolicy) -> None:
     for warning in (*loaded.broken, *loaded.warnings):
-        if warning.only_with != "single-run":
-            _LOG.log(logging.INFO if warning.chosen else logging.WARNING, "policy: %s", warning)
-
-
-def log_single_run_warnings(loaded: LoadedPolicy) -> None:
-    """Log the warnings that do not apply to a service that keeps running."""
-    if loaded.left_out_of_single_runs:
-        _LOG.info("%s", loaded.left_out_of_single_runs)
-    for warning in loaded.warnings:
-        if warning.only_with == "single-run":
-            _LOG.warning("policy: %s", warning)
+        _LOG.log(logging.INFO if warning.chosen else logging.WARNING, "policy: %s", warning)

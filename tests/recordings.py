@@ -21,7 +21,7 @@ POLICY = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
     "signals": {"resources": {"cpu": CPU | {"podPer": "allocatable", "additive": True, "rateWindow": "30s"}}},
-    "eviction": {"mode": "enforce"},
+    "enforce": ["*"],
 }
 SLO = {"name": "p99", "selector": {"matchLabels": {"app": "web"}}, "indicator": "pod_p99", "atMost": "1s"}
 PODS = tuple(make_pod(f"web-{index}", node=f"n{index + 1}") for index in range(3))

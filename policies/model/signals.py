@@ -352,11 +352,6 @@ class Signals(Section):
         return not 0 <= at - last < self.calm_step - self.step / 2
 
     @property
-    def keeps_usage(self) -> bool:
-        """Whether Bayplan keeps a history of the usage that metrics-server reports."""
-        return self.source == "metrics-server"
-
-    @property
     def with_history(self) -> tuple[str, ...]:
         """The resources whose past usage by workload is read."""
         return tuple(
@@ -375,7 +370,11 @@ class Signals(Section):
 
     def measure_pods(self, resource: str) -> bool:
         """Return whether per-pod usage of a resource is measured."""
-        return self.resources[resource].pod is not None
+        return self.resources[resource].pod is not None or self.is_plain_usage(resource)
+
+    def is_plain_usage(self, resource: str) -> bool:
+        """Return whether a resource is read as `kubectl top` shows it: it names none of metrics-server's figures."""
+        return self.source == "metrics-server" and not self.resources[resource].queries()
 
 
 def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
@@ -395,8 +394,8 @@ def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remar
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if name not in KEPT_RESOURCES:
         yield Remark(at=(), message=f"metrics-server does not measure {name!r}, only {' and '.join(KEPT_RESOURCES)}")
-        return
-    yield from _figure_conflicts(resource, KEPT_RESOURCES[name], source="metrics-server")
+    elif resource.queries():
+        yield from _figure_conflicts(resource, KEPT_RESOURCES[name], source="metrics-server")
 
 
 def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:

@@ -51,9 +51,9 @@ def decode_pause(raw: Mapping[str, Any]) -> Pause:
     )
 
 
-def encode_enforce(names: Collection[str] | None) -> dict[str, str | None]:
-    """Return the annotation by which a replica says which list `enforce` it has read. None removes it."""
-    return {_ENFORCE: None if names is None else ",".join(names)}
+def encode_enforce(names: Collection[str]) -> dict[str, str]:
+    """Return the annotation by which a replica says which list `enforce` it has read."""
+    return {_ENFORCE: ",".join(names)}
 
 
 def heartbeat_prefix(policy: Policy) -> str:

@@ -20,6 +20,8 @@ from sources.kube.decode.fields import unix_seconds
 Usage: TypeAlias = tuple[str, float, float, float, float]
 
 _ROOT: Final = "/apis/metrics.k8s.io/v1beta1"
+NODES_PATH: Final = f"{_ROOT}/nodes"
+PODS_PATH: Final = f"{_ROOT}/pods"
 _TIMEOUT: Final = 10.0
 _TIMEOUT_FOR_ALL_PODS: Final = 30.0
 _BETWEEN_ITEMS: Final = b'},{"metadata":{'  # cannot occur in a string, where quotes are escaped
@@ -63,7 +65,7 @@ def list_node_usage(api: KubeApi) -> Iterator[Usage]:
     Raises:
         ApiError: the list cannot be read to its end.
     """
-    return _list(api, f"{_ROOT}/nodes", {}, timeout=_TIMEOUT)
+    return _list(api, NODES_PATH, {}, timeout=_TIMEOUT)
 
 
 def list_pod_usage(api: KubeApi, within: str = "") -> Iterator[Usage]:
@@ -73,7 +75,7 @@ def list_pod_usage(api: KubeApi, within: str = "") -> Iterator[Usage]:
         ApiError: the list cannot be read to its end.
     """
     namespace, _, name = within.partition("/")
-    path = f"{_ROOT}/namespaces/{namespace}/pods" if namespace else f"{_ROOT}/pods"
+    path = f"{_ROOT}/namespaces/{namespace}/pods" if namespace else PODS_PATH
     query = {"fieldSelector": f"metadata.name={name}"} if name else {}  # the services may list, but not get
     return _list(api, path, query, timeout=_TIMEOUT if name else _TIMEOUT_FOR_ALL_PODS)
 

@@ -4,22 +4,52 @@ import math
 import time
 from array import array
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final
 
 import numpy as np
 from numpy.typing import NDArray
 
 from policies.values.pods import Pod
+from policies.values.resources import parse_quantity
 from policies.values.signals import Floats
-from sources.kube.api import KubeApi, TimedOut
-from sources.metrics_server.lists import Usage, list_pod_usage
+from sources.kube.api import KubeApi, NotFound, TimedOut
+from sources.kube.decode.fields import decode_checked
+from sources.metrics_server.lists import PODS_PATH, Usage, list_pod_usage
 
 TAKEN, CORES, BYTES = range(3)
 _REQUEST_COSTS: Final = 200  # as much as this many pods in a list; roughly
 _MOST_REQUESTS: Final = 300
 _REQUESTS_WITHIN: Final = 30.0  # seconds
+
+
+@dataclass(frozen=True, slots=True)
+class PodUsage:
+    """What all containers of a pod use, by resource, in cores and bytes."""
+
+    amounts: Mapping[str, float]
+
+
+def read_pod_usage(api: KubeApi, pod: Pod) -> PodUsage | None:
+    """Return one pod's latest sample, or None if it has none yet.
+
+    Raises:
+        ApiError, MalformedObject: the sample cannot be read.
+    """
+    path = f"{PODS_PATH.removesuffix('/pods')}/namespaces/{pod.namespace}/pods/{pod.name}"
+    try:
+        return decode_checked(_pod_usage, api.request("GET", path).body)
+    except NotFound:
+        return None
+
+
+def _pod_usage(raw: Mapping[str, Any]) -> PodUsage:
+    totals = defaultdict[str, float](float)
+    for container in raw["containers"]:
+        for resource, quantity in container["usage"].items():
+            totals[resource] += float(parse_quantity(quantity))
+    return PodUsage(dict(totals))
 
 
 def _keys(names: Iterable[str]) -> NDArray[np.int64]:

@@ -14,6 +14,7 @@ from pydantic import BaseModel, ConfigDict, Field
 from policies.model.fields import Namespace
 from policies.model.policy import Policy
 from policies.model.query_corrections import revert_corrections
+from policies.model.signals import Signals
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, RecordState
 from sources.input_files import LARGEST_DATA
@@ -29,6 +30,9 @@ MAX_PODS: Final = 20_000
 MAX_DURATION: Final = 86_400.0
 MAX_SAMPLES: Final = 50_000_000  # series times steps; a replay keeps them in memory
 MAX_BYTES: Final = LARGEST_DATA
+# How placeholder queries begin, by source. Recordings store their digests, so these words cannot change.
+_PREFIXES: Final = {"metrics-server": "kept_usage", "kubelet": "kubelet"}
+_PLAIN_USAGE_PREFIX: Final = "metrics_server"
 
 UnixTime = Annotated[float, Field(ge=0, le=MAX_TIME)]
 
@@ -111,17 +115,22 @@ def with_queries(policy: Policy) -> Policy:
 
     Any other policy is returned unchanged.
     """
-    source = policy.signals.source
-    if source not in {"metrics-server", "kubelet"}:
+    if policy.signals.source not in _PREFIXES:
         return policy
-    prefix = "kept_usage" if policy.signals.keeps_usage else source.replace("-", "_")
-    measured = ("node", "pod", "age", "pod_age") if prefix == "metrics_server" else ("age", "pod_age")
     resources = {
-        name: signal.model_copy(update={field: f"{prefix}_{name}_{field}" for field in (*measured, *signal.queries())})
+        name: signal.model_copy(update=_placeholder_queries(policy.signals, name))
         for name, signal in policy.signals.resources.items()
     }
     signals = policy.signals.model_copy(update={"source": "prometheus", "resources": resources})
     return policy.model_copy(update={"signals": signals})
+
+
+def _placeholder_queries(signals: Signals, resource: str) -> dict[str, str]:
+    if signals.is_plain_usage(resource):
+        prefix, measured = _PLAIN_USAGE_PREFIX, ["node", "pod"]
+    else:
+        prefix, measured = _PREFIXES[signals.source], [*signals.resources[resource].queries()]
+    return {field: f"{prefix}_{resource}_{field}" for field in (*measured, "age", "pod_age")}
 
 
 def query_digests(policy: Policy, *, recorded: Container[str] = ()) -> dict[str, str]:

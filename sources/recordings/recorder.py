@@ -127,10 +127,9 @@ class MetricsServerSampler:
         self._windows: Mapping[str, float] = {}
 
     def find_windows(self, inventory: Inventory, at: float) -> None:
-        """Find out how often metrics-server scrapes, if the policy adapts to that."""
-        if self.policy.signals.keeps_usage:
-            self._inventory = inventory
-            self._windows = self._reader.latest(at).rate_windows
+        """Find out how often metrics-server scrapes."""
+        self._inventory = inventory
+        self._windows = self._reader.latest(at).rate_windows
 
     def rate_windows(self, at: float) -> Mapping[str, float]:
         """Return the windows that were found, and those of SLOs."""
@@ -167,7 +166,7 @@ class MetricsServerSampler:
             return replace(grid, values=grid.values / counts[:, None])
         if measured == "pressure":
             return replace(grid, values=estimated_pressure(grid.values))
-        if self.policy.signals.keeps_usage and self.policy.signals.resources[resource].node_per:
+        if self.policy.signals.resources[resource].node_per:
             sizes = np.array([self._inventory.nodes[name].allocatable[resource] for name in grid.objects])
             return replace(grid, values=grid.values * sizes[:, None])
         return grid

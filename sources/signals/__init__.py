@@ -6,7 +6,7 @@ Read `reader.py` first: it defines `SignalReader`. `factory.py` picks the reader
 is added there.
 
 * `prometheus/` reads from Prometheus, `slo/` measures latency there, and `promql/` rewrites queries for both.
-* `kubelet_reader.py` and `metrics_server.py` read the two sources that keep no history themselves.
-* For those, `sample_log.py` and `metrics_server_history.py` keep a history in memory.
+* `kubelet_reader.py` and `metrics_server_history.py` read the two sources that keep no history themselves. They keep
+  one in memory, with the help of `sample_log.py`.
 * `history.py` keeps each workload's last day, from which its expected use is computed.
 """

@@ -12,7 +12,6 @@ from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock, SystemClock
 from sources.signals.combined import CombinedReader
 from sources.signals.kubelet_reader import KubeletReader
-from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.metrics_server_history import KeptUsageReader
 from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import NarrowingReader
@@ -62,10 +61,8 @@ def open_load(
         return EmptyReader(policy.signals.step)
     if api is None:
         raise ValueError(f"the {policy.signals.source} source requires a Kubernetes API client")
-    if policy.signals.keeps_usage:
-        return KeptUsageReader(policy, api, inventory, past)
     if policy.signals.source == "metrics-server":
-        return MetricsServerReader(policy, api, inventory)
+        return KeptUsageReader(policy, api, inventory, past)
     settings = policy.signals.kubelet
     if (client := connect_kubelets(settings, api)) is None:
         return EmptyReader(policy.signals.step, lost=_OUTSIDE)

@@ -1,6 +1,6 @@
 """A `SignalReader` for the kubelets' Summary API: usage and pressure, with a history kept in memory.
 
-The values mean what the queries of the preset `recommended` mean. The history starts at the first call.
+The values mean what the queries of the preset recommended-v2 mean. The history starts at the first call.
 
 It begins anew when objectives are turned on or off, or when `signals`, `slos`, `objectives.histograms` or
 `buoyancy.descheduleAfter` change.

@@ -1,6 +1,6 @@
-"""A `SignalReader` that gives metrics-server's samples the meaning of the queries of the preset `recommended`.
+"""A `SignalReader` that gives metrics-server's samples the meaning of the queries of the preset recommended-v2.
 
-Pressure is estimated from use. Policies on earlier presets are read by `metrics_server.py`.
+Pressure is estimated from use. A resource that names no figure is only the node's usage as a share of allocatable.
 
 Memory is the machine's working set as a share of allocatable, less what belongs to no pod (up to the system's
 reservation). So it is lower than in `kubectl top`. A pod that comes and goes between two reads is never seen. The
@@ -212,6 +212,8 @@ class KeptUsageReader:
         fresh_for = 3 * resolution + _LATE + max(signals.step, resolution / 2)
         windows: dict[str, float] = {}
         for name, resource in signals.resources.items():
+            if signals.is_plain_usage(name):
+                continue
             if resource.rate_window != DEFAULT_RATE_WINDOW or "rateWindow" in signals.pinned:
                 continue
             if averaged_over > DEFAULT_RATE_WINDOW:
@@ -264,6 +266,8 @@ class KeptUsageReader:
         """Turn what whole machines use into shares: of all cores, and of the memory that pods can have."""
         names = [node.name for node in nodes]
         allocatable = np.array([capacity(node.allocatable, resource) for node in nodes])[:, None]
+        if self._signals.is_plain_usage(resource):
+            return ResourceReadings(node=self._grid(names, used / allocatable, ages))
         reserved = np.array([amount(node.reserved, resource) for node in nodes])[:, None]
         if resource == MEMORY:
             # The system's memory is not taken from the pods, as far as it stays within what is reserved for it.

@@ -26,12 +26,12 @@ from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from sources.kube.api import KubeApi
 from sources.kubelet.client import SUMMARY_PATH
+from sources.metrics_server.lists import NODES_PATH, PODS_PATH
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut
 from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.factory import open_load
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
-from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
 from sources.signals.prometheus.node_selectors import on_sampled_nodes

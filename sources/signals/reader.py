@@ -16,7 +16,6 @@ from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Unde
 
 LOG = logging.getLogger("sources.signals.troubles")
 NO_SERIES: Final = with_cause("gave no series", RemarkCause.NO_SERIES)
-METRICS_SERVER_PODS: Final = "metrics-server pods"
 
 
 class SignalReader(Protocol):
@@ -192,7 +191,7 @@ def pod_use_failure(use: Grid, failures: Mapping[str, str], resource: str) -> st
     """Return why pods' use of a resource has no fresh value; None if it has one, or the series merely do not exist."""
     if (use.states == Freshness.FRESH).any():  # a stray series is among the failures too
         return None
-    found = map(failures.get, (f"{resource}.pod", f"{resource}.pod_age", METRICS_SERVER_PODS))
+    found = map(failures.get, (f"{resource}.pod", f"{resource}.pod_age"))
     if failure := next((words for words in found if words and cause_of(words) is not RemarkCause.NO_SERIES), None):
         return failure
     # A sample without an age is stale too, but that only means that the series for ages do not exist.

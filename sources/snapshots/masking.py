@@ -236,7 +236,7 @@ def name_masker(salt: str) -> Callable[[str], str]:
 
 @cache
 def _scratch_space() -> EmptyDirs:
-    """Return the emptyDir names and paths that the `recommended` preset treats as scratch space.
+    """Return the emptyDir names and paths that the preset recommended-v2 treats as scratch space.
 
     They are left unmasked so that a policy still matches them.
     """

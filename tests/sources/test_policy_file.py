@@ -9,14 +9,14 @@ import pytest
 
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy
-from sources.policy_file import LARGEST, PolicyFile, log_single_run_warnings, read_policy
+from sources.policy_file import LARGEST, PolicyFile, read_policy
 
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 RESOURCES = "signals:\n  resources:\n    cpu: {node: a, age: b, pod: c, podAge: d}\n"
 OTHER = "buoyancy: {filterBelow: 0.2}\n"
 WRONG = "buoyancy: {filterBelow: high}\nmode: observe\n"
 KEYS = (
-    "apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
+    "apiVersion, kind, enforce, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
     "eviction, steering, plan, drains, preset"
 )
 
@@ -258,11 +258,12 @@ def test_unusable_bytes_are_an_error_with_a_place(path: Path, content: bytes, me
     assert str(raised.value) == f"{path}{message}"
 
 
-def test_only_a_single_run_is_told_to_run_as_a_deployment(path: Path, caplog: pytest.LogCaptureFixture) -> None:
-    path.write_text("preset: recommended\nsignals: {source: kubelet}\n")
+def test_only_a_single_run_is_told_what_it_leaves_out(path: Path, caplog: pytest.LogCaptureFixture) -> None:
+    path.write_text("preset: recommended-v2\nsignals: {source: kubelet}\n")
+    caplog.set_level("INFO")
 
-    file = watched(path)
-    assert "Deployment" not in caplog.text
+    watched(path)
+    assert "leaves out" not in caplog.text
 
-    log_single_run_warnings(file.current)
-    assert "must run as a Deployment" in caplog.text
+    PolicyFile(path, once=True)
+    assert "leaves out what needs a living process: moves for load" in caplog.text

@@ -1,12 +1,8 @@
-"""`python -m tests.stored.record`: adds to the recordings what is new, and takes nothing out of them."""
+"""`python -m tests.stored.record`: adds to `data/` what is new, and takes nothing out."""
 
 import yaml
 
-from tests.stored import code
-from tests.stored.comparing import HERE, released
-from tests.stored.surface import SUBJECTS
-
-LONG = {"importable", "presets"}  # one line an item
+from tests.stored.comparing import DATA, SUBJECTS, expected
 
 
 def added(old, new):
@@ -19,36 +15,16 @@ def added(old, new):
     return old
 
 
-def widened(old, new):
-    """Return the recorded signatures, each with the parameters that it has gained.
-
-    A signature is replaced only by one that keeps all its callers, so nothing is forgotten.
-    """
-
-    def wider(before, now):
-        return now if "**data" not in {before, now} and code.accepts(before, now) else before
-
-    return {
-        module: {name: wider(one, new.get(module, {}).get(name, one)) for name, one in names.items()}
-        for module, names in old.items()
-    }
-
-
 def write(subject, whole):
-    """Write the recording of a subject."""
-    style = False if subject in LONG else None
-    text = yaml.dump(
-        whole, Dumper=yaml.CSafeDumper, sort_keys=False, default_flow_style=style, width=160, allow_unicode=True
-    )
-    (HERE / "data" / f"{subject}.yaml").write_text(text)
+    """Write the file of a subject."""
+    style = {"sort_keys": False, "default_flow_style": None, "width": 160, "allow_unicode": True}
+    (DATA / f"{subject}.yaml").write_text(yaml.dump(whole, Dumper=yaml.CSafeDumper, **style))
 
 
 def main():
-    """Write every recording."""
-    for subject, observe in (SUBJECTS | {"importable": code.defined, "exported": code.public_names}).items():
-        now = observe()
-        whole = added(released(subject), now)
-        write(subject, widened(whole, now) if subject == "importable" else whole)
+    """Write every file."""
+    for subject, observe in SUBJECTS.items():
+        write(subject, added(expected(subject), observe()))
 
 
 if __name__ == "__main__":

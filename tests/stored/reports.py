@@ -14,10 +14,9 @@ import yaml
 from simulator.kube.objects import timestamp
 from tests.stored import running
 
-
 RUNS = """
 explain pod default/web-0 --policy policy.yaml --output json
-explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy.yaml --output json
+explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy-listed.yaml --output json
 explain node n1 --policy policy.yaml --output json
 explain workload default/web --policy policy.yaml --output json
 explain eviction uid-api-0 --policy policy.yaml --output json
@@ -49,7 +48,7 @@ assess --output json
 assess snapshot-119573ae.json --output json
 assess problem.json
 explain eviction uid-api-1 --policy policy.yaml --output json
-explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy.yaml --output json
+explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy-listed.yaml --output json
 plan solve snapshot-119573ae.json --consolidate --policy policy.yaml --output json
 replay recording-119573ae.jsonl --policy policy.yaml --output json
 simulate scenario-119573ae.yaml --output json
@@ -88,9 +87,20 @@ assess snapshot-4ea31606.json -o json
 policy check policy-4ea31606.yaml -o json
 simulate scenario-4ea31606.yaml --policy recommended-v2 -o json
 """
+# What 92ad70f0 (0.3.0) added, on an installation with overloaded nodes, blocked moves and a Pending pod.
+RUNS_WITH_WAITS = """
+status -n bayplan-system -o json
+report --since 1d -o json
+explain node node-2 -o json
+explain pod shop/large-c1e63ae3-1 -o json
+explain workload shop/web -o json
+replay recording-metrics-server-92ad70f0.jsonl --policy presets-92ad70f0/metrics-server.yaml --enforce -o json
+"""
+WAITS_AT = 1_800_001_025  # when cluster-92ad70f0.yaml was saved, in Unix seconds
 TOTALS_AT = 1_800_001_500  # when cluster-4ea31606.yaml was saved, in Unix seconds
 HELD_AT = 1_800_003_620  # when the holds were saved, in Unix seconds
 UNIX_TIME = re.compile(r"\b1800\d{6}\.0\b")
+TYPES = {str: "text", int: "number", float: "number", bool: "true or false"}
 KEYED_BY_DATA = {"missing", "refusalsByRail", "evidence", "maskedNames"}
 
 
@@ -99,15 +109,19 @@ def reports():
     with tempfile.TemporaryDirectory() as folder, running.surroundings(Path(folder)) as cluster:
         cluster.server.put(*_objects("ledger.yaml"))
         found = _reports(RUNS)
-        cluster.server.put(*_objects("marks.yaml"), *_installation("policy.yaml"))
+        cluster.server.put(*_objects("marks.yaml"), *installation("policy.yaml"))
         found |= _reports(RUNS_WITH_MARKS)
         # A heartbeat would lapse during the runs, sooner or later.
         lasting = (raw for raw in _objects("marks-7c76374b.yaml") if raw["kind"] != "Lease")
-        cluster.server.put(*lasting, *_installation("policy-7c76374b.yaml"))
+        cluster.server.put(*lasting, *installation("policy-7c76374b.yaml"))
+        _run_descheduler_as_deployment(cluster.server)  # a CronJob holds no drains
         found |= _reports(RUNS_WITH_HOLDS)
         with running.as_saved(cluster, "cluster-4ea31606.yaml", at=TOTALS_AT):
-            cluster.server.put(*_installation("policy-4ea31606.yaml"))
-            return found | _reports(RUNS_WITH_TOTALS)
+            cluster.server.put(*installation("policy-4ea31606.yaml"))
+            found |= _reports(RUNS_WITH_TOTALS)
+        with running.as_saved(cluster, "cluster-92ad70f0.yaml", at=WAITS_AT):
+            cluster.server.put(*installation("policy-92ad70f0.yaml"))
+            return found | _reports(RUNS_WITH_WAITS)
 
 
 def _objects(file):
@@ -116,12 +130,22 @@ def _objects(file):
     return yaml.load_all(running.MOMENT.sub(timestamp(now), text), yaml.CSafeLoader)
 
 
-def _installation(policy):
+def installation(policy):
     """Return the workloads of the layout `base`, and a policy that reads the Prometheus on loopback."""
     metadata = {"name": "bayplan-policy", "namespace": "bayplan-system"}
     data = {"policy.yaml": Path(policy).read_text()}
     workloads = [raw for raw in _objects("base-layout.yaml") if raw["kind"] in {"Deployment", "CronJob"}]
     return [*workloads, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}]
+
+
+def _run_descheduler_as_deployment(server):
+    (job,) = server.all("cronjobs")
+    name, namespace = job["metadata"]["name"], job["metadata"]["namespace"]
+    template = job["spec"]["jobTemplate"]["spec"]["template"]
+    template["spec"]["containers"][0]["args"].remove("--once")
+    spec = {"replicas": 1, "selector": {"matchLabels": template["metadata"]["labels"]}, "template": template}
+    server.request("DELETE", f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}")
+    server.put({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": job["metadata"], "spec": spec})
 
 
 def _reports(commands):

@@ -5,23 +5,14 @@ import json
 import os
 import re
 import shutil
-import signal
-import socket
-import threading
 import time
-import urllib.error
-import urllib.request
 from email.utils import formatdate
-from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from unittest import mock
 
 import yaml
 from click.testing import CliRunner
-from flask import Flask
-from gunicorn.app.base import BaseApplication
-from prometheus_client import CollectorRegistry
 
 from bayplan.cli import main
 from simulator.clock import START, ManualClock
@@ -32,13 +23,20 @@ from tests.sources.http_fake import HttpFake, Reply, serve
 
 INPUTS = Path(__file__).parent / "inputs"
 MOMENT = re.compile(r"\b20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z")
-AGE = re.compile(r"time\(\) - \(\n(.*)\n\)")
+METRIC = re.compile(r"(?:\(\n|time\(\) - )*(\w+)(?:[{\n]|$)")
+MATCHER = re.compile(r'\bnode=~(".*?")')
+NODES = ("n1", "n2", "n3")
 SERIES = {  # by query of inputs/policy.yaml: n1 is hot, and the pods of `web` are why
     "node_cpu": {"n1": 1.4, "n2": 0.1, "n3": 0.1},
     "age_by_node": {"n1": 1, "n2": 1, "n3": 1},
     "pod_cpu": {"web-0": 1.5, "web-1": 1.5, "web-2": 0.1, "api-0": 2.6, "api-1": 0.1, "api-2": 0.1},
     "age_by_pod": dict.fromkeys(("web-0", "web-1", "web-2", "api-0", "api-1", "api-2"), 1),
 }
+
+
+def saved_preset(name):
+    """Return what `bayplan policy preset NAME` printed in 0.3.0."""
+    return (INPUTS / "presets-92ad70f0" / f"{name}.yaml").read_text()
 
 
 class Cluster(HttpFake):
@@ -73,10 +71,20 @@ class Cluster(HttpFake):
         return Reply(status=answer.status, body=answer.body)
 
 
+def _selected(query):
+    """Return the values that a query asks for: all of a metric's, or those of the nodes that it is narrowed to."""
+    found = METRIC.match(query)  # none tells of other clusters
+    values = SERIES.get(found[1], {}) if found else {}
+    patterns = [json.loads(text) for text in MATCHER.findall(query)]
+    if "{" not in query:
+        return values
+    return {name: values[name] for name in values if any(re.fullmatch(one, name) for one in patterns)}
+
+
 def _measured(query):
-    asked = AGE.fullmatch(query["query"])  # the moment of a sample instead of its age
-    values = SERIES.get(asked[1] if asked else query["query"], {})  # none tells of other clusters
-    labels = {name: {"node": name} if "n1" in values else {"namespace": "default", "pod": name} for name in values}
+    asked = "time() - (" in query["query"]  # the moment of a sample instead of its age
+    values = _selected(query["query"])
+    labels = {name: {"node": name} if name in NODES else {"namespace": "default", "pod": name} for name in values}
 
     def sample(name, at):
         return [at, str(at - values[name] if asked else values[name])]
@@ -96,11 +104,9 @@ def _measured(query):
 @contextlib.contextmanager
 def surroundings(folder):
     """Fill a folder with the inputs, make it the present one, and serve the cluster that they speak of."""
-    for file in INPUTS.iterdir():
-        shutil.copy(file, folder)
+    shutil.copytree(INPUTS, folder, dirs_exist_ok=True)
     with serve(Cluster()) as cluster, contextlib.chdir(folder):
-        for name in ("policy.yaml", "policy-7c76374b.yaml", "policy-4ea31606.yaml", "kubeconfig.yaml"):
-            path = Path(name)
+        for path in (*Path().glob("policy*.yaml"), Path("kubeconfig.yaml")):
             path.write_text(path.read_text().replace("http://127.0.0.1:PORT", cluster.url))
         yield cluster
 
@@ -117,79 +123,9 @@ def as_saved(cluster, file, *, at):
         yield
 
 
-def run(command, handlers=None):
-    """Run a command as it is typed after `bayplan`; its signal handlers are only noted, by number."""
+def run(command):
+    """Run a command as it is typed after `bayplan`, without its signal handlers."""
     clean = {name: None for name in os.environ if name.startswith("BAYPLAN_") or name.endswith("_NAME")}
     clean |= {"KUBECONFIG": "kubeconfig.yaml", "KUBERNETES_SERVICE_HOST": None, "COLUMNS": "200", "HOME": "."}
-    with mock.patch("signal.signal", side_effect=({} if handlers is None else handlers).__setitem__):
+    with mock.patch("signal.signal"):
         return CliRunner(env=clean).invoke(main, command.split())
-
-
-@contextlib.contextmanager
-def noted(kind):
-    """Give a list of all objects of a class that are made inside."""
-    made, real = [], kind.__init__
-
-    def init(self, *args, **kwargs):
-        real(self, *args, **kwargs)
-        made.append(self)
-
-    with mock.patch.object(kind, "__init__", init):
-        yield made
-
-
-@contextlib.contextmanager
-def extender():
-    """Run `bayplan extender run` without a server before it; give both applications by name, and the registries."""
-    served = {}
-
-    def load(self):
-        served["webhooks"], served["end"] = self.load(), lambda: self.cfg.worker_exit(None, None)
-
-    with noted(Flask) as apps, noted(CollectorRegistry) as registries, mock.patch.object(BaseApplication, "run", load):
-        result = run("extender run --policy extender.yaml --pod-name extender-0 --port 0 --admin-port 0 --page")
-    assert served, result.output
-    (admin,) = (app for app in apps if app is not served["webhooks"])
-    try:
-        yield {"webhooks": served["webhooks"], "admin": admin}, registries
-    finally:
-        served["end"]()
-
-
-@contextlib.contextmanager
-def descheduler():
-    """Run `bayplan descheduler run` in a thread; give its address and the registries."""
-    handlers = {}
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    command = f"descheduler run --policy policy.yaml --port {port}"
-    running = threading.Thread(target=run, args=(command, handlers), daemon=True)
-    with noted(CollectorRegistry) as registries:
-        running.start()
-        until(lambda: signal.SIGTERM in handlers)  # by then the thread has changed the environment, which `fetch` reads
-        until(lambda: fetch(f"http://127.0.0.1:{port}/readyz")[0] == HTTPStatus.OK)
-    try:
-        yield f"http://127.0.0.1:{port}", registries
-    finally:
-        handlers[signal.SIGTERM](signal.SIGTERM, None)
-        running.join()
-
-
-def until(holds):
-    """Wait for something that comes within a second or so."""
-    for _ in range(1000):
-        with contextlib.suppress(OSError):
-            if holds():
-                return
-        time.sleep(0.03)
-    raise AssertionError("this took half a minute; see what was logged")
-
-
-def fetch(url):
-    """Return status and body of an address."""
-    try:
-        with urllib.request.urlopen(url, timeout=5) as answer:  # noqa: S310  # loopback, our own address
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        with error:
-            return error.code, error.read().decode()

@@ -4,6 +4,7 @@ import base64
 import json
 import tempfile
 import zlib
+from dataclasses import asdict
 from pathlib import Path
 
 import yaml
@@ -12,15 +13,23 @@ from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.holds import decode_hold, encode_hold
 from sources.kube.report.slo_limits import decode_tolerances, encode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
+from sources.kube.report.waiting import decode_reported
 from tests.stored import running
 from tests.stored.reports import typed_fields
 
 CODECS = {"EvictionRecord": (decode_record, encode_record), "EvictionHold": (decode_hold, encode_hold)}
+CLUSTERS = ("cluster-4ea31606.yaml", "cluster-92ad70f0.yaml")
 
 
 def stored():
     """Return the fields that a descheduler writes, and the releases' objects after they are read and written again."""
-    return {"written": written(), "rewritten": dict(_rewritten()), "annotations": _rewritten_annotations()}
+    return {
+        "written": written(),
+        "rewritten": dict(_rewritten()),
+        "annotations": _rewritten_annotations("cluster-4ea31606.yaml"),
+        "annotations of 92ad70f0": _rewritten_annotations("cluster-92ad70f0.yaml"),
+        "waits": {file: _waits(file) for file in CLUSTERS},
+    }
 
 
 def written():
@@ -37,23 +46,34 @@ def objects_in(file):
 
 
 def _rewritten():
-    for file in ("ledger.yaml", "marks.yaml", "marks-7c76374b.yaml", "cluster-4ea31606.yaml"):
+    for file in ("ledger.yaml", "marks.yaml", "marks-7c76374b.yaml", *CLUSTERS):
         for raw in objects_in(file):
             if raw["kind"] in CODECS:
                 decode, encode = CODECS[raw["kind"]]
                 yield f"{raw['kind']} {raw['metadata']['name']}", _content(encode(decode(raw), "bayplan-system"))
 
 
-def _rewritten_annotations():
+def _report_in(file):
+    (report,) = (raw for raw in objects_in(file) if raw["kind"] == "DeschedulerReport")
+    return report
+
+
+def _waits(file):
+    """Return what is read of the overloads, the blocked moves and the plans in a release's report."""
+    reported = decode_reported(_report_in(file)["status"], now=0.0)
+    return json.loads(json.dumps(asdict(reported)))
+
+
+def _rewritten_annotations(file):
     """Return what a release has learned and counted, after it is read from its report and written again."""
-    (report,) = (raw for raw in objects_in("cluster-4ea31606.yaml") if raw["kind"] == "DeschedulerReport")
+    report = _report_in(file)
     tolerances = decode_tolerances(report)
     account = decode_account(report["metadata"]["annotations"][DAILY_TOTALS])
     return {"tolerances": _unpacked(encode_tolerances(tolerances)), "daily totals": _unpacked(encode_account(account))}
 
 
 def _unpacked(annotation):
-    return json.loads(zlib.decompress(base64.b64decode(annotation)))
+    return json.loads(zlib.decompress(base64.b64decode(annotation))) if annotation else None
 
 
 def _content(raw):

@@ -13,9 +13,8 @@ from sources.kubelet.summary import decode_summary
 from sources.signals.kubelet_reader import KubeletReader
 from tests.builders import GIB, NOW
 
-SHORT_POLICY = "preset: recommended\nsignals: {source: kubelet}\n"
+SHORT_POLICY = "preset: recommended-v2\nsignals: {source: kubelet}\n"
 POLICY = load(SHORT_POLICY, file="policy.yaml").policy
-ESTIMATING = load(SHORT_POLICY.replace("}", ", estimatePressure: true}"), file="policy.yaml").policy
 START = NOW // 300 * 300 + 30
 
 

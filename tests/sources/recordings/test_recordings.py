@@ -8,7 +8,6 @@ from unittest.mock import Mock
 import numpy as np
 import pytest
 
-from bayplan.policy.command import load_preset
 from policies.model.loading import load
 from policies.values.pods import Owner
 from simulator.kube.objects import timestamp
@@ -22,6 +21,7 @@ from sources.snapshots.reading import SnapshotErrors
 from tests.builders import NOW, make_pod
 from tests.recordings import PODS, SLO, VALUES, cluster, policy, record, recorder
 from tests.sources.snapshots.secretive import secretive
+from tests.stored.running import saved_preset
 
 
 @pytest.fixture
@@ -126,7 +126,7 @@ def test_an_outage_of_prometheus_costs_one_timeout_a_step_and_leaves_a_gap(file)
 
 
 def test_metrics_server_is_sampled_while_watching(file):
-    api, preset = ApiServer(), load_preset("metrics-server").policy
+    api, preset = ApiServer(), load(saved_preset("metrics-server"), file="-").policy
     usage = {"metadata": {"name": "n1"}, "timestamp": timestamp(NOW), "usage": {"cpu": "1"}}
     api.put({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "NodeMetrics"} | usage)
     recording = record(file, cluster(), cluster(), samplers=[MetricsServerSampler(preset, api)])

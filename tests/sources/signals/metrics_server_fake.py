@@ -14,8 +14,8 @@ from tests.builders import make_node
 AT = 1_800_000_000.0
 
 
-def policy_of(preset="recommended-v2", signals=""):
-    return load(f"{{preset: {preset}, signals: {{source: metrics-server, {signals}}}}}", file="-").policy
+def policy_of(signals=""):
+    return load(f"{{preset: recommended-v2, signals: {{source: metrics-server, {signals}}}}}", file="-").policy
 
 
 POLICY = policy_of()

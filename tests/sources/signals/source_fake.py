@@ -66,7 +66,6 @@ def policy_of(*, slos: Any = (), step: float = 15.0, stale_after: float = 60.0, 
         signals=Signals(
             step=step,
             stale_after=stale_after,
-            count_unmeasurable_nodes=False,  # as in `recommended`
             resources={name: ResourceSignal(**queries) for name, queries in resources.items()},
         ),
         slos=tuple(slos),

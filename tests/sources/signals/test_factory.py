@@ -10,7 +10,7 @@ from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.prometheus.responses import QueryRefused
 from sources.signals.factory import open_signals
-from sources.signals.metrics_server import MetricsServerReader
+from sources.signals.metrics_server_history import KeptUsageReader
 from sources.signals.probing import Probe, probe
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import all_queries
@@ -30,7 +30,7 @@ def test_source_of_the_policy_is_opened() -> None:
     plain = open_signals(METRICS_SERVER, Inventory, api=ApiServer(ManualClock()))
 
     assert isinstance(prometheus, PrometheusReader)
-    assert isinstance(plain, MetricsServerReader)
+    assert isinstance(plain, KeptUsageReader)
     prometheus.close()
     plain.close()
 

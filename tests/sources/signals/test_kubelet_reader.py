@@ -12,7 +12,7 @@ from policies.model.kubelet import MAX_NODES
 from policies.values.signals import Confidence, Freshness
 from sources.signals.reader import Inventory, TraceScope
 from tests.builders import GIB, make_node
-from tests.sources.kubelet.fake import ESTIMATING, POLICY, Cgroup, FakeKubelet, FakeKubelets
+from tests.sources.kubelet.fake import POLICY, Cgroup, FakeKubelet, FakeKubelets
 
 WEB, OTHER = "web-7d4b9c6f5d-x2x2x", "web-7d4b9c6f5d-b5b5b"
 
@@ -20,7 +20,7 @@ WEB, OTHER = "web-7d4b9c6f5d-x2x2x", "web-7d4b9c6f5d-b5b5b"
 class Watched:
     """Two nodes with a pod of `web` each, read every 15 s."""
 
-    def __init__(self, policy=ESTIMATING):
+    def __init__(self, policy=POLICY):
         self.n1 = FakeKubelet("n1", {WEB: Cgroup(cores=2.0, memory=2 * GIB)}, machine=Cgroup(waits=0.3))
         self.n2 = FakeKubelet("n2", {OTHER: Cgroup(cores=1.0)})
         self.kubelets = FakeKubelets(self.n1, self.n2)
@@ -132,14 +132,6 @@ def test_use_above_nine_tenths_oversubscribes_only_the_node_without_psi(site, co
     assert standings["n1"].scores == pytest.approx({"cpu": score, "memory": 0.25 / 0.95})
     assert (standings["n1"].confidence, standings["n2"].scores["cpu"]) == (Confidence.FULL, pytest.approx(cores / 4))
     assert Measured().after(saturation).describe(["io"]) == {"io": {"fresh": 1, "nodes": 1}}
-
-
-def test_node_without_psi_stays_unmeasured_unless_the_policy_asks():
-    with closing(Watched(POLICY)) as site:
-        site.n1.psi = False
-
-        assert coverage(saturation_after(site, 30), among=["n1"]) == 0
-        assert site.reader.failures()["kubelets"].endswith("set signals.estimatePressure: true")
 
 
 def test_pressure_that_disappears_is_missing_until_the_history_has_none(site):

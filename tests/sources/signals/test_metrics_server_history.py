@@ -1,4 +1,4 @@
-"""metrics-server under recommended-v2."""
+"""The history that Bayplan keeps of metrics-server's samples."""
 
 from dataclasses import replace
 
@@ -9,28 +9,58 @@ import pytest
 from policies.buoyancy.aging import aged
 from policies.buoyancy.assumed_load import estimate_use
 from policies.model.document import PolicyErrors
-from policies.model.loading import dump, load, load_preset
+from policies.model.loading import dump, load
 from policies.model.policy import with_rate_windows
 from policies.values.resources import Resources
+from simulator.kube.server import ApiServer
 from sources.kube.api import ApiResponse, ServerError
 from sources.metrics_server.lists import _pieces
+from sources.metrics_server.pods import read_pod_usage
 from sources.signals.reader import pod_use_failure
 from tests.builders import GIB, make_pod
 from tests.sources.signals.metrics_server_fake import AT, POLICY, Metrics, policy_of
 
+PLAIN = load(
+    """
+apiVersion: bayplan.dev/v1alpha1
+kind: Policy
+signals:
+  source: metrics-server
+  resources:
+    cpu: {podPer: allocatable, full: 0.85, additive: true}
+    memory: {podPer: allocatable, full: 0.85, rateWindow: 0s, additive: true}
+""",
+    file="-",
+).policy
 
-@pytest.mark.parametrize("preset", ["recommended", "kubelet-psi", "metrics-server"])
-def test_released_presets_read_as_before(preset):
-    signals = policy_of(preset).signals
 
-    assert not signals.keeps_usage
-    assert signals.resources == load_preset("metrics-server").policy.signals.resources
+def test_a_resource_that_names_no_figure_is_a_plain_share_of_allocatable():
+    metrics = Metrics(web=1, db=2)
+    metrics.node, metrics.system = replace(metrics.node, reserved=Resources({"cpu": 1000, "memory": 2 * GIB})), 1
+    metrics.resolution = 60
+    metrics.open(PLAIN)
+
+    history = metrics.run(180)
+
+    assert {name: one.node.newest("n1") for name, one in history.resources.items()} == {"cpu": 3 / 4, "memory": 3 / 8}
+    assert (history.resources["cpu"].by_use, history.rate_windows) == (frozenset(), {})
+    assert [metrics.reader.pods(name, metrics.now).newest("default/db") for name in ("cpu", "memory")] == [2, GIB]
 
 
-def test_a_saved_policy_keeps_usage_and_takes_no_query():
-    assert load(dump(POLICY), file="-").policy.signals.keeps_usage
+def test_a_saved_policy_keeps_its_figures_and_takes_no_query():
+    assert load(dump(POLICY), file="-").policy.signals == POLICY.signals
     with pytest.raises(PolicyErrors, match="expected 'usage' with source: metrics-server"):
         policy_of(signals="resources: {cpu: {pod: up}}")
+
+
+def test_one_pod_is_read_as_the_sum_of_its_containers():
+    api = ApiServer()
+    containers = [{"usage": {"cpu": "250m", "memory": "1Gi"}}] * 2
+    head = {"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics"}
+    api.put(head | {"metadata": {"namespace": "default", "name": "web"}, "containers": containers})
+
+    assert read_pod_usage(api, make_pod("web")).amounts == {"cpu": 0.5, "memory": 2 * GIB}
+    assert read_pod_usage(api, make_pod("new")) is None
 
 
 def test_a_spike_is_averaged_but_shows_in_the_newest_sample():
@@ -152,10 +182,10 @@ def test_a_node_that_stops_reporting_becomes_unmeasured(resolution, unmeasured_a
     assert with_rate_windows(POLICY, first_stale.rate_windows).buoyancy.deschedule_after == wait
 
 
-@pytest.mark.parametrize("preset", ["recommended-v2", "recommended"])
-def test_old_samples_are_not_shown_again_after_the_clock_is_set_back(preset):
+@pytest.mark.parametrize("policy", [POLICY, PLAIN], ids=["figures", "plain"])
+def test_old_samples_are_not_shown_again_after_the_clock_is_set_back(policy):
     metrics = Metrics(web=4)
-    metrics.open(policy_of(preset))
+    metrics.open(policy)
     metrics.run(300)
     metrics.cores["web"] = 1
     metrics.now -= 180

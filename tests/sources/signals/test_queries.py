@@ -31,7 +31,7 @@ def test_selectors_are_cut_out_as_they_stand(query: str, expected: list[str]) ->
 
 
 def test_every_query_of_the_presets_reads_metrics_only() -> None:
-    for name in ("kubelet-psi", "cadvisor-resctrl-perf"):
+    for name in ("recommended-v2", "paper"):
         for query in all_queries(load_preset(name).policy).values():
             assert all(text.startswith(("node_", "container_")) and text.endswith("}") for text in selectors(query))
 

@@ -36,8 +36,8 @@ def read(story):
 @pytest.mark.promtool
 @pytest.mark.parametrize("story", EXPECTED)
 def test_queries_of_recommended(story, tmp_path):
-    recorded, queries = read(story), all_queries(policy("recommended"))
-    queries |= {f"newest {name}": text for name, text in newest_queries(policy("recommended"), "cpu").items()}
+    recorded, queries = read(story), all_queries(policy("recommended-v2"))
+    queries |= {f"newest {name}": text for name, text in newest_queries(policy("recommended-v2"), "cpu").items()}
     checks = [
         {
             "expr": f"count({low} <= max({queries[name]}) <= {high})",

@@ -121,7 +121,7 @@ def bayplan(tmp_path, monkeypatch):
     monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
     (tmp_path / "part.json").write_text(get(*WEB, *CART[:3], *raw_workload("new", nodes=(None,))))
     (tmp_path / "policy").write_text(
-        "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended\nplan: {consolidation: {mode: observe}}"
+        "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended-v2\nplan: {consolidation: {mode: observe}}"
     )
 
     def run(command):

@@ -80,7 +80,7 @@ def test_whole_joins_zones_that_look_like_two_clusters(command, tmp_path):
     with pytest.raises(SnapshotErrors, match="--whole if they are pieces of one"):
         read_folder(tmp_path, [NODES[0], *SPREAD[::2]], [NODES[1], *SPREAD[1::2]])
 
-    result = CliRunner().invoke(main, [*command.split(), str(tmp_path), "--whole", "--policy=standalone", "-ojson"])
+    result = CliRunner().invoke(main, [*command.split(), str(tmp_path), "--whole", "--policy=recommended-v2", "-ojson"])
 
     assert result.exit_code == 0, result.output
     assert "the files are added up" in result.output

@@ -10,6 +10,7 @@ policy check policy.yaml --output json:
     errors: []
     hash: a hash
     warnings:
+    - {file: policy.yaml, line: 8, path: eviction.mode, message: a text}
     - {file: policy.yaml, line: 9, path: plan.eviction.minReadyReplicas, message: a text}
     policy:
       apiVersion: bayplan.dev/v1alpha1
@@ -43,13 +44,10 @@ policy check policy.yaml --output json:
             additive: true}
         pinned: []
         kubelet: {timeout: 5s, insecureSkipVerify: false}
-        estimatePressure: false
-        countUnmeasurableNodes: true
-        calmStep: 0s
+        calmStep: 1m
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       eviction:
-        mode: observe
         paused: false
         limits:
         - {scope: workload, max: 1, window: 10m}
@@ -80,21 +78,20 @@ policy check policy.yaml --output json:
           matching: []
           injected: false
         scalableOwners: []
-        restAfter: 0
+        restAfter: 5
         minRelief: a number
-        placeholderRoom: true
         maxFailedWorkloads: 1
         protectedStorageClasses: []
         evictPodsWithHostPaths: false
-        moveCost: {statefulSet: 1, claims: 1}
-        statefulSetsForLoad: always
+        moveCost: {statefulSet: 4, claims: 3}
+        statefulSetsForLoad: opt-in
         deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
         surge: {enabled: false, withoutProbe: false, argoRollouts: false}
         likeRollingUpdate: false
-      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true, by: extender, gates: false, sampleNodes: false}
+      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true, by: extender, gates: false}
       plan:
         trigger: 'off'
-        mode: observe
+        mode: enforce
         relief: false
         blocking: false
         interval: 8s
@@ -145,10 +142,9 @@ policy check policy.yaml --output json:
           keepZones: true
           lastPods: pin
           pack: false
-        alsoFor: []
-        waitForSlowPods: 0s
-        waitForJobs: 0s
-        waitForAutoscaler: 0s
+        waitForSlowPods: 10m
+        waitForJobs: 15m
+        waitForAutoscaler: 10m
         keeper: false
       scheduler:
         ignoredResources: []
@@ -168,7 +164,6 @@ policy check policy.yaml --output json:
         exemptCallers: []
         fullCapacity: false
         quiet: false
-      adaptToSingleRuns: false
       objectives:
         namespaces: []
         latency: {}
@@ -218,7 +213,9 @@ policy check policy.yaml --output json:
         by: []
         detail: ''
       rightsNeeded: []
-      lists: null
+      lists:
+        enforce: []
+        drains: []
 policy check invalid.yaml: {exit: 3}
 policy check invalid.yaml --output json:
   exit: 3
@@ -229,7 +226,6 @@ policy check invalid.yaml --output json:
     - {file: invalid.yaml, line: 4, path: unknown, message: a text}
     warnings: []
 policy check --preset unknown: {exit: 2}
-policy check --preset kubelet-psi: {exit: 0}
 policy preset: {exit: 0}
 policy preset unknown: {exit: 2}
 policy schema: {exit: 0}
@@ -406,460 +402,11 @@ extender run --policy policy.yaml --host 10.0.0.7: {exit: 2}
 extender run --policy policy.yaml --port 8889: {exit: 2}
 extender run --policy policy.yaml --kubeconfig nowhere.yaml: {exit: 5}
 policy check short-policy.yaml --output json:
-  exit: 0
+  exit: 3
   json:
-    valid: true
+    valid: false
     errors: []
-    hash: a hash
     warnings: []
-    policy:
-      apiVersion: bayplan.dev/v1alpha1
-      kind: Policy
-      scope:
-        namespaces:
-          include: []
-          exclude: [kube-system, bayplan-system, monitoring]
-        podSelector:
-          matchLabels: {}
-          matchExpressions: []
-        schedulerNames: [default-scheduler]
-        enrolment: false
-        excludeNodes: []
-      scheduler:
-        ignoredResources: []
-        ignoredResourceGroups: []
-        profiles: []
-      signals:
-        source: prometheus
-        prometheus:
-          url: http://prometheus.observability:9090
-          timeout: 5s
-          insecureSkipVerify: false
-          headers: {}
-        kubelet: {timeout: 5s, insecureSkipVerify: false}
-        step: 15s
-        staleAfter: 1m
-        pinned: []
-        minCoverage: a number
-        nodeLabel: [node, instance, kubernetes_node]
-        podLabel: [pod]
-        namespaceLabel: [namespace]
-        workloadLabel: [workload, deployment, statefulset]
-        resources:
-          cpu: {node: a text, pressure: a text, gate: a number, pod: a text, podPer: allocatable, workload: a text, history: a text, age: a text, podAge: a text,
-            zero: a number, full: a number, rateWindow: 1m, additive: true}
-          memory: {node: a text, nodePer: allocatable, available: a text, gate: a number, pod: a text, podPer: allocatable, age: a text, podAge: a text, zero: a number,
-            full: a number, rateWindow: 1m, additive: true, cache: a text}
-        estimatePressure: false
-        countUnmeasurableNodes: false
-        calmStep: 0s
-      slos: []
-      buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
-      rules:
-        memory:
-          type: memory
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-          after: 45s
-        expectedOverload:
-          type: expectedOverload
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-          price: a number
-          swaps: true
-        nodeTaints:
-          type: nodeTaints
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-          includedTaints: []
-          excludedTaints: []
-        nodeAffinity:
-          type: nodeAffinity
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-        podAntiAffinity:
-          type: podAntiAffinity
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-        podAffinity:
-          type: podAffinity
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-        topologySpread:
-          type: topologySpread
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-        tooManyRestarts:
-          type: tooManyRestarts
-          enabled: true
-          scope:
-            namespaces:
-              include: []
-              exclude: []
-            namespaceSelector:
-              matchLabels: {}
-              matchExpressions: []
-            podSelector:
-              matchLabels: {}
-              matchExpressions: []
-            nodeSelector:
-              matchLabels: {}
-              matchExpressions: []
-            ownerKinds:
-              include: []
-              exclude: []
-            minReplicas: 0
-            minPodAge: 0s
-            onlyWithPdb: false
-          limits: []
-          windows: []
-          withoutDestination: false
-          threshold: 100
-          states: [CrashLoopBackOff]
-          includeInitContainers: true
-      eviction:
-        mode: enforce
-        paused: false
-        limits:
-        - {scope: workload, max: 1, window: 10m}
-        - {scope: namespace, max: 5, window: 10m}
-        - {scope: node, max: 1, window: 3m}
-        - {scope: cluster, max: 10, window: 10m, orShare: a number}
-        victimsPerNode: 1
-        minReadyReplicas: 2
-        minPodAge: 5m
-        readyFor: 30s
-        consecutive: 3
-        coolDown: {initial: 10m, factor: a number, max: 1d}
-        restAfter: 5
-        onlyIfNodeBelow: a number
-        maxBreachedShare: a number
-        fallBack: next
-        destination: required
-        netGain: required
-        minRelief: a number
-        placeholderRoom: true
-        maxUnusableNodes: a number
-        maxFailedWorkloads: 1
-        evictPodsWithClaims: true
-        protectedStorageClasses: []
-        evictPodsWithHostPaths: false
-        discardEmptyDirs:
-          all: false
-          memory: false
-          maxSizeLimit: 'off'
-          matching:
-          - paths: [/tmp, /var/tmp, /tmp/nginx, /dev/shm, /run, /run/*, /var/run, /var/run/*, /opt/bitnami/*/tmp, /opt/bitnami/*/var/run]
-            names: []
-            ownerKinds: []
-          - paths: []
-            names: [istio-envoy, istio-data, workload-socket, credential-socket, workload-certs, linkerd-identity-end-entity, linkerd-proxy-init-xtables-lock]
-            ownerKinds: []
-          - paths: [/cache, /var/cache, /var/cache/*, /.cache, /root/.cache, /home/*/.cache]
-            names: []
-            ownerKinds: [Deployment]
-          - paths: [/opt/bitnami/*/conf, /opt/bitnami/*/etc, /bitnami/*/conf, /bitnami/*/rendered-conf, /opt/bitnami/*/logs, /opt/bitnami/*/log, /emptydir, /certs,
-              /etc/ssl/certs, /app/config/gpg/keys, /opt/bitnami/metrics-server/apiserver.local.config, /etc/nginx, /nginx, /ingress-controller, /etc/ingress-controller,
-              /etc/ingress-controller/telemetry, /usr/local/apisix, /opt/bitnami/kong/server, /.config, /.console, /.mongodb]
-            names: [empty-dir]
-            ownerKinds: [Deployment]
-          injected: false
-        moveCost: {statefulSet: 4, claims: 3}
-        statefulSetsForLoad: opt-in
-        deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
-        surge: {enabled: true, withoutProbe: false, argoRollouts: false}
-        scalableOwners: []
-        protectedNamespaces: [kube-system, bayplan-system, monitoring]
-        retryFor: 30s
-        landingTimeout: 10m
-        maxRecords: 5000
-        likeRollingUpdate: false
-      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true, by: extender, gates: false, sampleNodes: false}
-      plan:
-        trigger: 'off'
-        mode: observe
-        relief: false
-        violations: false
-        blocking: false
-        repairs: 2
-        blockFor: 2s
-        interval: 8s
-        stableFor: 8s
-        timeLimit: 10s
-        solver: bayplan
-        command: []
-        order: placement-first
-        evictForCount: false
-        forNegativePriority: false
-        price: 8
-        maxDisruptions: 20
-        maxGrace: 1m
-        hold: reservations
-        maxHeld: 50
-        beforePreemption: 0s
-        realiseWithin: 30s
-        nominate: false
-        keepRoom: []
-        room: {quietFor: 5m, maxMoves: 4, maxMovesPerDay: 12}
-        consolidation:
-          mode: 'off'
-          nodeSelector:
-            matchLabels: {}
-            matchExpressions: []
-          requestedBelow: {}
-          margin: a number
-          peakWindow: 1h
-          prices: {}
-          quietFor: 10m
-          maxNodes: 2
-          limits:
-          - {scope: workload, max: 3, window: 10m}
-          - {scope: cluster, max: 60, window: 10m}
-          removeWithin: 30m
-          keepZones: true
-          lastPods: pin
-          pack: false
-        eviction:
-          limits:
-          - {scope: workload, max: 1, window: 10m}
-          - {scope: node, max: 5, window: 10m}
-          - {scope: cluster, max: 40, window: 10m}
-          victimsPerWorkload: 1
-          minReadyReplicas: 1
-          minPodAge: 5m
-          coolDown: {initial: 10m, factor: a number, max: 1d}
-        alsoFor: []
-        waitForSlowPods: 0s
-        waitForJobs: 0s
-        waitForAutoscaler: 0s
-        keeper: false
-      drains:
-        enabled: false
-        namespaceSelector:
-          matchLabels: {}
-          matchExpressions: []
-        deadline: 90s
-        longDeadline: 5m
-        patientCallers: ['eks:node-manager', aksService, '*@container-engine-robot.iam.gserviceaccount.com']
-        maxSurges: 250
-        heldCallers: []
-        exemptCallers: []
-        fullCapacity: false
-        quiet: false
-      adaptToSingleRuns: false
-      objectives:
-        namespaces: []
-        latency: {}
-        histograms: {}
-    preset: recommended
-    differences:
-    - {path: 'scope.schedulerNames[0]', preset: bayplan-scheduler, value: default-scheduler}
-    - {path: scope.enrolment, preset: true, value: false}
-    - {path: signals.prometheus.url, preset: 'http://prometheus.monitoring:9090', value: 'http://prometheus.observability:9090'}
-    - path: signals.resources.io
-      preset: {node: a text, gate: a number, pod: a text, podPer: one, age: a text, podAge: a text, zero: a number, full: a number, rateWindow: 1m, additive: false}
-      value: null
-    - {path: eviction.mode, preset: observe, value: enforce}
-    name: short-policy.yaml
-    mayAct:
-      namespaces:
-        include: []
-        exclude: [kube-system, bayplan-system, monitoring]
-        protected: [kube-system, bayplan-system, monitoring]
-      paused: false
-      powers:
-      - name: a text
-        mode: enforce
-        by: [buoyancy, expectedOverload, memory]
-        detail: a text
-      - name: repairs
-        mode: enforce
-        by: [nodeAffinity, nodeTaints, podAffinity, podAntiAffinity, topologySpread]
-        detail: a text
-      - name: clean-ups
-        mode: enforce
-        by: [tooManyRestarts]
-        detail: a text
-      - name: surges
-        mode: enforce
-        by: [eviction.surge]
-        detail: a text
-      - name: swaps
-        mode: enforce
-        by: [expectedOverload]
-        detail: a text
-      - name: plans
-        mode: 'off'
-        by: []
-        detail: ''
-      - name: consolidation
-        mode: 'off'
-        by: []
-        detail: ''
-      - name: enrolment
-        mode: 'off'
-        by: []
-        detail: ''
-      - name: drains
-        mode: 'off'
-        by: []
-        detail: ''
-      rightsNeeded:
-      - right: a text
-        verb: create
-        resource: pods/eviction
-        namespaces: []
-      - right: a text
-        verb: patch
-        resource: pods
-        namespaces: []
-      lists: null
 policy import descheduler-policy.yaml: {exit: 0}
 policy import policy.yaml: {exit: 3}
+policy check presets-92ad70f0/kubelet-psi.yaml: {exit: 0}

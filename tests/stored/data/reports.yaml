@@ -5,9 +5,9 @@ explain pod default/web-0 --policy policy.yaml --output json:
     'eviction.whatIf[].changes[]': text, 'eviction.whatIf[].lifts': list, 'eviction.whatIf[].lifts[]': text, 'eviction.whatIf[].leaves': list, series: list, 'series[].name': text,
     'series[].values': list, 'series[].step': number, 'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number, lastRun.mode: text,
     lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number, lastRun.rules.buoyancy: number, events: list, records: list,
-    missing: object, eviction.notProposed: list, replacement: list, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, steeredBy: text, eviction.notEvaluated: list,
-    'eviction.notEvaluated[].rule': text, 'eviction.notEvaluated[].why': text, ownLimits: list, reportedMode: text}
-explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy.yaml --output json:
+    missing: object, eviction.notProposed: list, replacement: list, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, steeredBy: text, ownLimits: list,
+    reportedMode: text}
+explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy-listed.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, placement.pod: text, placement.uid: text, placement.holdOver: true or false, placement.emptied: true
       or false, placement.whatIf: list, 'placement.whatIf[].change': text, 'placement.whatIf[].opens': list, 'placement.whatIf[].opens[]': text, placement.nodes: list,
@@ -30,16 +30,14 @@ explain node n1 --policy policy.yaml --output json:
     drain.withDrains.gap: number, drain.withDrains.unknown: number, drain.withDrains.surges: number, drain.withDrains.no-gap: number, drain.withDrains.stays: number,
     drain.withoutDrains.hangs: number, drain.withoutDrains.gap: number, drain.withoutDrains.unknown: number, drain.withoutDrains.surges: number, drain.withoutDrains.no-gap: number,
     drain.withoutDrains.stays: number, drain.pods: list, 'drain.pods[].pod': text, 'drain.pods[].withDrains.outcome': text, 'drain.pods[].withDrains.message': text,
-    'drain.pods[].withoutDrains.outcome': text, 'drain.pods[].withoutDrains.message': text, 'drain.pods[].kubectlNeeds': list, 'pods[].notEvaluated': list, 'pods[].notEvaluated[].rule': text,
-    'pods[].notEvaluated[].why': text, reportedMode: text, drain.observedIn: list, drain.now.hangs: number, drain.now.gap: number, drain.now.unknown: number, drain.now.surges: number,
-    drain.now.no-gap: number, drain.now.stays: number}
+    'drain.pods[].withoutDrains.outcome': text, 'drain.pods[].withoutDrains.message': text, 'drain.pods[].kubectlNeeds': list, reportedMode: text, drain.observedIn: list,
+    drain.now.hangs: number, drain.now.gap: number, drain.now.unknown: number, drain.now.surges: number, drain.now.no-gap: number, drain.now.stays: number}
 explain workload default/web --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, pods: list, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list,
     'pods[].declined': list, 'pods[].rails': list, 'pods[].rails[].rail': text, 'pods[].rails[].message': text, series: list, lastRun.at: text, lastRun.duration: number,
     lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number, lastRun.rules.buoyancy: number, records: list,
-    missing: object, 'pods[].notProposed': list, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, steeredBy: text, 'pods[].notEvaluated': list, 'pods[].notEvaluated[].rule': text,
-    'pods[].notEvaluated[].why': text, reportedMode: text}
+    missing: object, 'pods[].notProposed': list, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, steeredBy: text, reportedMode: text}
 explain eviction uid-api-0 --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text, 'records[].rule': text,
@@ -138,13 +136,12 @@ assess --output json:
   exit: 0
   fields: {at: text, nodes: number, pods: number, source.kind: text, source.seconds: number, source.stepSeconds: number, overloaded: list, 'overloaded[].node': text,
     'overloaded[].resource': text, 'overloaded[].peak': number, 'overloaded[].causes': list, misplaced: list, stuck: list, waiting: list, mobility.pods: number, mobility.movable: number,
-    mobility.holds: list, 'mobility.holds[].rail': text, 'mobility.holds[].reason': text, 'mobility.holds[].pods': number, 'mobility.holds[].example': text, 'mobility.holds[].remedy': text,
-    consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number, consolidation.bound.nodes: number,
-    consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number, consolidation.free.memory: number,
-    consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text,
-    consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text, 'consolidation.pins[].pod': text, 'consolidation.pins[].rail': text,
-    'consolidation.pins[].message': text, 'consolidation.pins[].lasting': true or false, consolidation.notes: list, 'consolidation.notes[]': text, unknown: list,
-    'unknown[]': text, policy: text, next: list, 'next[]': text, health.notReadyNodes: list, health.pods: list, 'health.pods[].pod': text, 'health.pods[].kind': text,
+    mobility.holds: list, consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number,
+    consolidation.bound.nodes: number, consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number,
+    consolidation.free.memory: number, consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text,
+    consolidation.stays.n2.reason: text, consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text, 'consolidation.pins[].pod': text,
+    'consolidation.pins[].rail': text, 'consolidation.pins[].message': text, 'consolidation.pins[].lasting': true or false, consolidation.notes: list, 'consolidation.notes[]': text,
+    unknown: list, 'unknown[]': text, policy: text, next: list, 'next[]': text, health.notReadyNodes: list, health.pods: list, 'health.pods[].pod': text, 'health.pods[].kind': text,
     'health.pods[].reason': text, summary.overload: text, summary.cost: text, summary.upgrades: text, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text,
     hotNow: list, 'hotNow[].node': text, 'hotNow[].resource': text, 'hotNow[].share': number, mobility.releases: list, workloads: list, 'workloads[].namespace': text,
     'workloads[].name': text, 'workloads[].kind': text, 'workloads[].pods': number, 'workloads[].ready': number, 'workloads[].movable': number, 'workloads[].cpuRequestCores': number,
@@ -160,7 +157,6 @@ assess snapshot-119573ae.json --output json:
     'overloaded[].resource': text, 'overloaded[].peak': number, 'overloaded[].causes': list, 'overloaded[].causes[].workload': text, 'overloaded[].causes[].use': number,
     'overloaded[].causes[].requests': number, misplaced: list, stuck: list, waiting: list, estimate.start: text, estimate.end: text, estimate.nodes: number, estimate.overloadWithout: number,
     estimate.overloadWith: number, estimate.moves: number, estimate.clusterFull: true or false, mobility.pods: number, mobility.movable: number, mobility.holds: list,
-    'mobility.holds[].rail': text, 'mobility.holds[].reason': text, 'mobility.holds[].pods': number, 'mobility.holds[].example': text, 'mobility.holds[].remedy': text,
     consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number, consolidation.bound.nodes: number,
     consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number, consolidation.free.memory: number,
     consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text,
@@ -183,7 +179,7 @@ explain eviction uid-api-1 --policy policy.yaml --output json:
     'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text, 'records[].alternatives': list, 'records[].alternatives[]': text,
     'records[].state': text, 'records[].answer': text, 'records[].landing': text, 'records[].before.headroom': number, 'records[].surge.phase': text, 'records[].surge.message': text,
     missing: object}
-explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy.yaml --output json:
+explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy-listed.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, node: text, placement.pod: text, placement.uid: text, placement.holdOver: true or false, placement.emptied: true
       or false, placement.whatIf: list, placement.nodes: list, 'placement.nodes[].node': text, 'placement.nodes[].congested': true or false, 'placement.nodes[].confidence': text,
@@ -238,14 +234,14 @@ enrolment stop: {exit: 0}
 status -o json:
   exit: 0
   fields: {namespace: text, at: text, lastRun.at: text, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, services: list, 'services[].workload': text,
-    'services[].runs': list, 'services[].runs[]': text, 'services[].ready': number, 'services[].wanted': number, 'services[].schedule': text, 'services[].suspended': true
-      or false, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mayAct.namespaces.include: list, mayAct.namespaces.exclude: list, 'mayAct.namespaces.exclude[]': text,
-    mayAct.namespaces.protected: list, 'mayAct.namespaces.protected[]': text, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text,
-    'mayAct.powers[].by': list, 'mayAct.powers[].by[]': text, 'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text,
-    'mayAct.rightsNeeded[].resource': text, 'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].forGates': true or false, mayAct.enrolled: list, load.source: text,
-    load.hotAbove: number, load.measured: number, load.unmeasured: number, load.hot: list, 'load.hot[].node': text, 'load.hot[].scores.cpu': number, 'load.hot[].resource': text,
-    load.busiestOther.node: text, load.busiestOther.scores.cpu: number, load.busiestOther.resource: text, moves.underWay: list, 'moves.underWay[].record': text, 'moves.underWay[].at': text,
-    'moves.underWay[].pod': text, 'moves.underWay[].rule': text, 'moves.underWay[].from': text, 'moves.underWay[].to': text, 'moves.underWay[].outcome': text, 'moves.underWay[].message': text,
+    'services[].runs': list, 'services[].runs[]': text, 'services[].ready': number, 'services[].wanted': number, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text,
+    mayAct.namespaces.include: list, mayAct.namespaces.exclude: list, 'mayAct.namespaces.exclude[]': text, mayAct.namespaces.protected: list, 'mayAct.namespaces.protected[]': text,
+    mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text, 'mayAct.powers[].by': list, 'mayAct.powers[].by[]': text,
+    'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text, 'mayAct.rightsNeeded[].resource': text,
+    'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].forGates': true or false, mayAct.enrolled: list, load.source: text, load.hotAbove: number, load.measured: number,
+    load.unmeasured: number, load.hot: list, 'load.hot[].node': text, 'load.hot[].scores.cpu': number, 'load.hot[].resource': text, load.busiestOther.node: text,
+    load.busiestOther.scores.cpu: number, load.busiestOther.resource: text, moves.underWay: list, 'moves.underWay[].record': text, 'moves.underWay[].at': text, 'moves.underWay[].pod': text,
+    'moves.underWay[].rule': text, 'moves.underWay[].from': text, 'moves.underWay[].to': text, 'moves.underWay[].outcome': text, 'moves.underWay[].message': text,
     moves.last: list, 'moves.last[].record': text, 'moves.last[].at': text, 'moves.last[].pod': text, 'moves.last[].rule': text, 'moves.last[].from': text, 'moves.last[].outcome': text,
     'moves.last[].message': text, 'moves.last[].to': text, moves.outcomes.undone: number, moves.outcomes.only observed: number, moves.since: text, heldEvictions.open: list,
     'heldEvictions.open[].pod': text, 'heldEvictions.open[].node': text, 'heldEvictions.open[].workload': text, 'heldEvictions.open[].caller': text, 'heldEvictions.open[].drainer': text,
@@ -273,16 +269,15 @@ explain node n1 -o json:
     heldEvictions.ended.since: text, heldEvictions.ended.outcomes.replaced: number, heldEvictions.ended.gaps.count: number, heldEvictions.ended.gaps.seconds: number,
     heldEvictions.ended.avoidableGaps.count: number, heldEvictions.ended.avoidableGaps.seconds: number, heldEvictions.ended.unmeasured: number, heldEvictions.ended.message: text,
     pods: list, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list, 'pods[].declined': list, 'pods[].notProposed': list, 'pods[].rails': list,
-    'pods[].rails[].rail': text, 'pods[].rails[].message': text, 'pods[].surge.possible': true or false, 'pods[].surge.whyNot': text, 'pods[].notEvaluated': list,
-    'pods[].notEvaluated[].rule': text, 'pods[].notEvaluated[].why': text, 'pods[].surge.detachedUntil': text, series: list, 'series[].name': text, 'series[].values': list,
-    'series[].step': number, 'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number, lastRun.mode: text, lastRun.policyHash: text,
-    lastRun.summary: text, lastRun.decisions: list, 'lastRun.decisions[].decision': text, 'lastRun.decisions[].rule': text, 'lastRun.decisions[].trouble': text, 'lastRun.decisions[].node': text,
-    'lastRun.decisions[].pod': text, 'lastRun.decisions[].workload': text, 'lastRun.decisions[].destination': text, 'lastRun.decisions[].reason': text, 'lastRun.decisions[].answer': text,
-    lastRun.omitted: number, lastRun.rules.buoyancy: number, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text,
-    'records[].rule': text, 'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text, 'records[].alternatives': list,
-    'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].before.headroom': number, 'records[].surge.phase': text, 'records[].surge.cause': text,
-    'records[].surge.message': text, missing: object, reportedMode: text, drain.observedIn: list, drain.now.hangs: number, drain.now.gap: number, drain.now.unknown: number,
-    drain.now.surges: number, drain.now.no-gap: number, drain.now.stays: number}
+    'pods[].rails[].rail': text, 'pods[].rails[].message': text, 'pods[].surge.possible': true or false, 'pods[].surge.whyNot': text, 'pods[].surge.detachedUntil': text,
+    series: list, 'series[].name': text, 'series[].values': list, 'series[].step': number, 'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number,
+    lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, 'lastRun.decisions[].decision': text, 'lastRun.decisions[].rule': text,
+    'lastRun.decisions[].trouble': text, 'lastRun.decisions[].node': text, 'lastRun.decisions[].pod': text, 'lastRun.decisions[].workload': text, 'lastRun.decisions[].destination': text,
+    'lastRun.decisions[].reason': text, 'lastRun.decisions[].answer': text, lastRun.omitted: number, lastRun.rules.buoyancy: number, records: list, 'records[].name': text,
+    'records[].at': text, 'records[].pod': text, 'records[].node': text, 'records[].rule': text, 'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text,
+    'records[].destination': text, 'records[].alternatives': list, 'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].before.headroom': number,
+    'records[].surge.phase': text, 'records[].surge.cause': text, 'records[].surge.message': text, missing: object, reportedMode: text, drain.observedIn: list, drain.now.hangs: number,
+    drain.now.gap: number, drain.now.unknown: number, drain.now.surges: number, drain.now.no-gap: number, drain.now.stays: number}
 explain pod default/blog-ef2f459e-00009 -o json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mode: text, steeredBy: text, node: text, steering.pod: text,
@@ -291,11 +286,10 @@ explain pod default/blog-ef2f459e-00009 -o json:
     'heldEvictions.open[].replacement': text, 'heldEvictions.open[].message': text, 'heldEvictions.open[].held': true or false, 'heldEvictions.open[].state': text,
     heldEvictions.last: list, eviction.pod: text, eviction.node: text, eviction.verdict: text, eviction.rules: list, eviction.declined: list, eviction.notProposed: list,
     eviction.rails: list, 'eviction.rails[].rail': text, 'eviction.rails[].message': text, eviction.surge.possible: true or false, eviction.surge.whyNot: text, eviction.surge.detachedUntil: text,
-    eviction.notEvaluated: list, 'eviction.notEvaluated[].rule': text, 'eviction.notEvaluated[].why': text, eviction.whatIf: list, 'eviction.whatIf[].changes': list,
-    'eviction.whatIf[].changes[]': text, 'eviction.whatIf[].lifts': list, 'eviction.whatIf[].lifts[]': text, 'eviction.whatIf[].leaves': list, 'eviction.whatIf[].leaves[]': text,
-    ownLimits: list, replacement: list, series: list, 'series[].name': text, 'series[].values': list, 'series[].step': number, 'series[].threshold': number, 'series[].bad': text,
-    lastRun.at: text, lastRun.duration: number, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number,
-    lastRun.rules.buoyancy: number, events: list, records: list, missing: object, reportedMode: text}
+    eviction.whatIf: list, 'eviction.whatIf[].changes': list, 'eviction.whatIf[].changes[]': text, 'eviction.whatIf[].lifts': list, 'eviction.whatIf[].lifts[]': text,
+    'eviction.whatIf[].leaves': list, 'eviction.whatIf[].leaves[]': text, ownLimits: list, replacement: list, series: list, 'series[].name': text, 'series[].values': list,
+    'series[].step': number, 'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number, lastRun.mode: text, lastRun.policyHash: text,
+    lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number, lastRun.rules.buoyancy: number, events: list, records: list, missing: object, reportedMode: text}
 assess snapshot-7c76374b.json --layout webhook -o json:
   exit: 0
   fields: {at: text, nodes: number, pods: number, source.kind: text, source.seconds: number, source.stepSeconds: number, health.notReadyNodes: list, health.pods: list,
@@ -341,10 +335,9 @@ simulate scenario-7c76374b.yaml -o json:
   fields: {source: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number, 'runs[].totals.observedEvictions': number,
     'runs[].totals.plans': number, 'runs[].totals.completedPlans': number, 'runs[].totals.preemptions': number, 'runs[].totals.waitingPods': number, 'runs[].totals.pendingAtEnd': number,
     'runs[].totals.waitingPodSeconds': number, 'runs[].totals.oversubscribedNodeSeconds': number, 'runs[].totals.belowWantedWorkloadSeconds': number, 'runs[].totals.noReadyPodWorkloadSeconds': number,
-    'runs[].totals.drainSeconds': number, 'runs[].totals.unfinishedDrains': number, 'runs[].evictions': list, 'runs[].heldEvictions': list, 'runs[].heldEvictions[].at': number,
-    'runs[].heldEvictions[].pod': text, 'runs[].heldEvictions[].node': text, 'runs[].heldEvictions[].drainer': text, 'runs[].heldEvictions[].phase': text, 'runs[].heldEvictions[].outcome': text,
-    'runs[].heldEvictions[].message': text, 'runs[].heldEvictions[].gapSeconds': number, 'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].plans': list,
-    'runs[].waiting': list, 'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list, modelled: list, 'modelled[]': text}
+    'runs[].totals.drainSeconds': number, 'runs[].totals.unfinishedDrains': number, 'runs[].evictions': list, 'runs[].heldEvictions': list, 'runs[].refusalsByRail': object,
+    'runs[].refusals': list, 'runs[].plans': list, 'runs[].waiting': list, 'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list,
+    modelled: list, 'modelled[]': text}
 plan solve partial.yaml -o json:
   exit: 0
   fields: {plan: list, why: text, seconds: number, vector: list, troubles: list, curve: list, waiting: list, leftOut: list, partial: text}
@@ -415,8 +408,8 @@ status --namespace bayplan-system -o json:
     'services[].workload': text, 'services[].runs': list, 'services[].runs[]': text, 'services[].ready': number, 'services[].wanted': number, 'services[].schedule': text,
     'services[].suspended': true or false, leftOut: text, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mayAct.namespaces.include: list, mayAct.namespaces.exclude: list,
     'mayAct.namespaces.exclude[]': text, mayAct.namespaces.protected: list, 'mayAct.namespaces.protected[]': text, mayAct.lists.enforce: list, 'mayAct.lists.enforce[]': text,
-    mayAct.lists.drains: list, mayAct.lists.overridden: true or false, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text,
-    'mayAct.powers[].by': list, 'mayAct.powers[].by[]': text, 'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text,
+    mayAct.lists.drains: list, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text, 'mayAct.powers[].by': list,
+    'mayAct.powers[].by[]': text, 'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text,
     'mayAct.rightsNeeded[].resource': text, 'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].namespaces[]': text, mayAct.enrolled: list, mayAct.absent: list,
     mayAct.onlyUndoing: true or false, load.source: text, load.hotAbove: number, load.fullAt.memory: number, load.measured: number, load.unmeasured: number, load.hot: list,
     objectives.age: number, objectives.stale: true or false, objectives.counts.missed: number, objectives.counts.disabled: number, objectives.counts.unmeasured: number,
@@ -496,12 +489,11 @@ assess snapshot-4ea31606.json -o json:
 policy check policy-4ea31606.yaml -o json:
   exit: 0
   fields: {valid: true or false, errors: list, name: text, hash: text, warnings: list, policy.apiVersion: text, policy.kind: text, policy.enforce: list, 'policy.enforce[]': text,
-    policy.adaptToSingleRuns: true or false, policy.scope.namespaces.include: list, policy.scope.namespaces.exclude: list, 'policy.scope.namespaces.exclude[]': text,
-    policy.scope.podSelector.matchExpressions: list, policy.scope.schedulerNames: list, 'policy.scope.schedulerNames[]': text, policy.scope.enrolment: true or false,
-    policy.scope.excludeNodes: list, policy.scheduler.ignoredResources: list, policy.scheduler.ignoredResourceGroups: list, policy.scheduler.profiles: list, policy.signals.source: text,
-    policy.signals.prometheus.url: text, policy.signals.prometheus.timeout: text, policy.signals.prometheus.insecureSkipVerify: true or false, policy.signals.kubelet.timeout: text,
-    policy.signals.kubelet.insecureSkipVerify: true or false, policy.signals.step: text, policy.signals.calmStep: text, policy.signals.staleAfter: text, policy.signals.pinned: list,
-    policy.signals.minCoverage: number, policy.signals.estimatePressure: true or false, policy.signals.countUnmeasurableNodes: true or false, policy.signals.nodeLabel: list,
+    policy.scope.namespaces.include: list, policy.scope.namespaces.exclude: list, 'policy.scope.namespaces.exclude[]': text, policy.scope.podSelector.matchExpressions: list,
+    policy.scope.schedulerNames: list, 'policy.scope.schedulerNames[]': text, policy.scope.enrolment: true or false, policy.scope.excludeNodes: list, policy.scheduler.ignoredResources: list,
+    policy.scheduler.ignoredResourceGroups: list, policy.scheduler.profiles: list, policy.signals.source: text, policy.signals.prometheus.url: text, policy.signals.prometheus.timeout: text,
+    policy.signals.prometheus.insecureSkipVerify: true or false, policy.signals.kubelet.timeout: text, policy.signals.kubelet.insecureSkipVerify: true or false, policy.signals.step: text,
+    policy.signals.calmStep: text, policy.signals.staleAfter: text, policy.signals.pinned: list, policy.signals.minCoverage: number, policy.signals.nodeLabel: list,
     'policy.signals.nodeLabel[]': text, policy.signals.podLabel: list, 'policy.signals.podLabel[]': text, policy.signals.namespaceLabel: list, 'policy.signals.namespaceLabel[]': text,
     policy.signals.workloadLabel: list, 'policy.signals.workloadLabel[]': text, policy.signals.resources.cpu.node: text, policy.signals.resources.cpu.pressure: text,
     policy.signals.resources.cpu.gate: number, policy.signals.resources.cpu.pod: text, policy.signals.resources.cpu.podPer: text, policy.signals.resources.cpu.workload: text,
@@ -562,8 +554,8 @@ policy check policy-4ea31606.yaml -o json:
     policy.rules.evenOut.scope.podSelector.matchExpressions: list, policy.rules.evenOut.scope.nodeSelector.matchExpressions: list, policy.rules.evenOut.scope.ownerKinds.include: list,
     policy.rules.evenOut.scope.ownerKinds.exclude: list, policy.rules.evenOut.scope.minReplicas: number, policy.rules.evenOut.scope.minPodAge: text, policy.rules.evenOut.scope.onlyWithPdb: true
       or false, policy.rules.evenOut.limits: list, 'policy.rules.evenOut.limits[].scope': text, 'policy.rules.evenOut.limits[].max': number, 'policy.rules.evenOut.limits[].window': text,
-    policy.rules.evenOut.windows: list, policy.rules.evenOut.withoutDestination: true or false, policy.eviction.mode: text, policy.eviction.paused: true or false,
-    policy.eviction.limits: list, 'policy.eviction.limits[].scope': text, 'policy.eviction.limits[].max': number, 'policy.eviction.limits[].window': text, 'policy.eviction.limits[].orShare': number,
+    policy.rules.evenOut.windows: list, policy.rules.evenOut.withoutDestination: true or false, policy.eviction.paused: true or false, policy.eviction.limits: list,
+    'policy.eviction.limits[].scope': text, 'policy.eviction.limits[].max': number, 'policy.eviction.limits[].window': text, 'policy.eviction.limits[].orShare': number,
     policy.eviction.victimsPerNode: number, policy.eviction.minReadyReplicas: number, policy.eviction.minPodAge: text, policy.eviction.readyFor: text, policy.eviction.consecutive: number,
     policy.eviction.coolDown.initial: text, policy.eviction.coolDown.factor: number, policy.eviction.coolDown.max: text, policy.eviction.restAfter: number, policy.eviction.onlyIfNodeBelow: number,
     policy.eviction.maxBreachedShare: number, policy.eviction.fallBack: text, policy.eviction.destination: text, policy.eviction.netGain: text, policy.eviction.minRelief: number,
@@ -577,27 +569,26 @@ policy check policy-4ea31606.yaml -o json:
     policy.eviction.surge.enabled: true or false, policy.eviction.surge.withoutProbe: true or false, policy.eviction.surge.argoRollouts: true or false, policy.eviction.scalableOwners: list,
     policy.eviction.protectedNamespaces: list, 'policy.eviction.protectedNamespaces[]': text, policy.eviction.retryFor: text, policy.eviction.landingTimeout: text,
     policy.eviction.maxRecords: number, policy.steering.by: text, policy.steering.gates: true or false, policy.steering.avoidSource: text, policy.steering.reserveDestination: true
-      or false, policy.steering.sampleNodes: true or false, policy.steering.requireExtender: true or false, policy.plan.trigger: text, policy.plan.mode: text, policy.plan.relief: true
-      or false, policy.plan.violations: true or false, policy.plan.blocking: true or false, policy.plan.repairs: number, policy.plan.blockFor: text, policy.plan.interval: text,
-    policy.plan.stableFor: text, policy.plan.timeLimit: text, policy.plan.solver: text, policy.plan.command: list, policy.plan.order: text, policy.plan.evictForCount: true
-      or false, policy.plan.forNegativePriority: true or false, policy.plan.alsoFor: list, 'policy.plan.alsoFor[]': text, policy.plan.price: number, policy.plan.maxDisruptions: number,
-    policy.plan.maxGrace: text, policy.plan.waitForSlowPods: text, policy.plan.waitForJobs: text, policy.plan.waitForAutoscaler: text, policy.plan.hold: text, policy.plan.maxHeld: number,
-    policy.plan.beforePreemption: text, policy.plan.realiseWithin: text, policy.plan.nominate: true or false, policy.plan.keeper: true or false, policy.plan.keepRoom: list,
-    policy.plan.room.quietFor: text, policy.plan.room.maxMoves: number, policy.plan.room.maxMovesPerDay: number, policy.plan.consolidation.mode: text, policy.plan.consolidation.nodeSelector.matchExpressions: list,
-    policy.plan.consolidation.margin: number, policy.plan.consolidation.peakWindow: text, policy.plan.consolidation.keepZones: true or false, policy.plan.consolidation.lastPods: text,
-    policy.plan.consolidation.pack: true or false, policy.plan.consolidation.quietFor: text, policy.plan.consolidation.maxNodes: number, policy.plan.consolidation.limits: list,
-    'policy.plan.consolidation.limits[].scope': text, 'policy.plan.consolidation.limits[].max': number, 'policy.plan.consolidation.limits[].window': text, policy.plan.consolidation.removeWithin: text,
-    policy.plan.eviction.limits: list, 'policy.plan.eviction.limits[].scope': text, 'policy.plan.eviction.limits[].max': number, 'policy.plan.eviction.limits[].window': text,
-    'policy.plan.eviction.limits[].orShare': number, policy.plan.eviction.victimsPerWorkload: text, policy.plan.eviction.minReadyReplicas: number, policy.plan.eviction.minPodAge: text,
-    policy.plan.eviction.coolDown.initial: text, policy.plan.eviction.coolDown.factor: number, policy.plan.eviction.coolDown.max: text, policy.drains.enabled: true
-      or false, policy.drains.namespaceSelector.matchExpressions: list, policy.drains.deadline: text, policy.drains.longDeadline: text, policy.drains.patientCallers: list,
-    'policy.drains.patientCallers[]': text, policy.drains.heldCallers: list, policy.drains.exemptCallers: list, policy.drains.fullCapacity: true or false, policy.drains.maxSurges: number,
-    policy.drains.quiet: true or false, mayAct.namespaces.include: list, mayAct.namespaces.exclude: list, 'mayAct.namespaces.exclude[]': text, mayAct.namespaces.protected: list,
-    'mayAct.namespaces.protected[]': text, mayAct.lists.enforce: list, 'mayAct.lists.enforce[]': text, mayAct.lists.drains: list, mayAct.lists.overridden: true or
-      false, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text, 'mayAct.powers[].by': list, 'mayAct.powers[].by[]': text,
-    'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text, 'mayAct.rightsNeeded[].resource': text,
-    'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].namespaces[]': text, preset: text, differences: list, 'differences[].path': text, 'differences[].preset': text,
-    'differences[].value': list, 'differences[].value[]': text}
+      or false, policy.steering.requireExtender: true or false, policy.plan.trigger: text, policy.plan.mode: text, policy.plan.relief: true or false, policy.plan.violations: true
+      or false, policy.plan.blocking: true or false, policy.plan.repairs: number, policy.plan.blockFor: text, policy.plan.interval: text, policy.plan.stableFor: text,
+    policy.plan.timeLimit: text, policy.plan.solver: text, policy.plan.command: list, policy.plan.order: text, policy.plan.evictForCount: true or false, policy.plan.forNegativePriority: true
+      or false, policy.plan.price: number, policy.plan.maxDisruptions: number, policy.plan.maxGrace: text, policy.plan.waitForSlowPods: text, policy.plan.waitForJobs: text,
+    policy.plan.waitForAutoscaler: text, policy.plan.hold: text, policy.plan.maxHeld: number, policy.plan.beforePreemption: text, policy.plan.realiseWithin: text,
+    policy.plan.nominate: true or false, policy.plan.keeper: true or false, policy.plan.keepRoom: list, policy.plan.room.quietFor: text, policy.plan.room.maxMoves: number,
+    policy.plan.room.maxMovesPerDay: number, policy.plan.consolidation.mode: text, policy.plan.consolidation.nodeSelector.matchExpressions: list, policy.plan.consolidation.margin: number,
+    policy.plan.consolidation.peakWindow: text, policy.plan.consolidation.keepZones: true or false, policy.plan.consolidation.lastPods: text, policy.plan.consolidation.pack: true
+      or false, policy.plan.consolidation.quietFor: text, policy.plan.consolidation.maxNodes: number, policy.plan.consolidation.limits: list, 'policy.plan.consolidation.limits[].scope': text,
+    'policy.plan.consolidation.limits[].max': number, 'policy.plan.consolidation.limits[].window': text, policy.plan.consolidation.removeWithin: text, policy.plan.eviction.limits: list,
+    'policy.plan.eviction.limits[].scope': text, 'policy.plan.eviction.limits[].max': number, 'policy.plan.eviction.limits[].window': text, 'policy.plan.eviction.limits[].orShare': number,
+    policy.plan.eviction.victimsPerWorkload: text, policy.plan.eviction.minReadyReplicas: number, policy.plan.eviction.minPodAge: text, policy.plan.eviction.coolDown.initial: text,
+    policy.plan.eviction.coolDown.factor: number, policy.plan.eviction.coolDown.max: text, policy.drains.enabled: true or false, policy.drains.namespaceSelector.matchExpressions: list,
+    policy.drains.deadline: text, policy.drains.longDeadline: text, policy.drains.patientCallers: list, 'policy.drains.patientCallers[]': text, policy.drains.heldCallers: list,
+    policy.drains.exemptCallers: list, policy.drains.fullCapacity: true or false, policy.drains.maxSurges: number, policy.drains.quiet: true or false, mayAct.namespaces.include: list,
+    mayAct.namespaces.exclude: list, 'mayAct.namespaces.exclude[]': text, mayAct.namespaces.protected: list, 'mayAct.namespaces.protected[]': text, mayAct.lists.enforce: list,
+    'mayAct.lists.enforce[]': text, mayAct.lists.drains: list, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text,
+    'mayAct.powers[].by': list, 'mayAct.powers[].by[]': text, 'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text,
+    'mayAct.rightsNeeded[].resource': text, 'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].namespaces[]': text, preset: text, differences: list,
+    'differences[].path': text, 'differences[].preset': text, 'differences[].value': text, 'differences[].value[]': text}
 simulate scenario-4ea31606.yaml --policy recommended-v2 -o json:
   exit: 0
   fields: {source: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number, 'runs[].totals.observedEvictions': number,
@@ -606,3 +597,92 @@ simulate scenario-4ea31606.yaml --policy recommended-v2 -o json:
     'runs[].totals.deferredResizePodSeconds': number, 'runs[].totals.noReadyPodWorkloadSeconds': number, 'runs[].evictions': list, 'runs[].heldEvictions': list, 'runs[].refusalsByRail': object,
     'runs[].refusals': list, 'runs[].plans': list, 'runs[].waiting': list, 'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, 'runs[].warnings[]': text,
     differences: list, modelled: list, 'modelled[]': text}
+status -n bayplan-system -o json:
+  exit: 0
+  fields: {namespace: text, at: text, state: text, cause: text, lastRun.at: text, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.candidates: number,
+    lastRun.evictable: number, waiting: list, 'waiting[].kind': text, 'waiting[].name': text, 'waiting[].message': text, 'waiting[].inSeconds': number, next: list,
+    totals.since: text, totals.until: text, totals.countingSince: text, totals.notes: list, 'totals.notes[]': text, totals.done.summary.overload: text, totals.done.summary.cost: text,
+    totals.done.summary.upgrades: text, totals.done.summary.objectives: text, totals.done.summary.room: text, totals.done.summary.disruption: text, totals.done.total.objectivesRestored: number,
+    totals.done.total.objectiveSeconds: number, totals.done.total.overloadsEnded: number, totals.done.total.overloadSeconds: number, totals.done.total.outagesAvoided: number,
+    totals.done.total.drainsUnblocked: number, totals.done.total.podsSeated: number, totals.done.total.nodesFreed: number, totals.done.total.moves: number, totals.done.total.movesInVain: number,
+    totals.done.total.gaps: number, totals.done.total.gapSeconds: number, totals.done.total.drainSeconds: number, totals.done.estimated: list, 'totals.done.estimated[]': text,
+    services: list, 'services[].workload': text, 'services[].runs': list, 'services[].runs[]': text, 'services[].ready': number, 'services[].wanted': number, 'services[].schedule': text,
+    'services[].suspended': true or false, leftOut: text, judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mayAct.namespaces.include: list, mayAct.namespaces.exclude: list,
+    'mayAct.namespaces.exclude[]': text, mayAct.namespaces.protected: list, 'mayAct.namespaces.protected[]': text, mayAct.lists.enforce: list, 'mayAct.lists.enforce[]': text,
+    mayAct.lists.drains: list, mayAct.paused: true or false, mayAct.powers: list, 'mayAct.powers[].name': text, 'mayAct.powers[].mode': text, 'mayAct.powers[].by': list,
+    'mayAct.powers[].by[]': text, 'mayAct.powers[].detail': text, mayAct.rightsNeeded: list, 'mayAct.rightsNeeded[].right': text, 'mayAct.rightsNeeded[].verb': text,
+    'mayAct.rightsNeeded[].resource': text, 'mayAct.rightsNeeded[].namespaces': list, 'mayAct.rightsNeeded[].namespaces[]': text, mayAct.enrolled: list, mayAct.absent: list,
+    mayAct.onlyUndoing: true or false, load.source: text, load.hotAbove: number, load.fullAt.memory: number, load.measured: number, load.unmeasured: number, load.hot: list,
+    moves.underWay: list, moves.last: list, 'moves.last[].record': text, 'moves.last[].at': text, 'moves.last[].pod': text, 'moves.last[].rule': text, 'moves.last[].reason': text,
+    'moves.last[].from': text, 'moves.last[].to': text, 'moves.last[].outcome': text, 'moves.last[].message': text, moves.outcomes.not judged: number, moves.since: text,
+    noPlan.at: text, noPlan.trigger: text, noPlan.reason: text, budgets: list, 'budgets[].section': text, 'budgets[].scope': text, 'budgets[].max': number, 'budgets[].window': number,
+    'budgets[].member': text, 'budgets[].left': number, 'budgets[].freesAt': text, 'budgets[].kept': number, 'budgets[].orShare': number, refusals: list, 'refusals[].rail': text,
+    'refusals[].lastCycle': number, 'refusals[].total': number, 'refusals[].example.decision': text, 'refusals[].example.rule': text, 'refusals[].example.trouble': text,
+    'refusals[].example.node': text, 'refusals[].example.pod': text, 'refusals[].example.workload': text, 'refusals[].example.reason': text, 'refusals[].example.rail': text,
+    'refusals[].example.message': text, 'refusals[].example.until': text, faults: list, unreachablePods: list, missing: object}
+report --since 1d -o json:
+  exit: 0
+  fields: {since: text, until: text, countingSince: text, notes: list, 'notes[]': text, done.summary.overload: text, done.summary.cost: text, done.summary.upgrades: text,
+    done.summary.objectives: text, done.summary.room: text, done.summary.disruption: text, done.total.objectivesRestored: number, done.total.objectiveSeconds: number,
+    done.total.overloadsEnded: number, done.total.overloadSeconds: number, done.total.outagesAvoided: number, done.total.drainsUnblocked: number, done.total.podsSeated: number,
+    done.total.nodesFreed: number, done.total.moves: number, done.total.movesInVain: number, done.total.gaps: number, done.total.gapSeconds: number, done.total.drainSeconds: number,
+    done.estimated: list, 'done.estimated[]': text, done.namespaces: list, 'done.namespaces[].namespace': text, 'done.namespaces[].objectivesRestored': number, 'done.namespaces[].objectiveSeconds': number,
+    'done.namespaces[].overloadsEnded': number, 'done.namespaces[].overloadSeconds': number, 'done.namespaces[].outagesAvoided': number, 'done.namespaces[].drainsUnblocked': number,
+    'done.namespaces[].podsSeated': number, 'done.namespaces[].nodesFreed': number, 'done.namespaces[].moves': number, 'done.namespaces[].movesInVain': number, 'done.namespaces[].gaps': number,
+    'done.namespaces[].gapSeconds': number, 'done.namespaces[].drainSeconds': number, done.days: list, 'done.days[].date': text, 'done.days[].objectivesRestored': number,
+    'done.days[].objectiveSeconds': number, 'done.days[].overloadsEnded': number, 'done.days[].overloadSeconds': number, 'done.days[].outagesAvoided': number, 'done.days[].drainsUnblocked': number,
+    'done.days[].podsSeated': number, 'done.days[].nodesFreed': number, 'done.days[].moves': number, 'done.days[].movesInVain': number, 'done.days[].gaps': number,
+    'done.days[].gapSeconds': number, 'done.days[].drainSeconds': number}
+explain node node-2 -o json:
+  exit: 0
+  fields: {kind: text, name: text, waiting: list, 'waiting[].kind': text, 'waiting[].name': text, 'waiting[].message': text, 'waiting[].inSeconds': number, policyHash: text,
+    judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mode: text, reportedMode: text, fullAt.memory: number, steeredBy: text, enforce.namespaces: list,
+    'enforce.namespaces[]': text, enforce.message: text, descheduler.state: text, descheduler.cause: text, descheduler.updatedAt: text, pressureEstimated: true or
+      false, movesAbove: number, topUsers: list, drain.whyOff: text, drain.observedIn: list, drain.now.hangs: number, drain.now.gap: number, drain.now.unknown: number,
+    drain.now.surges: number, drain.now.no-gap: number, drain.now.stays: number, drain.roomChecked: true or false, drain.withDrains.hangs: number, drain.withDrains.gap: number,
+    drain.withDrains.unknown: number, drain.withDrains.surges: number, drain.withDrains.no-gap: number, drain.withDrains.stays: number, drain.withoutDrains.hangs: number,
+    drain.withoutDrains.gap: number, drain.withoutDrains.unknown: number, drain.withoutDrains.surges: number, drain.withoutDrains.no-gap: number, drain.withoutDrains.stays: number,
+    drain.pods: list, 'drain.pods[].pod': text, 'drain.pods[].withDrains.outcome': text, 'drain.pods[].withDrains.message': text, 'drain.pods[].withoutDrains.outcome': text,
+    'drain.pods[].withoutDrains.message': text, 'drain.pods[].kubectlNeeds': list, heldEvictions.open: list, heldEvictions.last: list, pods: list, 'pods[].observed': true
+      or false, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list, 'pods[].declined': list, 'pods[].notProposed': list, 'pods[].notProposed[].rule': text,
+    'pods[].notProposed[].why': text, 'pods[].rails': list, 'pods[].rails[].rail': text, 'pods[].rails[].message': text, 'pods[].surge.possible': true or false, 'pods[].notEvaluated': list,
+    'pods[].notEvaluated[].rule': text, 'pods[].notEvaluated[].why': text, series: list, 'series[].name': text, 'series[].values': list, 'series[].step': number,
+    'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text,
+    lastRun.candidates: number, lastRun.evictable: number, lastRun.decisions: list, 'lastRun.decisions[].decision': text, 'lastRun.decisions[].rule': text, 'lastRun.decisions[].trouble': text,
+    'lastRun.decisions[].node': text, 'lastRun.decisions[].pod': text, 'lastRun.decisions[].workload': text, 'lastRun.decisions[].reason': text, 'lastRun.decisions[].rail': text,
+    'lastRun.decisions[].message': text, 'lastRun.decisions[].until': text, lastRun.omitted: number, lastRun.refusals.veto: number, lastRun.refusals.limits: number,
+    lastRun.rules.expectedOverload: number, lastRun.overloads: list, 'lastRun.overloads[].node': text, 'lastRun.overloads[].resource': text, 'lastRun.overloads[].score': number,
+    'lastRun.overloads[].since': text, lastRun.overloadWait: number, lastRun.interval: number, records: list, missing: object}
+explain pod shop/large-c1e63ae3-1 -o json:
+  exit: 0
+  fields: {kind: text, name: text, waiting: list, 'waiting[].kind': text, 'waiting[].name': text, 'waiting[].message': text, policyHash: text, judgedBy.origin: text,
+    judgedBy.name: text, judgedBy.hash: text, mode: text, reportedMode: text, fullAt.memory: number, steeredBy: text, enforce.namespaces: list, 'enforce.namespaces[]': text,
+    enforce.acts: true or false, enforce.message: text, descheduler.state: text, descheduler.cause: text, descheduler.updatedAt: text, heldEvictions.open: list, heldEvictions.last: list,
+    pending.pod: text, pending.scheduler: text, pending.plans: list, 'pending.plans[]': text, schedulerRules: list, missing: object}
+explain workload shop/web -o json:
+  exit: 0
+  fields: {kind: text, name: text, waiting: list, 'waiting[].kind': text, 'waiting[].name': text, 'waiting[].message': text, 'waiting[].inSeconds': number, policyHash: text,
+    judgedBy.origin: text, judgedBy.name: text, judgedBy.hash: text, mode: text, reportedMode: text, fullAt.memory: number, steeredBy: text, enforce.namespaces: list,
+    'enforce.namespaces[]': text, enforce.acts: true or false, enforce.message: text, descheduler.state: text, descheduler.cause: text, descheduler.updatedAt: text,
+    pods: list, 'pods[].observed': true or false, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list, 'pods[].declined': list,
+    'pods[].notProposed': list, 'pods[].notProposed[].rule': text, 'pods[].notProposed[].why': text, 'pods[].rails': list, 'pods[].rails[].rail': text, 'pods[].rails[].message': text,
+    'pods[].surge.possible': true or false, 'pods[].notEvaluated': list, 'pods[].notEvaluated[].rule': text, 'pods[].notEvaluated[].why': text, series: list, lastRun.at: text,
+    lastRun.duration: number, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.candidates: number, lastRun.evictable: number, lastRun.decisions: list,
+    'lastRun.decisions[].decision': text, 'lastRun.decisions[].rule': text, 'lastRun.decisions[].trouble': text, 'lastRun.decisions[].node': text, 'lastRun.decisions[].pod': text,
+    'lastRun.decisions[].workload': text, 'lastRun.decisions[].reason': text, 'lastRun.decisions[].rail': text, 'lastRun.decisions[].message': text, 'lastRun.decisions[].until': text,
+    lastRun.omitted: number, lastRun.refusals.veto: number, lastRun.refusals.limits: number, lastRun.rules.expectedOverload: number, lastRun.overloads: list, 'lastRun.overloads[].node': text,
+    'lastRun.overloads[].resource': text, 'lastRun.overloads[].score': number, 'lastRun.overloads[].since': text, lastRun.overloadWait: number, lastRun.interval: number,
+    heldEvictions.open: list, heldEvictions.last: list, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text,
+    'records[].rule': text, 'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text, 'records[].alternatives': list,
+    'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].landing': text, 'records[].replacement': text, 'records[].replacementNode': text,
+    'records[].landedOn': text, 'records[].before.headroom': number, 'records[].surge.phase': text, 'records[].surge.message': text, missing: object}
+replay recording-metrics-server-92ad70f0.jsonl --policy presets-92ad70f0/metrics-server.yaml --enforce -o json:
+  exit: 0
+  fields: {source: text, start: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number,
+    'runs[].totals.observedEvictions': number, 'runs[].totals.plans': number, 'runs[].totals.completedPlans': number, 'runs[].totals.preemptions': number, 'runs[].totals.waitingPods': number,
+    'runs[].totals.pendingAtEnd': number, 'runs[].totals.waitingPodSeconds': number, 'runs[].totals.overloadedNodeSecondsBefore': number, 'runs[].totals.overloadedNodeSecondsAfter': number,
+    'runs[].overload.verdict': text, 'runs[].overload.above': number, 'runs[].overload.before.seconds': number, 'runs[].overload.before.excess': number, 'runs[].overload.after.seconds': number,
+    'runs[].overload.after.excess': number, 'runs[].evictions': list, 'runs[].evictions[].at': number, 'runs[].evictions[].pod': text, 'runs[].evictions[].workload': text,
+    'runs[].evictions[].state': text, 'runs[].evictions[].rule': text, 'runs[].evictions[].node': text, 'runs[].evictions[].destination': text, 'runs[].evictions[].reason': text,
+    'runs[].evictions[].evidence': object, 'runs[].heldEvictions': list, 'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].plans': list, 'runs[].waiting': list,
+    'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list, modelled: list, 'modelled[]': text}

@@ -31,7 +31,7 @@ rewritten:
       state: Observed
       answer: observed, not called
       endedAt: 1798267791.0000508
-      landing: null
+      landing: Pending
       replacement: null
       node: null
       readyAt: null
@@ -199,6 +199,35 @@ rewritten:
       after: {}
       surge: {phase: Observed, deadline: '2027-01-15T08:25:30.999500Z', generation: 1, plan: '', confined: false, cause: '', message: '', replicas: 1, added: 0, standby: false,
         calledAt: 0.0, stalled: false}
+  EvictionRecord 0ff1e264-520d-543a-87dd-181a491e667e:
+    spec:
+      pod: {namespace: shop, name: web-93203b44-1, uid: 0ff1e264-520d-543a-87dd-181a491e667e}
+      node: node-1
+      workload: {kind: Deployment, namespace: shop, name: web}
+      controller: {kind: ReplicaSet, namespace: shop, name: web-93203b44}
+      rule: expectedOverload
+      reason: node-1's CPU was full for 3 min. This pod uses 2.01 cores and requests 1
+      destination: node-3
+      alternatives: [node-3]
+      evidence: {headroom: -1.375110896497942, pressure: 1.0166951276803031, workingSet: 0.0, node.cpu: 2.375110896497942, node.io: 0.0, node.memory: 0.0, pod.cpu: 0.25136886388099344,
+        pod.memory: 0.0, overload.gain: 0.22653062366155718, overload.price: 0.02, overload.time.source.before: 0.9, overload.time.source.after: 0.9, overload.time.destination.before: 0.0,
+        overload.time.destination.after: 0.0, grace: 30.0, request.memory: 1073741824.0, request.cpu: 1000.0, request.pods: 1.0, destination.headroom: 0.7486311361190066,
+        destination.reservedSeconds: 60.0}
+      mode: enforce
+      writer: descheduler-0
+      policyHash: c03e143cd67d
+    status:
+      state: Accepted
+      answer: 201 accepted
+      endedAt: 1800000990.9149504
+      landing: Moved
+      replacement: {name: web-93203b44-3, uid: ed2305ae-e8f9-5387-b860-3d80ae6c02f7}
+      node: node-3
+      readyAt: 1800000957.0
+      before: {headroom: -1.375110896497942}
+      after: {}
+      surge: {phase: Done, deadline: '2027-01-15T08:26:20.000000Z', generation: 1, plan: '', confined: false, cause: '', message: '', replicas: 2, added: 0, standby: false,
+        calledAt: 0.0, stalled: false}
 annotations:
   tolerances:
     at: 1800001499.98
@@ -271,3 +300,89 @@ annotations:
       - blog
       - {moves: 1, overloadSeconds: 420, overloadsEnded: 1}
     since: 1800000900
+annotations of 92ad70f0:
+  tolerances: null
+  daily totals:
+    closed: [30000009, 30000009]
+    followed:
+      at: 1800001025.0
+      ended: {}
+      moves:
+        0ff1e264-520d-543a-87dd-181a491e667e:
+          misses: {}
+          observed: false
+          overloaded: true
+          pod: ''
+          times: [1800000950, 0, 1800000950]
+          use: {}
+          way: [node-1, node-3]
+    keys: [DvcwNEsZ]
+    marks:
+    - - 30000016
+      - false
+      - {moves: 1}
+    rows:
+    - - 20833
+      - false
+      - shop
+      - {moves: 1}
+    since: 1800000600
+waits:
+  cluster-4ea31606.yaml:
+    state: acting
+    cause_kind: other
+    has_lagging_replica: false
+    cycle_at: 1800001499.98
+    observing: false
+    policy_hash: f2b6d50c2dcc
+    interval: null
+    overload_wait: null
+    overloads: {}
+    blocked:
+    - rule: expectedOverload
+      check: recorded
+      message: its move was observed already, in the record observed-c2708a8b-120a-56f5-a30d-990048af87cc
+      node: n2
+      pod: blog/posts-48dcd71e-0002c
+      texts: [n2 is at 162% of cpu (51% of it due to pressure; limit 100%), n2 is at 162% of cpu (51% of it due to pressure; limit 100%) for 3 min; blog/posts-48dcd71e-0002c
+          uses 36%, Deployment blog/posts]
+      until: null
+    - rule: expectedOverload
+      check: veto
+      message: annotation bayplan.dev/no-evict='true' on the pod
+      node: n2
+      pod: blog/hog-aba4cbfe-00025
+      texts: [n2 is at 162% of cpu (51% of it due to pressure; limit 100%), n2 is at 162% of cpu (51% of it due to pressure; limit 100%) for 3 min; blog/hog-aba4cbfe-00025
+          uses 72%, Deployment blog/hog]
+      until: null
+    no_plan: null
+    no_plan_at: null
+  cluster-92ad70f0.yaml:
+    state: acting
+    cause_kind: other
+    has_lagging_replica: false
+    cycle_at: 1800001025.0
+    observing: false
+    policy_hash: c03e143cd67d
+    interval: 15.0
+    overload_wait: 180.0
+    overloads:
+      node-2: {resource: cpu, score: 2.384, since: 1800000660.0}
+    blocked:
+    - rule: expectedOverload
+      check: veto
+      message: annotation bayplan.dev/no-evict='true' on the pod
+      node: node-2
+      pod: shop/hog-0eedfb7b-2
+      texts: [node-2's CPU is at 238% (136% usage + 102% pressure), node-2's CPU was full for 3 min. This pod uses 8.72 cores and requests 1, Deployment shop/hog]
+      until: null
+    - rule: expectedOverload
+      check: limits
+      message: 'workload limit of 1 per 10 min in eviction.limits: 1 used, next in 9.4 min'
+      node: node-2
+      pod: shop/web-93203b44-2
+      texts: [node-2's CPU is at 238% (136% usage + 102% pressure), node-2's CPU was full for 3 min. This pod uses 2.09 cores and requests 1, Deployment shop/web]
+      until: 1800001590.91495
+    no_plan: 'there is too little free capacity, or the pods in the way cannot move now; shop/web-93203b44-3 stays: moved here by one move, in cool-down for another
+      9.5 min'
+    no_plan_at: 1800001023.5

@@ -91,7 +91,7 @@ def test_label_names_with_dots_are_quoted_wherever_they_are_written():
 
 @pytest.mark.parametrize("count", [10, 150, 2000])
 def test_explain_finds_every_pod_on_a_server_that_limits_the_length_of_a_query(count):
-    policy = load_preset("kubelet-psi").policy
+    policy = load_preset("recommended-v2").policy
     names = [f"checkout-service-{index:04}-7d9f8b6c5d-x2k4p" for index in range(count)]
     pods = {f"shop/{name}": "n1" for name in names}
     runner = NarrowedQueryRunner(

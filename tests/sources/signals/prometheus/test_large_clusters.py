@@ -117,7 +117,7 @@ def expanded(notation):
     return [(15 * step, value) for step, value in enumerate(found) if value is not None]
 
 
-OF_PODS = [one for one in CASES if one["query"][0] != "cadvisor-resctrl-perf" and "pod=" in str(one["series"])]
+OF_PODS = [one for one in CASES if one["query"][0] != "paper" and "pod=" in str(one["series"])]
 
 
 @pytest.mark.parametrize("case", [one for one in OF_PODS if "pressure" not in str(one)], ids=lambda one: one["name"])
@@ -207,7 +207,7 @@ def test_pods_without_the_label_namespace_count(site):
 
 @pytest.fixture(scope="module")
 def crowd(url):
-    with closing(Site(url, "recommended")) as made:
+    with closing(Site(url, "recommended-v2")) as made:
         for number in range(12):
             pods = [f"huge/api-{one}-{number}" for one in "defghijk"] + [f"team-{number}/web-0", f"all/agent-{number}"]
             made.node(number, [*pods, f"huge/api-{'bcdfghjklmnp'[number] * 5}"], up=(0, 300))

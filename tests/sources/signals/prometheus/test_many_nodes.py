@@ -20,7 +20,7 @@ from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.preset_queries import policy
 
 NODES = {f"n{number}": make_node(f"n{number}") for number in range(1_000)}
-POLICY = policy("recommended")
+POLICY = policy("recommended-v2")
 
 
 class Source:

@@ -67,7 +67,7 @@ def test_a_narrowed_query_keeps_its_own_spelling(query):
 
 
 def test_the_default_presets_node_and_pod_queries_are_narrowed_in_their_selectors():
-    policy = load_preset("kubelet-psi").policy
+    policy = load_preset("recommended-v2").policy
     for name, query in all_queries(policy).items():
         labels = policy.signals.pod_label if ".pod" in name else policy.signals.node_label
         assert name.endswith(".workload") or "bayplan_keep" not in narrow(query, labels, "x"), name

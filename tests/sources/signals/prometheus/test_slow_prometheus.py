@@ -195,7 +195,7 @@ def test_single_runs_read_each_moment_once_and_decide_the_same(proxy):
 
 
 def test_a_single_run_moves_a_pod_before_its_deadline_if_every_query_takes_nearly_the_timeout(proxy):
-    site, policy = hot(), proxy.policy("5s", eviction={"mode": "enforce", "surge": {"enabled": False}})
+    site, policy = hot(), proxy.policy("5s", enforce=["*"], eviction={"surge": {"enabled": False}})
 
     class Slow(ThreadedQueryRunner):
         def ask(self, queries, ask):
