@@ -297,11 +297,6 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
     )
 
 
-def labelled_namespaces(cluster: Cluster) -> list[str]:
-    """Return the sorted names of the namespaces that are labelled for enrolment."""
-    return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
-
-
 def opted_in_namespaces(cluster: Cluster, policy: Policy) -> list[str]:
     """Return the sorted names of the existing namespaces that are in `enforce`."""
     return sorted(filter(policy.acts_in, cluster.namespace_labels))
@@ -319,15 +314,14 @@ def is_unbound(pod: Pod) -> bool:
     return pod.node is None
 
 
-def with_enrolment(cluster: Cluster, enrolment: Enrolment | None, policy: Policy | None = None) -> Cluster:
+def with_enrolment(cluster: Cluster, enrolment: Enrolment | None, policy: Policy) -> Cluster:
     """Return the cluster with its enrolled namespaces filled in.
 
-    No namespace counts as enrolled unless the admission policy is known to work. Without `policy`, the label decides.
+    No namespace counts as enrolled unless the admission policy is known to work.
     """
     enrolled: frozenset[str] = frozenset()
     if enrolment is not None and enrolment.admits and enrolment.working:
-        names = labelled_namespaces(cluster) if policy is None else opted_in_namespaces(cluster, policy)
-        enrolled = frozenset(filter(enrolment.covers, names))
+        enrolled = frozenset(filter(enrolment.covers, opted_in_namespaces(cluster, policy)))
     return cluster if enrolled == cluster.enrolled else replace(cluster, enrolled=enrolled)
 
 
@@ -340,13 +334,6 @@ def opts_out(pod: Pod, cluster: Cluster) -> bool:
     """Return whether a pod or its controller's template declines enrolment."""
     template = None if pod.owner is None else cluster.templates.get(pod.owner.uid)
     return "false" in (pod.labels.get(ENROLL), template and template.labels.get(ENROLL))
-
-
-def why_not_opted_in(pod: Pod, cluster: Cluster, policy: Policy) -> str | None:
-    """Return why an opt-out, or the list `enforce`, keeps admission away from a pod's replacement, or None."""
-    if opts_out(pod, cluster):
-        return _OPTS_OUT
-    return None if policy.acts_in(pod.namespace) else policy.why_observing(pod.namespace)
 
 
 def scheduler_by_enrolment(pod: Pod, cluster: Cluster, *, assumed: bool = False) -> str | None:

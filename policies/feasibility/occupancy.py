@@ -202,14 +202,6 @@ class PodIndex:
             self._matches[term] = self._search(term, unknown=False)
         return self._matches[term]
 
-    def spoken_of(self, term: PodTerm) -> tuple[Pod, ...]:
-        """Return the pods that a term matches. This is an alias of `matching`."""
-        return self.matching(term)
-
-    def feared_by(self, term: PodTerm) -> tuple[Pod, ...]:
-        """Return the pods that an anti-affinity term matches, or may match if namespace labels are unknown."""
-        return self.matching(term, assume_unknown=True)
-
     def opposing(self, pod: Pod) -> Iterator[AntiAffinityGroup]:
         """Yield the indexed anti-affinity terms that match this pod, or may match it."""
         for label in (None, *pod.labels.items()):

@@ -3,7 +3,6 @@
 from dataclasses import dataclass
 from typing import Final
 
-from policies.values.messages import EnrolmentCause, with_cause
 from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
 
 SECOND_SCHEDULER: Final = "bayplan-scheduler"
@@ -13,9 +12,6 @@ ENROLLED: Final = "bayplan.dev/enrolled"
 """A label on the pods that admission has assigned to the second scheduler."""
 ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as in the admission policy
 
-NOT_LABELLED: Final = with_cause(
-    f"no namespace eligible for enrolment has the label {ENROLL}=true", EnrolmentCause.NOT_LABELLED
-)
 NONE_LISTED: Final = "no namespace in enforce exists"
 
 

@@ -45,15 +45,6 @@ def format_share(share: float) -> str:
     return f"{format_number(percent)}%"
 
 
-def format_headroom(headroom: float) -> str:
-    """Format a node's headroom: `12% headroom`, `no headroom (106% loaded)`, or `unknown headroom` for NaN."""
-    if math.isnan(headroom):
-        return "unknown headroom"
-    return (
-        f"no headroom ({format_share(1 - headroom)} loaded)" if headroom < 0 else f"{format_share(headroom)} headroom"
-    )
-
-
 def format_slack(slack: float) -> str:
     """Format the margin to an SLO: `20% better than its objective`, `35% worse than its objective`."""
     return f"{format_share(abs(slack))} {'worse' if slack < 0 else 'better'} than its objective"

@@ -225,11 +225,6 @@ class ClusterIndex:
         return summarise(self.cluster.pods, occupied_node, _total_requests)
 
     @cached_property
-    def constrained_on(self) -> Mapping[str, tuple[Pod, ...]]:
-        """Those of `pods_on` each node that have required affinity, anti-affinity or spread."""
-        return summarise(self.cluster.pods, occupied_node, _constrained)
-
-    @cached_property
     def by_labels(self) -> _PodGroups:
         """The pods on nodes by namespace and labels, each of which is a tag."""
         return self._pods.follow(_by_labels)
@@ -313,11 +308,6 @@ class ClusterIndex:
         return self.records.grouped(_workload)
 
     @cached_property
-    def records_in(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
-        """The records of each namespace, oldest first."""
-        return self.records.grouped(_namespace)
-
-    @cached_property
     def records_on(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each source node, oldest first."""
         return self.records.grouped(_source_node)
@@ -331,11 +321,6 @@ class ClusterIndex:
     def records_of_pod(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each pod UID, oldest first."""
         return self.records.grouped(evicted_uid)
-
-    @cached_property
-    def record_that_made(self) -> Mapping[str, EvictionRecord]:
-        """The eviction record that led to each replacement pod, by the replacement's UID. See also `origin_of`."""
-        return {uid: records[-1] for uid, records in self.records.grouped(replacement_uid).items() if uid is not None}
 
     def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
         """Return the records of one pod, oldest first."""
@@ -373,10 +358,6 @@ def _is_hypothetical(record: EvictionRecord) -> bool:
 
 def _workload(record: EvictionRecord) -> WorkloadRef | None:
     return record.workload
-
-
-def _namespace(record: EvictionRecord) -> str:
-    return record.namespace
 
 
 def _source_node(record: EvictionRecord) -> str:
@@ -423,11 +404,6 @@ def _total_requests(pods: Collection[Pod]) -> Mapping[str, int]:
         for resource, amount in pod.requests.amounts.items():
             totals[resource] = totals.get(resource, 0) + amount
     return totals
-
-
-def _constrained(pods: Collection[Pod]) -> tuple[Pod, ...]:
-    found = [pod for pod in pods if (own := pod.constraints).spread or own.anti_affinity or own.affinity]
-    return _as_if_all_bound(found)
 
 
 def _as_if_all_bound(pods: Collection[Pod]) -> tuple[Pod, ...]:

@@ -76,7 +76,7 @@ class IdleCause(StrEnum):
 
 
 class EnrolmentCause(StrEnum):
-    """Why enrolment is not known to work, if that is no fault."""
+    """Why enrolment was not known to work, as earlier releases stored it."""
 
     NOT_LABELLED = "not-labelled"
 

@@ -6,7 +6,7 @@
 # series are of several clusters.
 
 - name: use is what is neither idle nor waiting for IO, on average over CPUs
-  query: [kubelet-psi, cpu, node]
+  query: [recommended-v2, cpu, node]
   at: 3m
   series:
     node_cpu_seconds_total{instance="n1:9100",job="node",cpu="0",mode="idle"}: 0+6x20
@@ -18,7 +18,7 @@
     '{instance="n1:9100"}': 0.75
 
 - name: time without samples is not use, whether they are late or lost, or the node is new
-  query: [recommended, cpu, node]
+  query: [recommended-v2, cpu, node]
   at: 3m5s
   series:
     node_cpu_seconds_total{instance="late",cpu="0",mode="idle"}: 900+13.5x11
@@ -27,25 +27,25 @@
   expect: {'{instance="late"}': 0.1, '{instance="lost-two"}': 0.1, '{instance="new"}': 0.1}
 
 - name: a counter that starts again is not use
-  query: [recommended, cpu, node]
+  query: [recommended-v2, cpu, node]
   at: 3m5s
   series: {'node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}': 900+13.5x10 13.5+13.5x1}
   expect: {'{instance="n1:9100"}': 0.1}
 
 - name: time without samples is not free of CPU pressure
-  query: [recommended, cpu, pressure]
+  query: [recommended-v2, cpu, pressure]
   at: 3m5s
   series: {'node_pressure_cpu_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
   expect: {'{instance="n1:9100"}': 0.8}
 
 - name: time without samples is not free of IO pressure
-  query: [recommended, io, node]
+  query: [recommended-v2, io, node]
   at: 3m5s
   series: {'node_pressure_io_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
   expect: {'{instance="n1:9100"}': 0.8}
 
 - name: IO pressure is at most the time in which the disks were busy, where that is known
-  query: [recommended, io, node]
+  query: [recommended-v2, io, node]
   at: 3m
   series:
     node_pressure_io_waiting_seconds_total{instance="io-uring",job="node"}: 0+15x20
@@ -57,7 +57,7 @@
   expect: {'{instance="io-uring"}': 0.03, '{instance="saturated"}': 0.8, '{instance="no-disks"}': 1}
 
 - name: page cache is that of the pods' cgroup, or else the sum of the pods or their containers
-  query: [recommended, memory, cache]
+  query: [recommended-v2, memory, cache]
   at: 3m
   series:
     container_memory_total_active_file_bytes{node="n1",id="/"}: 900+0x20
@@ -70,28 +70,22 @@
     container_memory_total_active_file_bytes{node="n3",namespace="shop",pod="c",container="proxy"}: 2+0x20
   expect: {'{node="n1"}': 500, '{node="n2"}': 300, '{node="n3"}': 42}
 
-- name: time without samples is not free of memory pressure
-  query: [kubelet-psi, memory, node]
-  at: 3m5s
-  series: {'node_pressure_memory_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
-  expect: {'{instance="n1:9100"}': 0.8}
-
 - name: a node that is scraped once a minute is seen too, though a scrape is lost
-  query: [kubelet-psi, cpu, node]
+  query: [recommended-v2, cpu, node]
   every: 60
   at: 10m50s
   series: {'node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}': 0+24x8 _ 240+24x10}
   expect: {'{instance="n1:9100"}': 0.6}
 
 - name: a pod that is scraped every 30 s is seen too, though a scrape is lost
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   every: 30
   at: 5m20s
   series: {'container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="",id="/p"}': 0+15x8 _ 150+15x10}
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: a node label that Prometheus added is kept, as the instance may be a pod's address
-  query: [kubelet-psi, cpu, node]
+  query: [recommended-v2, cpu, node]
   at: 3m
   series:
     node_cpu_seconds_total{instance="10.1.2.3:9100",node="n1",cpu="0",mode="idle"}: 0+6x20
@@ -101,13 +95,13 @@
     '{instance="10.1.2.4:9100",node="n2"}': 0.8
 
 - name: pressure of a node
-  query: [kubelet-psi, cpu, pressure]
+  query: [recommended-v2, cpu, pressure]
   at: 3m
   series: {'node_pressure_cpu_waiting_seconds_total{instance="n1:9100",job="node"}': 0+4.5x20}
   expect: {'{instance="n1:9100"}': 0.3}
 
 - name: a pod's cores are the sum of its containers, not of their sum as well
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",id="/1",cpu="total",node="n1"}: 0+15x20
@@ -118,7 +112,7 @@
   expect: {'{namespace="shop",pod="web-0"}': 1.5}
 
 - name: a kubelet under two Services, scraped by a pair of Prometheus, is one source
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",id="/1",job="kubelet",service="kubelet",prometheus_replica="0"}: 0+7.5x20
@@ -127,7 +121,7 @@
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: where containers carry no labels the pod's own row is left, and its pause container is not the pod
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="",image="pause",id="/p/0"}: 0+0x20
@@ -135,7 +129,7 @@
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: a pod whose container was started anew still takes what it takes
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",id="/p/1"}: 0+7.5x10
@@ -144,7 +138,7 @@
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: with a selector a pod of the same name in another cluster does not count
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   selector: cluster="prod-eu"
   at: 3m
   series:
@@ -153,7 +147,7 @@
   expect: {'{namespace="shop",pod="web-0"}': 0.2}
 
 - name: nor does a node of the same address
-  query: [kubelet-psi, cpu, pressure]
+  query: [recommended-v2, cpu, pressure]
   selector: cluster="prod-eu"
   at: 3m
   series:
@@ -162,7 +156,7 @@
   expect: {'{instance="10.0.0.1:9100"}': 0.2}
 
 - name: a workload whose pods are scraped twice counts once
-  query: [kubelet-psi, cpu, workload]
+  query: [recommended-v2, cpu, workload]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-7d9f8b6c5d-x2x4z",container="a",service="kubelet"}: 0+15x20
@@ -171,7 +165,7 @@
   expect: {'{namespace="shop",workload="web"}': 2}
 
 - name: the series behind the query tell where a pod stood that is gone
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   labels: [namespace, pod, node, instance]
   at: 3m
   series:
@@ -182,7 +176,7 @@
   expect: {'{namespace="shop",pod="web-0",node="n1",instance="10.0.0.1:10250"}': 1}
 
 - name: a pod that two clusters have is found, and no pair of Prometheus
-  query: [kubelet-psi, cpu, pod]
+  query: [recommended-v2, cpu, pod]
   apart: [namespace, pod]
   at: 3m
   series:
@@ -195,7 +189,7 @@
     '{cluster="us",namespace="shop",pod="web-0"}': 1
 
 - name: a workload is named by its pods without their generated ends
-  query: [kubelet-psi, cpu, workload]
+  query: [recommended-v2, cpu, workload]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-7d9f8b6c5d-x2x4z",container="a",id="/1"}: 0+15x20
@@ -211,7 +205,7 @@
     '{namespace="shop",workload="lonely"}': 0.1
 
 - name: the history is the mean over the replicas that ran at the time
-  query: [recommended, cpu, history]
+  query: [recommended-v2, cpu, history]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-7d9f8b6c5d-x2x4z",container="a",id="/1"}: 0+15x20
@@ -221,7 +215,7 @@
   expect: {'{namespace="shop",workload="web"}': 1.5}
 
 - name: the age of fresh samples is what the last scrape left
-  query: [kubelet-psi, cpu, age]
+  query: [recommended-v2, cpu, age]
   at: 3m5s
   series:
     node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}: 0+6x20
@@ -229,7 +223,7 @@
   expect: {'{instance="n1:9100"}': 5}
 
 - name: the age grows after the exporter is gone, although rates and lookback still answer
-  query: [kubelet-psi, cpu, age]
+  query: [recommended-v2, cpu, age]
   at: 4m30s
   series:
     node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}: 0+6x12 stale
@@ -237,7 +231,7 @@
   expect: {'{instance="n1:9100"}': 90}
 
 - name: the age is that of the older of use and pressure
-  query: [kubelet-psi, cpu, age]
+  query: [recommended-v2, cpu, age]
   at: 4m
   series:
     node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}: 0+6x20
@@ -245,13 +239,13 @@
   expect: {'{instance="n1:9100"}': 120}
 
 - name: a node without pressure figures has the age of its use
-  query: [kubelet-psi, cpu, age]
+  query: [recommended-v2, cpu, age]
   at: 3m
   series: {'node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}': 0+6x12}
   expect: {'{instance="n1:9100"}': 0}
 
 - name: the age of a pod is that of its newest row
-  query: [kubelet-psi, cpu, podAge]
+  query: [recommended-v2, cpu, podAge]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",id="/1"}: 0+15x8 stale
@@ -259,30 +253,24 @@
     container_cpu_usage_seconds_total{container="",id="/"}: 0+15x12
   expect: {'{namespace="shop",pod="web-0"}': 30}
 
-- name: memory pressure of a node
-  query: [kubelet-psi, memory, node]
-  at: 3m
-  series: {'node_pressure_memory_waiting_seconds_total{instance="n1:9100"}': 0+3x20}
-  expect: {'{instance="n1:9100"}': 0.2}
-
 - name: pressure of containers does not add up, the pod's own row or the largest counts
-  query: [kubelet-psi, memory, pod]
+  query: [recommended-v2, io, pod]
   at: 3m
   series:
-    container_pressure_memory_waiting_seconds_total{namespace="shop",pod="web-0",container="a",id="/1"}: 0+6x20
-    container_pressure_memory_waiting_seconds_total{namespace="shop",pod="web-0",container="b",id="/2"}: 0+3x20
-    container_pressure_memory_waiting_seconds_total{namespace="shop",pod="web-0",container="",id="/p"}: 0+7.5x20
-    container_pressure_memory_waiting_seconds_total{container="",id="/"}: 0+15x20
+    container_pressure_io_waiting_seconds_total{namespace="shop",pod="web-0",container="a",id="/1"}: 0+6x20
+    container_pressure_io_waiting_seconds_total{namespace="shop",pod="web-0",container="b",id="/2"}: 0+3x20
+    container_pressure_io_waiting_seconds_total{namespace="shop",pod="web-0",container="",id="/p"}: 0+7.5x20
+    container_pressure_io_waiting_seconds_total{container="",id="/"}: 0+15x20
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: IO pressure of a node
-  query: [kubelet-psi, io, node]
+  query: [recommended-v2, io, node]
   at: 3m
   series: {'node_pressure_io_waiting_seconds_total{instance="n1:9100"}': 0+1.5x20}
   expect: {'{instance="n1:9100"}': 0.1}
 
 - name: demand for CPU is running plus waiting, per CPU, and passes 1
-  query: [cadvisor-resctrl-perf, cpu, node]
+  query: [paper, cpu, node]
   at: 3m
   series:
     node_schedstat_running_seconds_total{instance="n1:9100",cpu="0"}: 0+15x20
@@ -293,7 +281,7 @@
   expect: {'{instance="n1:9100"}': 1.2}
 
 - name: a pod takes the cores it uses and those it waits for
-  query: [cadvisor-resctrl-perf, cpu, pod]
+  query: [paper, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",cpu="cpu00",node="n1"}: 0+6x20
@@ -305,7 +293,7 @@
     '{namespace="shop",pod="web-1"}': 0.4
 
 - name: a cAdvisor of its own beside the kubelet does not double a pod
-  query: [cadvisor-resctrl-perf, cpu, pod]
+  query: [paper, cpu, pod]
   at: 3m
   series:
     container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",cpu="total",id="/p/1",job="kubelet",instance="10.0.0.1:10250"}: 0+4.5x20
@@ -318,13 +306,13 @@
   expect: {'{namespace="shop",pod="web-0"}': 0.5}
 
 - name: without the metric set sched a pod takes the cores it uses
-  query: [cadvisor-resctrl-perf, cpu, pod]
+  query: [paper, cpu, pod]
   at: 3m
   series: {'container_cpu_usage_seconds_total{namespace="shop",pod="web-0",container="a",cpu="cpu00"}': 0+6x20}
   expect: {'{namespace="shop",pod="web-0"}': 0.4}
 
 - name: the miss ratio of a node is that of all its pods together
-  query: [cadvisor-resctrl-perf, llc, node]
+  query: [paper, llc, node]
   at: 3m
   series:
     container_perf_events_total{node="n1",namespace="shop",pod="web-0",container="a",cpu="0",event="LLC-loads"}: 0+1000x20
@@ -335,7 +323,7 @@
   expect: {'{node="n1"}': 0.4}
 
 - name: the miss ratio of a pod
-  query: [cadvisor-resctrl-perf, llc, pod]
+  query: [paper, llc, pod]
   at: 3m
   series:
     container_perf_events_total{node="n1",namespace="shop",pod="web-1",container="a",cpu="1",event="LLC-loads"}: 0+1000x20
@@ -343,7 +331,7 @@
   expect: {'{namespace="shop",pod="web-1"}': 0.7}
 
 - name: bandwidth of the busiest NUMA node, out of running totals
-  query: [cadvisor-resctrl-perf, memory-bandwidth, node]
+  query: [paper, memory-bandwidth, node]
   at: 3m
   series:
     container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-0",container="a",node_id="0"}: 0+15000x20
@@ -353,7 +341,7 @@
   expect: {'{node="n1"}': 3000}
 
 - name: bandwidth of a pod over all NUMA nodes
-  query: [cadvisor-resctrl-perf, memory-bandwidth, pod]
+  query: [paper, memory-bandwidth, pod]
   at: 3m
   series:
     container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-1",container="a",node_id="0"}: 0+30000x20
@@ -361,7 +349,7 @@
   expect: {'{namespace="shop",pod="web-1"}': 3000}
 
 - name: bandwidth that two Prometheus scrape counts once
-  query: [cadvisor-resctrl-perf, memory-bandwidth, node]
+  query: [paper, memory-bandwidth, node]
   at: 3m
   series:
     container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-0",container="a",node_id="0",replica="a"}: 0+15000x20
@@ -370,13 +358,13 @@
   expect: {'{node="n1"}': 3000}
 
 - name: the age of a silent cAdvisor grows while its old samples are still found
-  query: [cadvisor-resctrl-perf, memory-bandwidth, age]
+  query: [paper, memory-bandwidth, age]
   at: 4m
   series: {'container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-0",container="a",node_id="0"}': 0+15000x8}
   expect: {'{node="n1"}': 120}
 
 - name: a node's working set is that of the pods' cgroup
-  query: [recommended, memory, node]
+  query: [recommended-v2, memory, node]
   at: 3m
   series:
     container_memory_working_set_bytes{node="n1",id="/"}: 900x20
@@ -385,7 +373,7 @@
   expect: {'{node="n1"}': 500}
 
 - name: without that row, each pod counts once, and a deleted pod not for long
-  query: [recommended, memory, node]
+  query: [recommended-v2, memory, node]
   at: 3m
   series:
     container_memory_working_set_bytes{node="n1",id="/a",namespace="shop",pod="a"}: 400x20
@@ -397,7 +385,7 @@
   expect: {'{node="n1"}': 423}
 
 - name: a machine that is full of inactive page cache has it available, less the kubelet's threshold
-  query: [recommended, memory, available]
+  query: [recommended-v2, memory, available]
   at: 3m
   series:
     node_memory_MemTotal_bytes{instance="n1:9100"}: 8104857600x20
@@ -408,7 +396,7 @@
   expect: {'{instance="n1:9100"}': 6000000000}
 
 - name: a pod's working set is its own row, not that plus its containers
-  query: [recommended, memory, pod]
+  query: [recommended-v2, memory, pod]
   at: 3m
   series:
     container_memory_working_set_bytes{id="/a",namespace="shop",pod="a"}: 400x20

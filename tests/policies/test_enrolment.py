@@ -10,7 +10,7 @@ from policies.eviction.rails.pod import check_scope
 from policies.eviction.rails.workload import check_template
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
-from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, why_not_opted_in, with_enrolment
+from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment
 from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL, ENROLLED, Enrolment
 from policies.values.evictions import Candidate
@@ -27,13 +27,14 @@ OPTED_OUT = {"app": "web", ENROLL: "false"}
 def policy(**sections):
     signals = {"prometheus": {"url": "http://prometheus.metrics.svc:9090"}}
     head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": signals, "scope": {"enrolment": True}}
-    return Policy.model_validate(head | sections)
+    return Policy.model_validate(head | {"enforce": ["*"]} | sections)
 
 
-def context_of(pod, enrolment=WORKING, label="true", **template):
+def context_of(pod, enrolment=WORKING, enforce=("*",), **template):
     templates = {"uid-web-rs": PodTemplate(controller_uid="uid-web-rs", **template)}
-    cluster = make_cluster(pods=[pod], namespace_labels={"default": {ENROLL: label}}, templates=templates)
-    return EvictionContext(cluster=with_enrolment(cluster, enrolment), policy=policy(), observing=False)
+    cluster = make_cluster(pods=[pod], namespace_labels={"default": {}}, templates=templates)
+    listing = policy(enforce=enforce)
+    return EvictionContext(cluster=with_enrolment(cluster, enrolment, listing), policy=listing, observing=False)
 
 
 def candidate(pod):
@@ -59,7 +60,7 @@ def test_a_running_pod_of_an_enrolled_namespace_is_in_scope(pod, edited):
         ({"enrolment": replace(WORKING, stopped=True)}, "not in force"),
         ({"enrolment": replace(WORKING, exclude=("default",))}, "not in force"),
         ({"enrolment": replace(WORKING, include=("shop",))}, "not in force"),
-        ({"label": "yes"}, "default lacks the label bayplan.dev/enroll=true"),
+        ({"enforce": ["shop"]}, "default is not in enforce"),
         ({"labels": OPTED_OUT}, "its workload opts out"),
     ],
 )
@@ -139,13 +140,20 @@ def test_only_unbound_pods_that_admission_enrolled_are_stranded():
 
 
 def test_admission_is_switched_off_when_the_webhook_steers():
-    given = policy(scope={}, steering={"by": "webhook", "reserveDestination": True})
+    given = policy(scope={}, steering={"by": "webhook"})
 
     wanted = wanted_enrolment(WORKING, given, own_namespace="ops", live=True)
 
     assert (wanted.enabled, wanted.message) == (False, "steering.by is webhook in the policy")
 
 
-def test_the_list_enforce_opts_a_namespace_in_whatever_its_label():
-    assert why_not_opted_in(PLAIN, context_of(PLAIN, label="").cluster, policy(enforce=["default"])) is None
-    assert "enforce" in why_not_opted_in(PLAIN, context_of(PLAIN).cluster, policy(enforce=["shop"]))
+def test_admission_is_switched_off_in_a_dry_run():
+    wanted = wanted_enrolment(WORKING, policy(enforce=[]), own_namespace="ops", live=True)
+
+    assert (wanted.enabled, wanted.message) == (False, "enforce is empty")
+
+
+def test_a_label_on_a_namespace_enrols_nothing():
+    cluster = make_cluster(namespace_labels={"default": {ENROLL: "true"}, "shop": {}})
+
+    assert with_enrolment(cluster, WORKING, policy(enforce=["shop"])).enrolled == {"shop"}

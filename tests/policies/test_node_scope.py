@@ -15,7 +15,7 @@ from policies.values.evictions import Candidate
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from tests.builders import make_cluster, make_node, make_pod
 
-POLICY = load_preset("kubelet-psi").policy
+POLICY = load_preset("recommended-v2").policy
 WINDOWS = {"kubernetes.io/os": "windows"}
 
 

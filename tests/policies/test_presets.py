@@ -1,4 +1,4 @@
-"""The presets: loadable, explained line by line, in observe mode, with queries that Prometheus understands."""
+"""The presets: loadable, explained line by line, only observing, with queries that Prometheus understands."""
 
 import re
 from pathlib import Path
@@ -9,39 +9,24 @@ import yaml
 from pydantic.alias_generators import to_snake
 
 from bayplan.policy.command import load_preset, preset_names, preset_text
-from policies.model.loading import content_hash
+from policies.model.loading import load
 from policies.model.policy import Policy, adaptive_queries, rate_window, with_rate_windows
-from policies.model.presets import builds_on
 from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
 from tests.policies.preset_queries import CASES, policy
 from tests.promtool import run_promtool
 
+HARDWARE_COUNTERS = Path(__file__).parents[2] / "deploy" / "recipes" / "hardware-counters.yaml"
 WARNINGS = {
-    "cadvisor-resctrl-perf": [],
-    "cautious": [],
-    "kubelet-psi": [],
-    "metrics-server": ["buoyancy.descheduleAfter"],
     "paper": [
         "buoyancy.descheduleAfter",
         "buoyancy.includeSlack",
         "eviction.limits",
         "eviction.minReadyReplicas",
-        "plan.trigger",
         "plan.eviction.limits",
         "plan.eviction.minReadyReplicas",
     ],
-    "recommended": [],
     "recommended-v2": [],
-    "standalone": [],
-}
-# The hashes of the released presets without their queries. Users who name a preset get each change with an upgrade.
-RELEASED = {
-    "cadvisor-resctrl-perf": "92e20ee178c9",
-    "cautious": "a46a03964576",
-    "kubelet-psi": "44c37f87cef9",
-    "metrics-server": "f293258a876e",
-    "paper": "fa639ab2b927",
 }
 
 
@@ -54,23 +39,9 @@ def test_preset_loads_with_no_other_warnings_than_its_nature_demands(name: str) 
     assert [warning.path for warning in load_preset(name).warnings] == WARNINGS[name]
 
 
-@pytest.mark.parametrize("name", RELEASED)
-def test_released_preset_changes_in_its_queries_only(name: str) -> None:
-    preset = policy(name)
-    resources = {
-        key: one.model_copy(update=dict.fromkeys(one.queries(), "q")) for key, one in preset.signals.resources.items()
-    }
-    slos = tuple(one.model_copy(update={"indicator": "q", "age": "q"}) for one in preset.slos)
-    signals = preset.signals.model_copy(update={"resources": resources})
-
-    found = content_hash(preset.model_copy(update={"signals": signals, "slos": slos}))
-
-    assert found == RELEASED[name], "a new power needs a new preset; change this hash only for a correction"
-
-
 @pytest.mark.parametrize("name", WARNINGS)
 def test_preset_only_observes(name: str) -> None:
-    assert policy(name).eviction.mode == "observe"
+    assert not policy(name).acts
 
 
 @pytest.mark.parametrize("name", WARNINGS)
@@ -85,51 +56,39 @@ def test_every_line_of_a_preset_is_explained(name: str) -> None:
     assert bare == []
 
 
-@pytest.mark.parametrize(("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi")])
-def test_presets_of_one_kind_measure_alike(name: str, like: str) -> None:
-    assert policy(name).signals == policy(like).signals
-
-
-@pytest.mark.parametrize("name", ["kubelet-psi", "cadvisor-resctrl-perf"])
-def test_presets_to_begin_with_spell_out_the_defaults(name: str) -> None:
-    default = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
-
-    assert policy(name).model_dump(exclude={"signals"}) == default.model_dump(exclude={"signals"})
-
-
-@pytest.mark.parametrize("name", ["kubelet-psi", "cadvisor-resctrl-perf"])
+@pytest.mark.parametrize("name", WARNINGS)
 def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
     resources = policy(name).signals.resources.values()
 
     assert all(resource.age and resource.pod_age for resource in resources)
 
 
-def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
-    added = {
+def test_the_shipped_preset_differs_from_the_defaults_only_in_what_bayplan_may_do() -> None:
+    powers: dict[str, Any] = {
         "scope": {"enrolment"},
-        "signals": {"resources": {"cpu": {"history"}, "memory": True}, "count_unmeasurable_nodes": True},
+        "signals": {"resources"},
+        "objectives": {"namespaces"},
         "rules": True,
-        "steering": {"reserve_destination"},
-        "eviction": {"limits", "surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"}
-        | {"placeholder_room"},
+        "eviction": {"limits", "surge", "like_rolling_update", "discard_empty_dirs", "placeholder_room"},
+        "drains": {"enabled"},
+        "plan": {"trigger": True, "eviction": {"limits", "victims_per_workload"}},
     }
+    default = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
 
-    assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)
+    assert policy("recommended-v2").model_dump(exclude=powers) == default.model_dump(exclude=powers)
 
 
-def test_recommended_v2_is_recommended_with_objectives() -> None:
-    added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
-    added |= {"drains": {"enabled"}, "plan": True, "rules": {"objectives", "evenOut"}}
-    added |= {"eviction": {"like_rolling_update"}, "adapt_to_single_runs": True}
-
-    assert policy("recommended-v2").model_dump(exclude=added) == policy("recommended").model_dump(exclude=added)
+def test_only_the_shipped_preset_protects_services() -> None:
     assert [name for name in preset_names() if policy(name).protects_services] == ["recommended-v2"]
 
 
-def test_a_preset_builds_on_itself_and_on_the_one_that_it_names() -> None:
-    found = [name for name in (None, *preset_names()) if builds_on(name, "recommended")]
+@pytest.mark.parametrize("resource", ["llc", "memory-bandwidth"])
+def test_the_recipe_for_hardware_counters_measures_as_paper_does(resource: str) -> None:
+    added = yaml.safe_load(HARDWARE_COUNTERS.read_text())["policy"]
 
-    assert found == ["recommended", "recommended-v2"]
+    found = load(yaml.safe_dump({"preset": "recommended-v2"} | added), file="policy.yaml").policy
+
+    assert found.signals.resources[resource] == policy("paper").signals.resources[resource]
 
 
 def test_paper_has_none_of_our_guards() -> None:
@@ -147,15 +106,8 @@ def test_paper_has_none_of_our_guards() -> None:
     assert policy("paper").buoyancy.max_refused_nodes == 1
 
 
-def test_metrics_server_counts_use_of_85_percent_as_full_and_names_the_deployment() -> None:
-    resources = policy("metrics-server").signals.resources
-
-    assert {name: resource.full for name, resource in resources.items()} == {"cpu": 0.85, "memory": 0.85}
-    assert "descheduler-deployment" in preset_text("metrics-server")
-
-
 def test_unknown_preset_names_those_that_are() -> None:
-    with pytest.raises(KeyError, match="no preset 'psi'; expected one of cadvisor-resctrl-perf, cautious"):
+    with pytest.raises(KeyError, match="no preset 'psi'; expected one of paper, recommended-v2"):
         preset_text("psi")
 
 

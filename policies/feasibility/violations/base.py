@@ -64,11 +64,6 @@ def is_movable(pod: Pod, occupancy: Occupancy) -> bool:
     return pod.uid in occupancy.cluster.pods and pod.node not in occupancy.view.unusable and remains(pod, occupancy)
 
 
-def constrained_pods(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
-    """Return the snapshot's bound pods that have affinity, anti-affinity or spread, by namespace and constraints."""
-    return occupancy.rows.in_order(occupancy.view.by_constraints.groups.values())
-
-
 def broken_groups(
     occupancy: Occupancy,
     terms_of: Callable[[Pod], Sequence[PodTerm]],

@@ -1,5 +1,5 @@
 # The ranges in which Bayplan's readings of a virtual node must lie. Each story's file was saved by `make e2e-kernels`
-# into build/kernels/: two minutes of the series that `recommended` names, and two summaries of the kubelet.
+# into build/kernels/: two minutes of the series that `recommended-v2` names, and two summaries of the kubelet.
 
 io-uring:  # an idle program waits in io_uring; the kernel's IO pressure is 100%
   queries: {io.node: [0, 0.01], io.pod: [0.9, 1.1], cpu.node: [0.1, 0.4]}

@@ -1,6 +1,6 @@
 - name: a pod of a Job
   pod: {owner: {kind: Job, name: report-1}}
-  refused: runs a Job and would lose its work
+  refused: runs a Job, which moves only to make room for a waiting pod
   scope: workload
 - name: a pod whose workload is a CronJob
   pod: {owner: {kind: CronJob, name: report}}

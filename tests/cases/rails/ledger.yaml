@@ -1,5 +1,14 @@
 - name: the ledger is full
   policy: {maxRecords: 2}
+  records: [{pod: a, ago: 90000, state: Refused}, {pod: b, ago: 50}]
+  refused: 2 records, eviction.maxRecords allows 2
+  scope: cluster
+- name: an observed record blocks no real move
+  policy: {maxRecords: 2}
+  records: [{pod: a, ago: 90000, state: Refused}, {pod: b, ago: 50, state: Observed}]
+- name: an observed record blocks an observed move
+  policy: {maxRecords: 2}
+  observing: true
   records: [{pod: a, ago: 90000, state: Refused}, {pod: b, ago: 50, state: Observed}]
   refused: 2 records, eviction.maxRecords allows 2
   scope: cluster

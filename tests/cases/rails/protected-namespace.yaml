@@ -7,8 +7,9 @@
   policy: {protectedNamespaces: []}
   refused: bayplan-system is Bayplan's own namespace
   scope: namespace
-- name: a pod of the metrics source
+- name: a pod of monitoring, wherever Prometheus is
   pod: {namespace: monitoring}
+  prometheus: https://prometheus.example.com
   refused: eviction.protectedNamespaces
   scope: namespace
 - name: a pod of the namespace that Prometheus' Service is in

@@ -97,12 +97,3 @@ def test_price_rises_with_the_moves_per_pod():
 def test_cluster_is_overloaded_by_capacity_and_not_by_node_count():
     assert is_cluster_overloaded(nodes([39], [7], [NAN], cores=[40.0, 10.0, 100.0]))
     assert not is_cluster_overloaded(nodes([30], [10], cores=[40.0, 10.0]))
-
-
-def test_released_scores_by_rank_still_work():
-    with pytest.deprecated_call():
-        from policies.scoring.overload import placement_scores  # noqa: PLC0415  # the import warns
-
-    assert placement_scores(np.arange(20.0)).tolist() == [4, 3, 3, 2, 2, 2, 1, 1, 1, 1, 1] + [0] * 9
-    assert placement_scores(np.zeros(0)).tolist() == []
-    assert placement_scores(np.zeros(3)).tolist() == [4, 4, 4]

@@ -192,7 +192,7 @@ def test_why_not_needed(given, expected):
 @pytest.mark.parametrize(
     ("given", "advised"),
     [
-        ({}, False),
+        ({}, True),
         ({"policy": {"enforce": ["shop"]}}, True),
         (add_on() | {"context": {"own_namespace": "default"}}, False),
     ],
@@ -205,13 +205,13 @@ def test_the_list_is_advised_only_where_it_would_help(given, advised):
 
 OTHERS_LISTED = {"policy": {"enforce": ["shop"]}}
 HALTS = {
-    "no list": ({}, "default", None),
+    "everywhere": ({}, "default", None),
     "listed": (OTHERS_LISTED, "shop", None),
     "listed for drains": (add_on(), "default", None),
     "not listed": (OTHERS_LISTED, "default", "default is in neither enforce nor drains.enforce"),
     "any namespace": (OTHERS_LISTED, None, None),
     "a pause comes first": (OTHERS_LISTED | PAUSED, "default", "paused by ops"),
-    "observing": (OBSERVING, "default", "eviction.mode is observe"),
+    "observing": (OBSERVING, "default", "enforce is empty"),
 }
 
 
@@ -224,12 +224,11 @@ def test_find_drain_halt(given, namespace, expected):
     assert halt is None if expected is None else expected in halt.message
 
 
-@pytest.mark.parametrize("given", [{}, {"policy": {"enforce": ["default"]}}, {"policy": {"enforce": ["*"]}}, add_on()])
-def test_the_mode_is_named_unless_a_list_lacks_the_namespace(given):
-    policy = make_context(merged(given, OBSERVING)).policy
-
-    assert eligibility.is_observed(policy, "default")
-    assert eligibility.why_observed(policy, "default") == "eviction.mode is observe"
+@pytest.mark.parametrize(
+    ("given", "observed"), [({}, False), (add_on(), False), (OTHERS_LISTED, True), (OBSERVING, True)]
+)
+def test_holds_are_only_observed_where_neither_list_names_the_namespace(given, observed):
+    assert eligibility.is_observed(make_context(given).policy, "default") is observed
 
 
 ALLOWING = {"pdbs": [make_pdb(1)]}

@@ -10,7 +10,7 @@ from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rails.surge import ask_for_obstacle
 from policies.values.controls import Controls
-from tests.policies.situations import make_calm_cluster, make_candidate, make_policy, make_record, make_situation
+from tests.policies.situations import make_calm_cluster, make_candidate, make_policy
 
 ROOT = Path(__file__).parents[3]
 SERVICES = ("descheduler", "webhook")
@@ -46,12 +46,3 @@ def test_an_input_that_was_not_read_refuses_the_eviction(unread):
 
 def test_no_pod_surges_unless_its_surroundings_were_read():
     assert ask_for_obstacle(make_candidate(), build()) == "the objects around the pod were not read"
-
-
-def test_the_released_builder_still_works():
-    given = make_situation(records=(make_record(),))
-
-    with pytest.deprecated_call():
-        built = KnownLoad().context(given.cluster, given, given.policy, own_namespace="bayplan-system", observing=False)
-
-    assert built == given

@@ -12,7 +12,6 @@ from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.swaps import find_swaps
 from policies.eviction.verdict.destinations import search_destinations
 from policies.feasibility.preferences import ZONE
-from policies.model.policy import Steering
 from policies.values.controls import Controls
 from policies.values.evictions import Proposal, Victim
 from policies.values.pods import Constraints, Preferences
@@ -37,7 +36,7 @@ ANY_GAIN = OverloadGain(CPU, RiskModel(price=-1.0))
 def context_of(loads, *workloads, **situation):
     nodes = [make_node(name, labels={ZONE: name[0]}) for name in loads]
     pods = [pod for replicas in workloads for pod in replicas]
-    policy = make_policy(min_ready_replicas=1).model_copy(update={"steering": Steering(reserve_destination=True)})
+    policy = make_policy(min_ready_replicas=1)
     controls = Controls(schedulers=frozenset({"bayplan-scheduler"}))
     return make_situation(make_cluster(nodes, pods), policy=policy, controls=controls, **situation)
 

@@ -5,11 +5,11 @@ import pytest
 from policies.eviction.context import EvictionContext
 from policies.eviction.remedies import opt_in_command
 from policies.explain.evaluation import EvictionCase, judge_eviction
-from policies.model.loading import load_preset
 from policies.values.cluster import Taint
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.sightings import Sightings
 from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.descheduler.builders import make_policy
 from tests.policies.eviction.scenes import cases, scene
 
 
@@ -17,7 +17,7 @@ from tests.policies.eviction.scenes import cases, scene
 def test_only_a_misplaced_pod_waits_to_see_whether_that_lasts(taints):
     pod = make_pod("web-0", node="n1")
     cluster = make_cluster([make_node("n1", taints=taints), make_node("n2")], [pod])
-    policy = load_preset("standalone").policy
+    policy = make_policy(rules={"nodeTaints": {}})
     context = EvictionContext(cluster=cluster, policy=policy, observing=True, sightings=Sightings(at=NOW))
 
     verdict = judge_eviction(EvictionCase(context=context), pod.uid)

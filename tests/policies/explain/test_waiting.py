@@ -293,7 +293,7 @@ def test_only_fifty_pending_pods_get_a_line():
 
 def test_a_miss_under_slos_gets_a_line_although_the_report_lists_no_services():
     slo = "{name: p99, selector: {}, indicator: latency, atMost: 0.25}"
-    settings = f"preset: paper\neviction: {{mode: enforce}}\nslos: [{slo}]"
+    settings = f"preset: paper\nenforce: ['*']\nslos: [{slo}]"
     policy = load(settings, file="policy.yaml").policy
     record = make_record("web-0", node="node-2", rule="soft-slo", workload=WorkloadRef("Deployment", "default", "web"))
     refusal = BlockedMove(rule="soft-slo", check="no-history", message="", texts=("", "", str(record.workload)))

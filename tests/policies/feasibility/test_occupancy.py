@@ -149,8 +149,8 @@ def test_namespace_with_unknown_labels_matches_only_when_assumed_to() -> None:
     index = PodIndex(make_cluster([], pods, namespace_labels=known), pods)
     term = PodTerm(HOST, labelled(app="web"), namespace_selector=labelled(team="shop"))
 
-    assert index.matching(term) == index.spoken_of(term) == (ours,)
-    assert index.matching(term, assume_unknown=True) == index.feared_by(term) == (ours, unknown)
+    assert index.matching(term) == (ours,)
+    assert index.matching(term, assume_unknown=True) == (ours, unknown)
 
 
 @pytest.mark.parametrize("selector", [labelled(app="web"), labelled()], ids=["by label", "every pod"])

@@ -9,7 +9,7 @@ import pytest
 from policies.eviction.choosing import choose
 from policies.values import cluster
 from policies.values.evictions import Outcome, Proposal
-from policies.values.pods import Owner, Phase
+from policies.values.pods import MOVE_FOR_LOAD, Owner, Phase
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.field_cases.cases import Case, run, staged
 from tests.policies.situations import chosen, make_candidate, make_policy, make_situation, make_standing, refusals
@@ -115,7 +115,9 @@ def _kafka(names: Mapping[str, Mapping[str, Any]], *, hot: str = "n1") -> tuple[
         make_pod(name, workload="kafka", labels=revision, owner=Owner("StatefulSet", "kafka"), **changes)
         for name, changes in names.items()
     ]
-    workload = make_workload("kafka", kind="StatefulSet", wanted=5, update_revision="kafka-1")
+    workload = make_workload(
+        "kafka", kind="StatefulSet", wanted=5, update_revision="kafka-1", annotations={MOVE_FOR_LOAD: "true"}
+    )
     cluster = make_cluster([make_node(name) for name in ("n1", "n2", "n3")], pods, [workload])
     candidates = tuple(make_candidate(pod) for pod in pods if pod.node == hot)
     standings = {name: make_standing(name, demand) for name, demand in (("n1", 4.8), ("n2", 1.0), ("n3", 1.2))}

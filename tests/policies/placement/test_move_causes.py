@@ -9,7 +9,7 @@ from policies.model.rules.catalog import RULE_TYPES
 from policies.placement.move_causes import _CAUSES, describe_cause
 from policies.values.evictions import EvictionRecord
 
-TEXT = "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, preset: standalone, rules: {mine: {type: nodeTaints}}}"
+TEXT = "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, preset: recommended-v2, rules: {mine: {type: nodeTaints}}}"
 RECORD = EvictionRecord(name="a", pod_uid="a", pod="a", namespace="shop", node="n1", rule="", reason="bank/db", at=0)
 
 

@@ -130,9 +130,9 @@ def test_a_state_is_the_same_in_any_order(cluster: Cluster, seed: int) -> None:
 @pytest.mark.slow
 def test_another_process_finds_the_same() -> None:
     code = (
-        "from policies.plans.sameness import Circumstances, state_hash;"
+        "from policies.plans.lifecycle import SolveConditions, state_hash;"
         "from tests.policies.plans.plan_builders import the_paper;"
-        "print(state_hash(the_paper(), Circumstances()))"
+        "print(state_hash(the_paper(), SolveConditions()))"
     )
 
     root = Path(__file__).parents[3]

@@ -4,7 +4,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.model.eviction import Eviction
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 from policies.plans.pod_view import LEADER_SILENT_FOR, HeldPodCount, barred_by_anti_affinity, is_held, plan_may_come
@@ -132,9 +131,9 @@ def test_hold_all_holds_so_many_pods_and_those_again(asks: list[int], most: int)
     assert len(held) == min(most, len({*asks}))
 
 
-def _policy(mode: str = "enforce", trigger: str = "periodic", plans: str = "enforce") -> Policy:
+def _policy(enforce: tuple[str, ...] = ("*",), trigger: str = "periodic", plans: str = "enforce") -> Policy:
     made = {"api_version": "bayplan.dev/v1alpha1", "kind": "Policy"}
-    return Policy.model_validate(made | {"eviction": Eviction(mode=mode), "plan": Plan(trigger=trigger, mode=plans)})
+    return Policy.model_validate(made | {"enforce": enforce, "plan": Plan(trigger=trigger, mode=plans)})
 
 
 @pytest.mark.parametrize(
@@ -143,7 +142,7 @@ def _policy(mode: str = "enforce", trigger: str = "periodic", plans: str = "enfo
         (_policy(), 0.0, True),
         (_policy(), LEADER_SILENT_FOR, True),
         (_policy(), LEADER_SILENT_FOR + 0.1, False),
-        (_policy(mode="observe"), 0.0, False),
+        (_policy(enforce=()), 0.0, False),
         (_policy(plans="observe"), 0.0, False),
         (_policy(trigger="off"), 0.0, False),
     ],

@@ -38,12 +38,12 @@ def plan_of(cluster, **targets):
         ({"scheduler": {"profiles": [{"schedulerName": "packing"}]}}, "packing", None),
         ({"scope": {"namespaces": {"include": ["shop"]}}}, "default-scheduler", "scope.namespaces"),
         (
-            {"enforce": ["*"], "eviction": {"protectedNamespaces": ["default"]}},
+            {"eviction": {"protectedNamespaces": ["default"]}},
             "default-scheduler",
             "default is in eviction.protectedNamespaces",
         ),
-        ({"preset": "recommended"}, "default-scheduler", "scope.schedulerNames"),
-        ({"preset": "recommended"} | WEBHOOK, "default-scheduler", "plan.alsoFor lacks other-schedulers"),
+        ({"plan": {"trigger": "off"}}, "default-scheduler", "scope.schedulerNames"),
+        ({"plan": {"trigger": "off"}} | WEBHOOK, "default-scheduler", "plan.trigger is off"),
     ],
 )
 def test_only_pods_of_a_known_scheduler_are_served_and_only_by_the_setting(changes, scheduler, why):

@@ -7,7 +7,7 @@ from tests.builders import NOW, make_pod
 
 
 def policy_with(**changes):
-    return load(yaml.safe_dump({"preset": "recommended-v2"} | changes), file="policy.yaml").policy
+    return load(yaml.safe_dump({"preset": "recommended-v2", "enforce": ["*"]} | changes), file="policy.yaml").policy
 
 
 def waiting(name, cpu, **changes):

@@ -10,6 +10,7 @@ from tests.policies.buoyancy.histories import make_grid
 from tests.policies.rules.worlds import Given, make_policy, make_slo, steady
 
 PODS = (make_pod("web-0", node="n1"), make_pod("web-1", node="n2"))
+USAGE = ResourceSignal(node="usage", pod="usage", pod_per="allocatable", full=0.85, additive=True)
 
 
 def given(cpu: float = 0.5, llc: float = 0.4, slack: float = 0.3) -> Given:
@@ -34,7 +35,7 @@ def test_the_contested_resource_of_an_oversubscribed_node_is_asked_for(cpu: floa
     ("signals", "wanted"),
     [
         (Signals(resources={"cpu": ResourceSignal(node="q", age="q", additive=True)}), set()),
-        (Signals(source="metrics-server", resources={"cpu": ResourceSignal(full=0.85, additive=True)}), {"cpu"}),
+        (Signals(source="metrics-server", resources={"cpu": USAGE}), {"cpu"}),
     ],
     ids=["no query for pods", "metrics-server knows pods without a query"],
 )

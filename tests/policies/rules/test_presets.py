@@ -41,9 +41,10 @@ def test_the_paper_preset_evicts_when_all_replicas_breach_on_idle_nodes() -> Non
     assert victims(all_breach(preset("paper"), idle={}).proposals()) == [["web-2"]]
 
 
-@pytest.mark.parametrize("name", sorted(PRESETS.keys() - {"paper", "metrics-server", "recommended-v2"}))
-def test_every_other_preset_that_goes_by_soft_slo_calls_that_no_placement_problem(name: str) -> None:
-    proposals = all_breach(preset(name), idle={}).proposals()
+def test_by_the_defaults_soft_slo_calls_that_no_placement_problem() -> None:
+    without_objectives = preset("recommended-v2").model_copy(update={"rules": {}})
+
+    proposals = all_breach(without_objectives, idle={}).proposals()
 
     assert victims(proposals) == []
     assert rails(proposals) == [soft_slo.NOT_PLACEMENT]

@@ -45,7 +45,7 @@ def make_slo(name: str = "p99", **changes: Any) -> Slo:
 def make_policy(
     *resources: str, signal: Mapping[str, Any] | None = None, slos: Iterable[Slo] = (), **changes: Any
 ) -> Policy:
-    """Return a policy; `signal` changes every resource, fields of the buoyancy and eviction sections go by name."""
+    """Return an enforcing policy; `signal` changes every resource, fields of `buoyancy` and `eviction` go by name."""
     defaults: dict[str, Any] = {
         "node": "q",
         "pod": "q",
@@ -60,7 +60,7 @@ def make_policy(
         name: section(**{key: changes.pop(key) for key in section.model_fields if key in changes})
         for name, section in sections.items()
     }
-    others = {"signals": Signals(resources=signals), "slos": tuple(slos)} | changes
+    others = {"enforce": ("*",), "signals": Signals(resources=signals), "slos": tuple(slos)} | changes
     return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", **tuned, **others)
 
 

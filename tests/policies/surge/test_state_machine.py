@@ -68,7 +68,7 @@ def test_move_waits_until_its_deadline(changes, message, cause, phase):
         ({"workload": {"annotations": {SURGE: "false"}}}, Cause.HALTED, SURGE),
         ({"controls": Controls(pause=Pause())}, Cause.HALTED, "paused"),
         ({"controls": Controls(rejection="bad")}, Cause.HALTED, "rejected"),
-        ({"observing": True}, Cause.HALTED, "observe"),
+        ({"observing": True}, Cause.HALTED, "no longer in enforce"),
         ({"policy": make_policy()}, Cause.HALTED, "enabled is false"),
         ({"policy": make_policy(), "unreadable": {"pods": "500"}}, Cause.HALTED, "enabled is false"),
         ({"old": {"detached": None}}, Cause.HALTED, "surge metadata was removed"),
@@ -310,7 +310,7 @@ def test_replicas_that_are_added_one_by_one_end_the_surge(replicas, added, wante
     ],
 )
 def test_replacement_that_the_webhook_steers_must_land_on_a_checked_node(by, checked, cause):
-    policy = make_policy(surge=ON).model_copy(update={"steering": Steering(by=by, reserve_destination=True)})
+    policy = make_policy(surge=ON).model_copy(update={"steering": Steering(by=by)})
     before = with_reservation(record(destination=checked[0], alternatives=checked[1:]), make_pod("old"), policy)
 
     assert next_step(before, state(policy=policy)).surge.cause is cause

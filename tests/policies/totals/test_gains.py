@@ -27,8 +27,8 @@ HOT = {"before": {"headroom": -0.1}, "evidence": {"node.cpu": 0.95, "pod.cpu": 0
 class _Meter:
     """Three nodes, with a service on n1 that tolerates 70%."""
 
-    def __init__(self, mode="enforce"):
-        self.policy, self.now, self.followed = make_policy(eviction={"mode": mode}), NOW, Followed()
+    def __init__(self, *, enforce=("*",)):
+        self.policy, self.now, self.followed = make_policy(enforce=enforce), NOW, Followed()
         self.pods, self.records, self.measured = {"db": make_pod("db", workload="db")}, [], {}
         self.loads, self.slack = {"n1": 0.7, "n2": 0.5, "n3": 0.5}, {}
 
@@ -143,7 +143,7 @@ def test_a_moment_counts_once_even_for_a_leader_that_is_behind():
 
 
 def test_an_observed_overload_counts_once_across_records_and_pods():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     assert [meter.sample(), meter.sample(), meter.sample(3 * DAY, n1=0.6)] == [{ENDED: 1}, {OVERLOAD: 60}, {}]
 
     meter.observe("b", to="n3")
@@ -152,7 +152,7 @@ def test_an_observed_overload_counts_once_across_records_and_pods():
 
 
 def test_observed_moves_gain_nothing_once_moves_are_enforced():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.sample()
     meter.policy = _Meter().policy
 
@@ -160,13 +160,13 @@ def test_observed_moves_gain_nothing_once_moves_are_enforced():
 
 
 def test_observed_moves_that_would_only_spread_an_overload_gain_nothing():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
 
     assert [meter.sample(n1=1.3, n2=0.7), meter.sample()] == [{}, {}]
 
 
 def test_further_observed_moves_off_a_node_that_would_be_relieved_change_nothing():
-    meter = _Meter("observe").observe().observe("b").observe("c")
+    meter = _Meter(enforce=()).observe().observe("b").observe("c")
 
     assert [meter.sample(), meter.sample()] == [{ENDED: 1}, {OVERLOAD: 60}]
 
@@ -178,7 +178,7 @@ def test_noise_on_a_node_that_was_not_overloaded_is_no_overload():
 
 
 def test_a_small_pod_would_not_relieve_a_saturated_node():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.measured = {"uid-a": 0.15}
 
     assert meter.sample(n1=1.0) == {}
@@ -196,7 +196,7 @@ def test_an_objective_is_restored_while_the_load_that_broke_it_would_be_there():
 
 @pytest.mark.parametrize("observing", [False, True])
 def test_an_objective_is_not_restored_while_another_pod_of_the_service_misses(observing):
-    meter = _Meter("observe").observe() if observing else _Meter().move()
+    meter = _Meter(enforce=()).observe() if observing else _Meter().move()
     meter.pods["far"] = make_pod("far", workload="db", node="n3")
     meter.slack, meter.measured = {"uid-db": -1.0, "uid-far": -1.0}, {"uid-a": 0.3}
     first = meter.sample()
@@ -235,7 +235,7 @@ def test_a_learned_limit_does_not_excuse_a_miss_that_is_measured_just_below_it(s
 @pytest.mark.parametrize("first", ["db", "other"], ids=["the service would have come", "the service is there"])
 @pytest.mark.parametrize(("load", "gain"), [(0.38, {}), (0.3, {ENDED: 1})])
 def test_observed_moves_end_no_overload_if_together_they_break_a_limit_at_their_destination(first, load, gain):
-    meter = _Meter("observe").observe(first)
+    meter = _Meter(enforce=()).observe(first)
     meter.now += 1
     meter.observe().pods["db"] = make_pod("db", workload="db", node="n1" if first == "db" else "n2")
     meter.measured = {f"uid-{first}": 0.04}
@@ -244,7 +244,7 @@ def test_observed_moves_end_no_overload_if_together_they_break_a_limit_at_their_
 
 
 def test_observed_moves_that_together_overload_a_destination_pay_for_it_once():
-    meter = _Meter("observe").observe().observe("b")
+    meter = _Meter(enforce=()).observe().observe("b")
     meter.records[1] = replace(meter.records[1], node="n3")
     meter.pods |= {"b": make_pod("b", node="n3"), "db": replace(meter.pods["db"], node="n2")}
     meter.sample(n2=0.35, n3=0.95)
@@ -254,7 +254,7 @@ def test_observed_moves_that_together_overload_a_destination_pay_for_it_once():
 
 @pytest.mark.parametrize("load", [0.49, 0.51, 0.59])
 def test_a_higher_pile_of_observed_moves_gains_no_more(load):
-    meter = _Meter("observe")
+    meter = _Meter(enforce=())
     for place, source in enumerate(["n1", "n3", "n4", "n5"]):
         meter.observe(f"p{place}")
         meter.loads[source], meter.pods[f"p{place}"] = 0.95, make_pod(f"p{place}", node=source)
@@ -266,7 +266,7 @@ def test_a_higher_pile_of_observed_moves_gains_no_more(load):
 
 
 def test_the_first_observed_move_to_a_node_was_judged_as_a_real_one_and_counts_though_the_load_there_rises():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.pods["db"] = replace(meter.pods["db"], node="n2")
 
     assert meter.sample(n2=0.5) == {ENDED: 1}
@@ -274,7 +274,7 @@ def test_the_first_observed_move_to_a_node_was_judged_as_a_real_one_and_counts_t
 
 @pytest.mark.parametrize(("uses", "restored"), [(0.3, 1), (0.2, None)])
 def test_an_observed_move_would_restore_an_objective_only_if_the_service_tolerates_what_is_left(uses, restored):
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.slack, meter.measured = {"uid-db": -1.0}, {"uid-a": uses}
 
     assert meter.sample().get(RESTORED) == restored
@@ -296,7 +296,7 @@ def test_damaged_moves_are_forgotten(damage):
 
 
 def test_a_pod_that_is_observed_again_would_have_left_only_once():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.records.append(replace(meter.records[0], name="again"))
     meter.measured = {"uid-a": 0.15}
 
@@ -312,15 +312,15 @@ def test_a_pod_that_moves_on_does_not_end_its_first_overload_again():
     assert [meter.sample(), meter.sample()] == [{}, {OVERLOAD: 60}]
 
 
-@pytest.mark.parametrize(("mode", "load"), [("enforce", 0.95), ("observe", 0.7)])
-def test_an_overload_that_went_with_the_pod_has_not_ended(mode, load):
-    meter = _Meter(mode).observe() if mode == "observe" else _Meter().move()
+@pytest.mark.parametrize(("observing", "load"), [(False, 0.95), (True, 0.7)])
+def test_an_overload_that_went_with_the_pod_has_not_ended(observing, load):
+    meter = _Meter(enforce=()).observe() if observing else _Meter().move()
 
-    assert [meter.sample(n2=load), meter.sample(n2=0.4 if mode == "observe" else 0.88)[ENDED]] == [{}, 1]
+    assert [meter.sample(n2=load), meter.sample(n2=0.4 if observing else 0.88)[ENDED]] == [{}, 1]
 
 
 def test_an_observed_move_is_not_taken_to_cure_what_no_use_explains():
-    meter = _Meter("observe").observe()
+    meter = _Meter(enforce=()).observe()
     meter.records[0] = replace(meter.records[0], evidence={"node.llc": 1.2, "slack": -1.0, "sufferer.uid-db": 1.0})
     meter.slack = {"uid-db": -1.0}
 

@@ -7,8 +7,9 @@ import pytest
 
 from policies.values.evictions import Action, as_evidence
 from tests.policies.rules.worlds import make_record
-from tests.released.code import ROOT, shipped
 
+ROOT = Path(__file__).parents[3]
+SHIPPED = ("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook")
 READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evidence\b")
 
 
@@ -62,7 +63,7 @@ def test_noting_keeps_the_other_facts_and_unknown_keys():
 
 @pytest.mark.slow
 def test_only_one_file_reads_keys_of_the_evidence():
-    files = (path for package in shipped() for path in (ROOT / package).rglob("*.py"))
+    files = (path for package in SHIPPED for path in (ROOT / package).rglob("*.py"))
 
     readers = [path.relative_to(ROOT) for path in files if READS_A_KEY.search(path.read_text())]
 

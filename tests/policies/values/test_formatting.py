@@ -7,7 +7,6 @@ import pytest
 from policies.values.formatting import (
     format_count,
     format_duration,
-    format_headroom,
     format_number,
     format_quantity,
     format_share,
@@ -26,9 +25,6 @@ from policies.values.formatting import (
         (format_share, [1.0812], "108%"),
         (format_share, [0.004], "0.4%"),
         (format_share, [-0.00001], "0%"),
-        (format_headroom, [0.12], "12% headroom"),
-        (format_headroom, [-0.0645], "no headroom (106% loaded)"),
-        (format_headroom, [math.nan], "unknown headroom"),
         (format_slack, [-0.35], "35% worse than its objective"),
         (format_slack, [0.2], "20% better than its objective"),
         (format_duration, [0], "0 s"),

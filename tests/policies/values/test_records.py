@@ -49,11 +49,9 @@ def test_groups_equal_plain_scans(seed):
         origins.pop(None, None)
 
         assert view.records_of == in_groups(plain, lambda record: record.workload)
-        assert view.records_in == in_groups(plain, lambda record: record.namespace)
         assert view.records_on == in_groups(plain, lambda record: record.node)
         assert view.records_by_rule == in_groups(plain, lambda record: record.rule)
         assert view.records_of_pod == in_groups(plain, lambda record: record.pod_uid)
-        assert view.record_that_made == origins
         assert {uid: view.origin_of(uid) for uid in origins} == origins
         assert (view.origin_of("unknown"), view.pod_records("unknown")) == (None, ())
 

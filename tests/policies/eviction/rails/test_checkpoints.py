@@ -26,6 +26,7 @@ from tests.descheduler.builders import make_record
 from tests.policies.situations import with_objects
 
 preset = cache(load_preset)
+NO_WAIT = "plan: {waitForJobs: 0s}"
 CRON = {"ownerReferences": [{"apiVersion": "batch/v1", "kind": "CronJob", "name": "c", "uid": "c", "controller": True}]}
 
 
@@ -130,8 +131,12 @@ def test_it_moves_for_nothing_else(purpose):
     assert "only for a waiting pod" in describe_hold(refusal(context), context.cluster.pods["a"], context)[0]
 
 
-def test_it_stays_under_a_released_preset():
-    assert "plan.waitForJobs" in refusal(replace(context_of(), policy=preset("recommended").policy)).message
+def test_it_stays_if_no_plan_waits_for_jobs():
+    assert "plan.waitForJobs" in refusal(under(NO_WAIT, context_of())).message
+
+
+def test_a_job_without_checkpoints_is_not_offered_a_plan_that_does_not_wait():
+    assert "would lose its work" in refusal(under(NO_WAIT, context_of(meta={"annotations": {}}))).message
 
 
 def test_a_replacement_that_has_finished_is_not_awaited():
@@ -208,7 +213,7 @@ def test_the_rails_of_services_are_lifted_only_for_a_job_in_a_plan_that_waits_fo
     assert not moves_with_siblings(pod, under("plan: {eviction: {victimsPerWorkload: 1}}", context))
     assert not moves_with_siblings(make_pod(), context)
     assert not moves_as_job(pod, replace(context, purpose=RELIEF))
-    assert not moves_as_job(pod, replace(context, policy=preset("recommended").policy))
+    assert not moves_as_job(pod, under(NO_WAIT, context))
 
 
 def test_a_job_may_move_after_every_change_that_its_refusal_names():
@@ -220,11 +225,11 @@ def test_a_job_may_move_after_every_change_that_its_refusal_names():
         backoffLimit=0,
         activeDeadlineSeconds=9,
     )
-    released, no_jobs = replace(context, policy=preset("recommended").policy), with_objects(context, templates={})
+    impatient, no_jobs = under(NO_WAIT, context), with_objects(context, templates={})
 
     willing = with_willing_jobs(context)
 
     assert (refusal(context).message.count("it needs"), refusal(willing)) == (5, None)
     assert willing.cluster.pods["b"].scheduler_name == DEFAULT_SCHEDULER
-    assert with_willing_jobs(released) is released
+    assert with_willing_jobs(impatient) is impatient
     assert with_willing_jobs(no_jobs) is no_jobs

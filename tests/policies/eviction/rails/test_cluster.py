@@ -54,7 +54,10 @@ def test_unreadable_objects_stop_only_what_needs_them(given, expected):
         "move after clean-ups": (ledger(5, **CLEANED), None),
         "victim has its record": (ledger(9) | {"victims": [victim()]}, None),
         "full of pods out of scope": (ledger(10, **IMAGINED), None),
-        "one more out of scope": (ledger(10, **IMAGINED) | {"context": {"hypothetical": True}}, "10 records"),
+        "one more out of scope": (
+            ledger(10, **IMAGINED) | {"context": {"observing": True, "hypothetical": True}},
+            "10 records",
+        ),
     }
 )
 def test_ledger_keeps_room_for_moves_in_scope(given, expected):
@@ -81,7 +84,7 @@ def test_missing_steering_is_named(given, expected):
         ("enforce: ['*']", "shop", "acts in every namespace"),
         ("enforce: ['*'], scope: {namespaces: {include: [shop]}}", "shop", None),
         ("enforce: ['*'], scope: {namespaces: {include: [shop]}}", "blog", "acts in shop"),
-        ("eviction: {mode: enforce}", "", "acts in every namespace"),  # a rollback to before the list
+        ("enforce: ['*']", "", "acts in every namespace"),
         ("enforce: [shop], steering: {requireExtender: false}", "", None),
     ],
 )
@@ -112,7 +115,7 @@ def test_stop_that_is_no_rail_is_reported_as_stopped():
 @cases(
     {
         "paused": ({"eviction": {"paused": True}}, "eviction.paused is set"),
-        "observing": ({"eviction": {"mode": "observe"}}, "eviction.mode is observe"),
+        "observing": ({"policy": {"enforce": []}}, "enforce is empty"),
         "outage": (lasting("unusable-nodes"), "unusable-nodes: why"),
         "full ledger": (lasting("ledger"), None),
     }

@@ -26,7 +26,7 @@ from tests.policies.situations import make_candidate, make_record, make_situatio
 from tests.policies.surge.states import BEGAN, record, state
 
 # These pods have no template that could show a probe.
-V2 = load("{preset: recommended-v2, eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy
+V2 = load("{preset: recommended-v2, enforce: ['*'], eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy
 PODS = [make_pod(f"web-{at}") for at in range(8)]
 EVICTED = replace(make_candidate(PODS[-1]), rule="plan")
 SURGED = replace(EVICTED, surge=True)

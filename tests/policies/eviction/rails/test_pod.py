@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.rails import pod, stateful, storage
-from policies.scope import ENROLL
+from policies.values.enrolment import ENROLL
 from policies.values.evictions import Refusal
 from policies.values.pods import (
     DO_NOT_DISRUPT,

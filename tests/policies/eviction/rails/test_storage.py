@@ -2,7 +2,6 @@
 
 import pytest
 
-from bayplan.policy.command import load_preset
 from policies.eviction.rails.order import first_plan_refusal, first_refusal, under_plan
 from policies.eviction.rails.storage import (
     check_device_claims,
@@ -37,8 +36,8 @@ VOLUMES = {
 
 
 def discarding(setting):
-    text = f"apiVersion: bayplan.dev/v1alpha1\nkind: Policy\neviction:\n  discardEmptyDirs: {{{setting}}}"
-    return load(text, file="policy.yaml").policy
+    head = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nenforce: ['*']"
+    return load(f"{head}\neviction:\n  discardEmptyDirs: {{{setting}}}", file="policy.yaml").policy
 
 
 def snapshot_of(pod):
@@ -99,7 +98,8 @@ def test_a_size_needs_a_unit_of_bytes(size):
         discarding(f"maxSizeLimit: {size}")
 
 
-RECOMMENDED = load_preset("recommended").policy
+# Without likeRollingUpdate, discardEmptyDirs alone releases a volume.
+RECOMMENDED = load("{preset: recommended-v2, eviction: {likeRollingUpdate: false}}", file="policy.yaml").policy
 
 
 def mounting(*mounts, init=(), kind="Deployment"):
@@ -183,7 +183,7 @@ def test_only_a_relief_plan_moves_a_stateful_set_for_load(rule, refused):
     assert bool(check_stateful_set(Candidate(pod=pod, node="n1", rule=rule, reason=""), context)) is refused
 
 
-TRACKED = {"policy": {"plan": {"alsoFor": ["devices"]}}}
+TRACKED = {"policy": {"plan": {"trigger": "scheduling-failure"}}}
 IN_PLAN = {"context": {"purpose": "plan"}}
 GPU, GPU_COUNTED = {"devices": ("gpu",)}, {"requests": Resources({f"{COUNTED}gpu": 1})}
 UNCLAIMED = GPU | {"node": None, "device_claims": (DeviceClaim(name="gpu"),)}

@@ -54,7 +54,7 @@ def test_part_of_a_limit_is_kept_for_urgent_moves(most, others):
 
 @pytest.mark.parametrize(("most", "load"), [(1, 1), (3, 3), (4, 3), (10, 9)])
 def test_moves_for_load_leave_one_place_to_memory_but_a_swap_may_take_it(most, load):
-    policy = load_preset("recommended").policy
+    policy = load_preset("recommended-v2").policy
     limits = make_policy(eviction={"limits": limit(most)}).eviction.limits
     context = make_situation(
         policy=policy.model_copy(update={"eviction": policy.eviction.model_copy(update={"limits": limits})})

@@ -10,7 +10,6 @@ from policies.eviction.verdict.intents import ForecastGain, is_for_webhook
 from policies.eviction.verdict.judging import judge
 from policies.eviction.verdict.moved_in_vain import promising_destinations
 from policies.model.eviction import Steering
-from policies.scope import ENROLL
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Refusal
@@ -45,19 +44,19 @@ def test_repair_names_its_own_reason_before_a_nodes_trouble():
 
 
 @pytest.mark.parametrize(
-    ("by", "enrolled", "fields", "expected"),
+    ("by", "listed", "fields", "expected"),
     [
-        ("extender", "true", {"needs_extender": True}, False),
-        ("webhook", "false", {"needs_extender": True}, True),
-        ("webhook", "false", {}, False),
-        ("webhook", "true", {}, True),
-        ("webhook", "true", {"action": Action.RESTART}, False),
+        ("extender", "default", {"needs_extender": True}, False),
+        ("webhook", "shop", {"needs_extender": True}, True),
+        ("webhook", "shop", {}, False),
+        ("webhook", "default", {}, True),
+        ("webhook", "default", {"action": Action.RESTART}, False),
     ],
 )
-def test_moves_that_the_webhook_steers(by, enrolled, fields, expected):
+def test_moves_that_the_webhook_steers(by, listed, fields, expected):
     context = make_situation(
-        make_calm_cluster(namespace_labels={"default": {ENROLL: enrolled}}),
-        policy=make_policy().model_copy(update={"steering": Steering(by=by, reserve_destination=True)}),
+        make_calm_cluster(),
+        policy=make_policy(enforce=[listed]).model_copy(update={"steering": Steering(by=by)}),
         controls=Controls(schedulers=frozenset({"bayplan-scheduler"})),
     )
 

@@ -15,9 +15,9 @@ from policies.eviction.verdict.judging import check_move, judge, recheck
 from policies.model.buoyancy import Buoyancy
 from policies.rules.slo.backoff import service_keys
 from policies.rules.slo.gain import CureGain
-from policies.scope import ENROLL
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
+from policies.values.enrolment import ENROLL
 from policies.values.evictions import PlacementGain, Refusal, Victim, as_evidence
 from policies.values.pods import Owner
 from tests.policies.eviction.scenes import (
@@ -42,8 +42,8 @@ NOWHERE = {"nodes": {"n2": TAINTED, "n3": TAINTED}}
 ANYWHERE = {"eviction": {"destination": "off"}}
 NEW_NODE = {"policy": {"rules": {"nodeTaints": {"withoutDestination": True}}}}
 SERVED = {"context": {"controls": Controls(schedulers=frozenset({"bayplan-scheduler"}))}}
-RESERVED = SERVED | {"policy": {"steering": {"reserveDestination": True}}}
-STEERED = WEBHOOK | SERVED | {"cluster": {"namespace_labels": {"default": {ENROLL: "true"}}}}
+RESERVED = SERVED | {"policy": {"steering": {"by": "extender"}}}
+STEERED = WEBHOOK | SERVED
 # kube-scheduler prefers n3 to n2, whatever the webhook adds.
 OVERRULED = STEERED | {"nodes": {"n1": TAINTED, "n2": AVOIDED}}
 NO_SIGNALS = {"context": {"samples": Samples(failure="timed out")}}
@@ -140,7 +140,7 @@ def test_only_a_reservation_weighs_the_pods_preferences(given, expected):
         "extender is not": (OVERRULED | N3_FULL | RESERVED, "goes to n2."),
         "harmless for a repair": (OVERRULED | gaining(1, 0), "goes to n2, unsteered."),
         "harmful for a repair": (OVERRULED | repair() | N3_FULL, "could overload n3: the pod's soft constraints"),
-        "not enrolled": (OVERRULED | repair() | N3_FULL | {"cluster": {}}, "goes to n2."),
+        "opted out": (OVERRULED | repair() | N3_FULL | {"template": {"labels": {ENROLL: "false"}}}, "goes to n2."),
     }
 )
 def test_webhook(given, expected):

@@ -142,7 +142,7 @@ def test_only_the_extender_keeps_a_replacement_off_a_platform_that_is_left_out(s
     scene = mixed(
         {OS: "windows"}, demands={"n1": 4.6, "n3": 1.5}, pods=[make_pod("db-0", workload="db", node="n3", cpu=2000)]
     )
-    policy = Policy.model_validate(SETTINGS | {"steering": {"avoidSource": avoids}})
+    policy = Policy.model_validate(SETTINGS | {"steering": {"avoidSource": avoids, "reserveDestination": False}})
     context = replace(scene.context, policy=policy, controls=scene.context.controls if steered else Controls())
 
     answer = judge(make_candidate(scene.pod, needs_extender=False, **SINGLE_MOVES["repair"]), forecast_of(context))

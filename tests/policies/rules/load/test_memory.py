@@ -116,7 +116,7 @@ def test_a_faulty_series_of_page_cache_holds_back_only_nodes_without_a_value(mea
 
 
 def test_a_policy_that_measures_memory_as_a_share_does_not_ask_for_cache():
-    text = "preset: recommended\nsignals: {resources: {memory: {node: share, nodePer: null, available: null}}}"
+    text = "preset: recommended-v2\nsignals: {resources: {memory: {node: share, nodePer: null, available: null}}}"
 
     assert "cache" not in load(text, file="policy.yaml").policy.signals.queries("memory")
 

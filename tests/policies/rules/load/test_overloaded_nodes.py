@@ -302,10 +302,10 @@ def test_pod_must_stand_out_where_scores_do_not_add_up(additive, enough):
 @pytest.mark.parametrize(
     ("settings", "web_uses", "order"),
     [
-        ({}, 0.4, ["db-0", "files", "web"]),
-        ({"move_cost": {"stateful_set": 4, "claims": 3}}, 0.4, ["web", "files", "db-0"]),
-        ({"move_cost": {"stateful_set": 4, "claims": 3}}, 0.2, ["files", "db-0", "web"]),
-        ({"move_cost": {"stateful_set": 4, "claims": 3}, "min_relief": 0}, 0.4, ["files", "db-0", "web"]),
+        ({"move_cost": {"stateful_set": 1, "claims": 1}}, 0.4, ["db-0", "files", "web"]),
+        ({}, 0.4, ["web", "files", "db-0"]),
+        ({}, 0.2, ["files", "db-0", "web"]),
+        ({"min_relief": 0}, 0.4, ["files", "db-0", "web"]),
     ],
 )
 def test_the_cheapest_of_the_pods_that_would_do_is_proposed_first(settings, web_uses, order) -> None:
@@ -315,7 +315,9 @@ def test_the_cheapest_of_the_pods_that_would_do_is_proposed_first(settings, web_
     (proposal,) = hot(pods=pods, use=use, policy=make_policy("cpu", **settings)).proposals()
 
     assert names(proposal) == order
-    assert proposal.candidates[0].reason.endswith("costs less to move than default/db-0") == bool(settings)
+    assert proposal.candidates[0].reason.endswith("costs less to move than default/db-0") == (
+        "move_cost" not in settings
+    )
 
 
 @pytest.mark.parametrize(("grace", "offered"), [(30, [["small"]]), (3600, [])])

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from policies.model.loading import load
 from policies.rules.registry import RuleInput, rules_for
 from policies.rules.repair.stuck import why_stuck
 from policies.values.evictions import Action
@@ -14,6 +13,7 @@ from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.rules.repair.repairs import policy_with
 
 
 def container(restarts=0, *, waiting=None, ended=None, code=1):
@@ -31,7 +31,7 @@ def pod(phase="Running", *main, ready=False, init=(), ephemeral=(), reason="", n
 
 
 def proposed(rule, *pods):
-    policy = load(f"preset: cautious\nrules: {{{rule}}}", file="p").policy
+    policy = policy_with(f"{{{rule}}}")
     given = RuleInput(make_cluster(nodes=[make_node()], pods=pods), policy, None)
     return [one for each in rules_for(policy) for found in each.proposals(given) for one in found.candidates]
 
@@ -119,6 +119,6 @@ def test_masked_snapshots_and_the_simulator_keep_what_the_rules_read():
     ],
 )
 def test_only_its_age_can_be_held_against_a_pod_without_a_status_of_containers(rule, settings, reason):
-    policy = load(f"preset: cautious\nrules: {{{rule}: {{{settings}}}}}", file="p").policy
+    policy = policy_with(f"{{{rule}: {{{settings}}}}}")
 
     assert why_stuck(policy.rules[rule], make_pod(), NOW) == reason
