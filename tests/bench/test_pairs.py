@@ -11,7 +11,7 @@ import pytest
 from bench import __main__ as command
 from bench import metering, publishing, setup
 from bench.moves import Move, processor_between
-from bench.pairs import comparing, running, versions
+from bench.pairs import comparing, running
 from bench.pairs.comparing import Reports
 from bench.pairs.running import Pair, PairedRow
 from bench.pairs.side import Decisions, Figure
@@ -24,13 +24,6 @@ def reports(*reported):
     for report in reported:
         collected.add(report)
     return collected
-
-
-def version(folder, *presets):
-    (folder / "policies/presets").mkdir(parents=True)
-    for name in presets:
-        (folder / f"policies/presets/{name}.yaml").touch()
-    return Version(tree=folder, python=Path(sys.executable))
 
 
 def test_a_figure_is_the_median_of_its_values_and_the_ratio_is_new_over_old():
@@ -67,16 +60,6 @@ def test_decisions_are_the_same_only_if_there_are_some_and_all_agree(old, new, o
     assert (line.cells[-1], line.remarks) == (outcome, remarks)
 
 
-def test_both_versions_get_the_newest_preset_that_both_have(tmp_path):
-    old = version(tmp_path / "old", "recommended")
-    new = version(tmp_path / "new", "recommended", "recommended-v2")
-
-    assert versions.common_preset(old, new) == "recommended"
-    assert versions.common_preset(new, new) == "recommended-v2"
-    with pytest.raises(PairError, match="expected a commit that has the preset recommended-v2 or recommended"):
-        versions.common_preset(version(tmp_path / "oldest", "paper"), new)
-
-
 def test_every_row_can_be_paired():
     assert set(command.PAIRED) == set(command.ROWS)
 
@@ -108,13 +91,13 @@ def test_a_pair_is_published_once_and_outlasts_other_rows(tmp_path, monkeypatch)
     monkeypatch.setattr(publishing, "PAGE", tmp_path / "page.md")
     facts = {"commit": "bbbb", "machine": "small", "versions": "Python with PGO"}
     lines = [*comparing.compare("cycle", reports(Figure("a cycle, s", 2.0)), reports(Figure("a cycle, s", 1.0)))]
-    pair = BenchRun(facts | {"beside": "aaaa", "policy": "the preset `recommended`"}, lines)
+    pair = BenchRun(facts | {"beside": "aaaa", "policy": "the preset `recommended-v2`"}, lines)
 
     publishing.publish({"cycle beside aaaa": pair}, order=["cycle"])
     publishing.publish({"cycle": BenchRun(facts, [])}, order=["cycle"])
 
     page = publishing.listing(publishing.read())
-    assert "**`cycle`**: bbbb (new) and aaaa (old), with the preset `recommended`." in page
+    assert "**`cycle`**: bbbb (new) and aaaa (old), with the preset `recommended-v2`." in page
     assert page.count("| a cycle, s | 2 | 1 | 0.50 |\n") == 1
     assert "Python with PGO (bbbb)" in page
 
@@ -142,7 +125,7 @@ def measure_pair(tmp_path, monkeypatch):
     monkeypatch.setattr(setup, "ensure_go_programs", lambda: None)
     monkeypatch.setattr(running, "_TOOLS", f"{running._TOOLS}:{tmp_path}")
     monkeypatch.chdir(tmp_path)
-    both = version(tmp_path / "tree", "recommended")
+    both = Version(tree=tmp_path, python=Path(sys.executable))
 
     def measure(body):
         file = tmp_path / "made_up_row.py"
@@ -163,11 +146,11 @@ def test_the_sides_take_turns_and_report_separately(measure_pair):
             time.sleep(0.2 * stage.side.goes_first)
             stage.side.report("came second", pathlib.Path("was-here").exists())
             pathlib.Path("was-here").touch()
-        stage.side.report_decisions("inputs", [stage.side.preset, str(stage.seed), *wanted])
+        stage.side.report_decisions("inputs", [str(stage.seed), *wanted])
     """)
 
     assert (old.figures, new.figures) == ({"came second": [0]}, {"came second": [1]})
-    assert old.decisions == new.decisions == {"inputs": {"recommended", "7", "made-up"}}
+    assert old.decisions == new.decisions == {"inputs": {"7", "made-up"}}
 
 
 @pytest.mark.slow

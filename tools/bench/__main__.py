@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Final
 
-from bench import commits, metering, publishing, results, setup
+from bench import commits, metering, policies, publishing, results, setup
 from bench.pairs import comparing, versions
 from bench.pairs.running import Pair, PairedRow
 from bench.pairs.versions import PairError
@@ -63,7 +63,7 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("steering",), steering.measure),
 )
 ROWS: Final = tuple(row for rows, _ in GROUPS for row in rows)
-_KUBELET_PSI: Final = "the preset `kubelet-psi`"
+_PRESET: Final = f"the preset `{policies.PRESET}`"
 PAIRED: Final = {
     "filter": PairedRow(extender_side.measure_side, resizable=True),
     "preempt": PairedRow(extender_side.measure_side, resizable=True),
@@ -73,18 +73,18 @@ PAIRED: Final = {
     "bind": PairedRow(bind.measure, shares_core=False),
     "tuning": PairedRow(bind.measure, shares_core=False),
     "cycle": PairedRow(contest_side.measure_side),
-    "rules": PairedRow(contest_side.measure_side, policy=f"{_KUBELET_PSI} and every rule"),
+    "rules": PairedRow(contest_side.measure_side, policy="the preset's signals and every rule"),
     "violations": PairedRow(contest_side.measure_side, policy="the rules for hard constraints"),
     "growth": PairedRow(rules.measure_growth, policy="every rule", in_process=True),
     "scale": PairedRow(scale.measure_side, resizable=True),
     "queries": PairedRow(queries.measure_side, shares_core=False, resizable=True),
-    "idle": PairedRow(idle.measure, policy="the overlay `recommended`"),
-    "metrics": PairedRow(metrics.measure, policy="the preset `recommended-v2`", in_process=True),
-    "explain": PairedRow(explain.measure, policy=_KUBELET_PSI),
+    "idle": PairedRow(idle.measure, policy=f"{_PRESET} without drains"),
+    "metrics": PairedRow(metrics.measure, in_process=True),
+    "explain": PairedRow(explain.measure),
     "page": PairedRow(page.measure, shares_core=False),
     "assess": PairedRow(assess.measure, resizable=True),
-    "drains": PairedRow(drains.measure_side, policy="the preset `standalone`", shares_core=False),
-    "steering": PairedRow(steering.measure, policy="the overlay `webhook`", shares_core=False),
+    "drains": PairedRow(drains.measure_side, shares_core=False),
+    "steering": PairedRow(steering.measure, policy="the overlay `recommended-v2`", shares_core=False),
 }
 
 
@@ -151,13 +151,12 @@ def _measure_pairs(given: argparse.Namespace) -> None:
     new = versions.this_checkout()
     old.compile()
     new.compile()
-    preset = f"the preset `{versions.common_preset(old, new)}`"
     pair = Pair(old=old, new=new, seed=given.seed, core=metering.idlest_core(), nodes=given.nodes, keep=given.keep)
     for name in given.rows:
         row = PAIRED[name]
         print(f"measuring {name} beside {beside} …", flush=True)
         facts = _facts_at_start(commit or "uncommitted code", seed=given.seed)
-        facts |= {"beside": beside, "policy": row.policy or preset}
+        facts |= {"beside": beside, "policy": row.policy or _PRESET}
         found = [*comparing.compare(name, *pair.measure(name, row))]
         facts["load average"] += f", {results.load_average()} after"
         print("Times are processor time, except latencies (p50 and p99).")

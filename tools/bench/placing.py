@@ -5,8 +5,6 @@ import time
 from functools import partial
 from typing import Any, Final
 
-import yaml
-
 from bench import policies, population
 from bench.population import ClusterSize
 from controlplane.objects import Object
@@ -18,8 +16,8 @@ _SERVICE_EVERY: Final = 20  # workloads
 
 
 def policy(prometheus: str, **sections: object) -> str:
-    """Return the preset for this Prometheus, with `sections` laid over it."""
-    return yaml.safe_dump({"preset": "recommended-v2", "signals": {"prometheus": {"url": prometheus}}, **sections})
+    """Return the preset, enforced everywhere, because an extender that only observes advises no pod."""
+    return policies.policy(prometheus, enforce=["*"], **sections)
 
 
 def answers(policy_text: str, sizes: ClusterSize, *, seed: int) -> dict[str, Any]:

@@ -10,9 +10,7 @@ import yaml
 from bench import population
 from bench.population import ClusterSize
 from launching.cluster_objects import OWN
-from policies.model.document import parse_yaml_document
-from policies.model.loading import load
-from policies.model.presets import preset_text
+from policies.model.loading import dump, load
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, PlanSlot, Quota
 from policies.values.resources import Resources
@@ -22,7 +20,8 @@ from sources.signals import queries
 Labels = Mapping[str, str]
 # Draws the value of one series: the query's name, its series' number, a generator.
 Draw = Callable[[str, int, random.Random], float]
-_PRESET: Final = "kubelet-psi"
+PRESET: Final = "recommended-v2"  # spelled out, because a pair also runs this with another commit's packages
+_HEAD: Final[dict[str, object]] = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"}
 
 _UID: Final = "bench-plan"
 _PLACED: Final = 120
@@ -58,19 +57,20 @@ def stub_series(sizes: ClusterSize) -> StubSeries:
     )
 
 
-def policy(prometheus: str, **changes: Any) -> str:  # noqa: ANN401  # sections of the policy
-    """Return the kubelet-PSI preset for this Prometheus, with `changes` merged into its sections."""
-    text: dict[str, Any] = parse_yaml_document(preset_text(_PRESET), file=_PRESET).data
-    text["signals"]["prometheus"]["url"] = prometheus
-    for section, change in changes.items():
-        text[section] = text[section] | change if isinstance(change, dict) else change
-    return yaml.safe_dump(text, sort_keys=False)
+def policy(prometheus: str, **sections: object) -> str:
+    """Return the preset for this Prometheus, with `sections` laid over it. Without `enforce`, it only observes."""
+    return yaml.safe_dump({"preset": PRESET, "signals": {"prometheus": {"url": prometheus}}, **sections})
+
+
+def measured_policy(prometheus: str, **sections: object) -> str:
+    """Return a policy with these sections and the preset's signals, which reads every node at every step."""
+    signals = yaml.safe_load(dump(load(policy(prometheus), file="bench").policy))["signals"]
+    return yaml.safe_dump(_HEAD | {"signals": signals | {"calmStep": "0s"}} | sections)
 
 
 def unmeasured_policy(**sections: object) -> str:
     """Return a policy with these sections that reads no signals."""
-    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"source": "none"}}
-    return yaml.safe_dump(head | sections)
+    return yaml.safe_dump(_HEAD | {"signals": {"source": "none"}} | sections)
 
 
 def stub_answers(policy_text: str, measured: StubSeries, draw: Draw, *, seed: int) -> dict[str, Any]:

@@ -5,7 +5,6 @@ They run in turn, so that noise on the machine affects all of them equally.
 """
 
 import argparse
-import re
 import resource
 import statistics
 import subprocess
@@ -15,6 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import IO, Final
 
+from bench import policies
 from controlplane import build
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.programs.prometheus import PrometheusProcess
@@ -42,8 +42,7 @@ def main() -> None:
         tempfile.NamedTemporaryFile("w", suffix=".yaml") as file,
     ):
         install(plane)
-        preset = subprocess.check_output([commands[0], "policy", "preset", "kubelet-psi"], text=True)
-        Path(file.name).write_text(re.sub(r"url: \S+", f"url: {prometheus.url}", preset))
+        Path(file.name).write_text(policies.policy(prometheus.url))
         kubeconfig = plane.admin_kubeconfig
         arguments = ["descheduler", "run", "--once", f"--policy={file.name}", f"--kubeconfig={kubeconfig}"]
         rounds = [[processor_seconds([command, *arguments]) for command in commands] for _ in range(_RUNS)]

@@ -18,7 +18,7 @@ from extender.http.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from launching.browser import chromium
-from policies.model.presets import preset_text
+from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.loads import DemandModel, Profile
 from simulator.prometheus import running
@@ -67,7 +67,7 @@ def _busy_cluster() -> SimulatedCluster:
         if pod.app == "batch":
             cluster.loads.surges[pod.name] = Profile(cores=chance.triangular(1, 13 if pod.node in shared else 19, 6))
     cluster.run(360)
-    policy = yaml.safe_load(scenario.policy(preset_text(scenario.PRESET)))
+    policy = yaml.safe_load(scenario.policy(preset_text(DEFAULT_PRESET)))
     policy["slos"][0] |= {"name": "p99", "selector": {}, "namespaces": ["shop"]}
     cluster.install(yaml.safe_dump(policy), page=True)
     return cluster

@@ -3,7 +3,7 @@
 import contextlib
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
@@ -23,11 +23,10 @@ from demo import load, observations
 from demo.load import SCHEDULER, Feeder
 from demo.observations import DemoObservation
 from launching import cluster_objects
-from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
+from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT, SECOND_SCHEDULER
 from launching.services import Kind, Launch, ServiceProcess
 from policies.model.loading import load as load_policy
-from policies.model.presets import preset_text
-from policies.values.enrolment import ENROLL
+from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.kube.objects import merged
 from simulator.preset_changes import describe_policy
 from simulator.prometheus import RunningPod
@@ -37,7 +36,6 @@ from simulator.story.surges import PodSurge
 from sources.kube.enrolment import NAME, enrolments_path
 
 NODES: Final = 8
-_PRESET: Final = "recommended"  # whose waits can be shortened to seconds
 POLICY: Final = Path(__file__).with_name("policy.yaml")
 Say = Callable[[str], None]
 
@@ -77,10 +75,11 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     prometheus = stack.enter_context(PrometheusProcess(plane.run, [scrape("figures", exporter.address)], interval="1s"))
     say(f"creating {len(load.WORKLOADS)} workloads with {load.PODS} pods, all of default-scheduler")
     create_workloads(plane.admin)
-    say("installing: kubectl apply -k deploy/overlays/recommended")
+    say("installing the layout base, which has a second scheduler")
     install(plane)
     say("starting the extender, bayplan-scheduler (a stock kube-scheduler) and the descheduler, which only observes")
-    say(f"their policy is {describe_policy(_PRESET, load_policy(policy(prometheus.url), file=POLICY.name).policy)}")
+    loaded = load_policy(policy(prometheus.url), file=POLICY.name)
+    say(f"their policy is {describe_policy(DEFAULT_PRESET, loaded.policy)}")
     extender = stack.enter_context(service(plane, "extender", policy(prometheus.url)))
     token = plane.service_account_token(OWN, SCHEDULER)
     plane.start_scheduler(SCHEDULER, scheduler_configuration(extender.url), token=token)
@@ -89,8 +88,8 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
 
 
 def install(plane: ControlPlane) -> None:
-    """Apply the shipped overlay. KWOK cannot run its pods, so local processes take their place."""
-    plane.kubectl("apply", "-k", str(DEPLOY / "overlays/recommended"))
+    """Apply the shipped manifests. KWOK cannot run its pods, so local processes take their place."""
+    plane.kubectl("apply", "-k", str(SECOND_SCHEDULER))
     plane.kubectl("--namespace", OWN, "delete", "deployments,cronjobs", "--all")
     cluster_objects.install(plane)
     plane.wait_established("enrolments.bayplan.dev")
@@ -111,11 +110,11 @@ def service(plane: ControlPlane, kind: Kind, policy: str) -> ServiceProcess:
     return ServiceProcess(launch)
 
 
-def policy(prometheus: str, *, mode: str = "observe") -> str:
+def policy(prometheus: str, *, enforce: Sequence[str] = ()) -> str:
     """Return the preset with the demo's changes, for a Prometheus at this URL."""
     # Subqueries with a step of 15 s would overstate a sample's age by as much.
-    preset = yaml.safe_load(re.sub(r"\[\dm:15s\]", "[1m:1s]", preset_text(_PRESET)))
-    given = {"signals": {"prometheus": {"url": prometheus}}, "eviction": {"mode": mode}, "plan": {"trigger": "off"}}
+    preset = yaml.safe_load(re.sub(r"\[\dm:15s\]", "[1m:1s]", preset_text(DEFAULT_PRESET)))
+    given = {"signals": {"prometheus": {"url": prometheus}}, "enforce": [*enforce]}
     return yaml.safe_dump(merged(merged(preset, yaml.safe_load(POLICY.read_text())), given))
 
 
@@ -177,10 +176,6 @@ class LiveDemoCluster:
         """Return the running pods."""
         return tuple(load.running(self._api.items(load.PODS_PATH)))
 
-    def enrol(self) -> None:
-        """Label the namespace."""
-        self._stage.plane.kubectl("label", "namespace", NAMESPACE, f"{ENROLL}=true")
-
     def is_enrolled(self) -> bool:
         """Return whether the descheduler has seen admission work."""
         return bool((self._api.find(enrolments_path(OWN, NAME)) or {}).get("status", {}).get("working"))
@@ -192,9 +187,9 @@ class LiveDemoCluster:
         return str(pod["spec"]["schedulerName"])
 
     def enforce(self) -> None:
-        """Set `eviction.mode: enforce` in the running services."""
+        """List the namespace in `enforce`, in the running services."""
         for process in (self._stage.extender, self._stage.descheduler):
-            process.use(policy(self._stage.prometheus.url, mode="enforce"))
+            process.use(policy(self._stage.prometheus.url, enforce=[NAMESPACE]))
 
     def generations(self) -> dict[str, int]:
         """Return the generation of each Deployment."""

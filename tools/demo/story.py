@@ -8,7 +8,6 @@ from demo.display import DemoClock, Display, sentence, status
 from demo.load import DATABASE, ENCODER, FRONTEND
 from demo.observations import DemoObservation
 from demo.results import DemoFinalState, DemoHistory, HealthSummary, Relief, Results
-from policies.values.enrolment import ENROLL
 from simulator.prometheus import RunningPod
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import RecordedMove, ReportedDecision
@@ -39,10 +38,6 @@ class DemoCluster(Protocol):
         """Return the running pods."""
         ...
 
-    def enrol(self) -> None:
-        """Label the namespace."""
-        ...
-
     def is_enrolled(self) -> bool:
         """Return whether the descheduler has confirmed that admission works."""
         ...
@@ -52,7 +47,7 @@ class DemoCluster(Protocol):
         ...
 
     def enforce(self) -> None:
-        """Set `eviction.mode: enforce`."""
+        """List the namespace in `enforce`."""
         ...
 
     def generations(self) -> dict[str, int]:
@@ -99,8 +94,7 @@ class ClusterDemoScenario:
     # ------------------------------------------------------------------ chapters
 
     def _enrol(self) -> None:
-        self._display.tell(f"kubectl label namespace {NAMESPACE} {ENROLL}=true; the policy is set to enforce")
-        self._cluster.enrol()
+        self._display.tell(f"the policy gets `enforce: [{NAMESPACE}]`")
         self._cluster.enforce()
         self._until(lambda _: self._cluster.is_enrolled(), "admission to work")
         scheduler = self._cluster.deploy(load.NEWCOMER)

@@ -16,6 +16,8 @@ LEASES: Final = f"/apis/coordination.k8s.io/v1/namespaces/{OWN}/leases"
 PODS: Final = f"/api/v1/namespaces/{OWN}/pods"
 # The manifests of this checkout.
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
+# The layout `base` with what the preset needs, as a Kustomize overlay.
+SECOND_SCHEDULER: Final = Path(__file__).with_name("second-scheduler")
 
 KINDS: Final = ("evictionrecords", "deschedulerreports", "placementplans", "planslots")
 _NAMESPACES: Final = "/api/v1/namespaces"

@@ -85,9 +85,9 @@ def pod_name(number: int, sizes: ClusterSize) -> str:
     return f"{population.replica_set_name(number % sizes.workloads)}-{suffix}"
 
 
-def policy(prometheus: str, preset: str = "recommended-v2") -> Object:
-    """Return a preset, which only observes."""
-    return {"preset": preset, "signals": {"prometheus": {"url": prometheus}}}
+def policy(prometheus: str) -> Object:
+    """Return the preset, which only observes."""
+    return {"preset": "recommended-v2", "signals": {"prometheus": {"url": prometheus}}}
 
 
 class Fleet(StubCluster):

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Final
 
 from bench import setup
-from bench.pairs import versions
 from bench.pairs.comparing import Reports
 from bench.pairs.side import Meeting, Side
 from bench.pairs.versions import PairError, Version
@@ -24,7 +23,7 @@ _TOOLS: Final = Path(__file__).parents[2]
 class PairedRow:
     """How a row is measured in a pair.
 
-    `policy` names the policy if it is not the newest common preset. `in_process` is for a row that calls shipped
+    `policy` names the policy if it is not the shipped preset. `in_process` is for a row that calls shipped
     functions instead of starting a command. `shares_core` is off where two copies would need more than one core.
     `resizable` says whether the row takes another number of nodes.
     """
@@ -65,7 +64,6 @@ class Pair:
     def _worker(self, version: Version, name: str, row: PairedRow, *, goes_first: bool) -> Iterator["_Worker"]:
         side = Side(
             bayplan=str(version.bayplan),
-            preset=versions.common_preset(self.old, self.new),
             core=self.core if row.shares_core else None,
             nodes=self.nodes,
             goes_first=goes_first,

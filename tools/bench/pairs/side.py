@@ -5,12 +5,8 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from multiprocessing.connection import Connection
-from typing import Final
 
 from launching.services import BAYPLAN
-
-# Newest first. A pair uses the first that both versions have.
-PRESETS: Final = ("recommended-v2", "recommended")
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +41,6 @@ class Side:
 
     bayplan: str = BAYPLAN
     stand_in_python: str = sys.executable
-    preset: str = PRESETS[0]
     core: int | None = None
     nodes: int | None = None
     goes_first: bool = True

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Final
 
 from bench import commits
-from bench.pairs.side import PRESETS
 from controlplane import build
 
 _UV: Final = commits.ROOT / "build/uv/bin/uv"
@@ -32,10 +31,6 @@ class Version:
         """The path of its command."""
         return self.python.with_name("bayplan")
 
-    def has_preset(self, name: str) -> bool:
-        """Return whether it ships this preset."""
-        return (self.tree / "policies" / "presets" / f"{name}.yaml").exists()
-
     def compile(self) -> None:
         """Write the bytecode of the shipped packages, so that no measured start has to."""
         packages = [package for package in commits.SHIPPED if (self.tree / package).exists()]
@@ -45,14 +40,6 @@ class Version:
 def this_checkout() -> Version:
     """Return the version that is running, with its uncommitted changes."""
     return Version(tree=commits.ROOT, python=Path(sys.executable))
-
-
-def common_preset(old: Version, new: Version) -> str:
-    """Return the newest preset that both versions have."""
-    for name in PRESETS:
-        if old.has_preset(name) and new.has_preset(name):
-            return name
-    raise PairError(f"expected a commit that has the preset {' or '.join(PRESETS)}; choose a later one")
 
 
 def install(commit: str) -> Version:

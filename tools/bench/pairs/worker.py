@@ -5,10 +5,7 @@ import os
 import sys
 from dataclasses import dataclass, replace
 from multiprocessing.connection import Connection
-from pathlib import Path
 
-import policies
-from bench.pairs import old_paths
 from bench.pairs.side import Side
 from bench.setup import BenchEnvironment, GoPrograms
 from controlplane.processes import RunSandbox
@@ -32,9 +29,6 @@ def main() -> None:
     """Measure one row."""
     with Connection(int(sys.argv[1])) as pair:
         task: Task = pair.recv()
-        if task.in_process:
-            installed_tree = Path(policies.__file__).parents[1]
-            sys.modules.update(old_paths.stand_ins_for(installed_tree))
         measure = getattr(importlib.import_module(task.module), task.function)
         if task.in_process and task.side.core is not None:
             os.sched_setaffinity(0, {task.side.core})

@@ -28,9 +28,9 @@ _MIB: Final = 2**20
 
 # The peer has no limits and no waiting times by default, so Bayplan's are lifted or cut to one interval.
 _OUR_POLICY: Final = policies.unmeasured_policy(
+    enforce=["*"],
     rules={name: {} for name in peer.VIOLATION_RULES},
     eviction={
-        "mode": "enforce",
         "surge": {"enabled": True},
         "limits": [],
         "victimsPerNode": 110,

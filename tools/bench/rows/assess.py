@@ -13,7 +13,7 @@ from typing import Final
 
 import orjson
 
-from bench import population
+from bench import policies, population
 from bench.metering import MIB, CommandRun, processor_time
 from bench.population import ClusterSize
 from bench.results import BenchResult
@@ -80,7 +80,7 @@ def _result(run: CommandRun, size: ClusterSize, source: str, *, within: bool | N
 def _assess(stage: BenchEnvironment, size: ClusterSize, *, prometheus: str | None = None) -> CommandRun:
     """Assess a saved cluster. Without a Prometheus, the file has the present use too."""
     file = _save(stage, size, metrics=prometheus is None)
-    options = ["-ojson", f"--policy={stage.side.preset}", f"--html={file.with_suffix('.html')}"]
+    options = ["-ojson", f"--policy={policies.PRESET}", f"--html={file.with_suffix('.html')}"]
     if prometheus is not None:
         options.append(f"--prometheus-url={prometheus}")
     # The cluster has no system pods. Versions before this flag took every file for a whole cluster.

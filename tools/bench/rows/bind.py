@@ -146,7 +146,7 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
     """Start a control plane, give each set-up of the wanted rows its turns, and yield the ratios."""
     comparisons = [one for one in COMPARISONS if one.row in wanted]
     seen: dict[SchedulerSetup, list[Turn]] = {side: [] for one in comparisons for side in (one.measured, one.reference)}
-    policy = placing.policy(stage.url("prometheus"), preset=stage.side.preset)
+    policy = placing.policy(stage.url("prometheus"))
     with (
         ControlPlane(build.ensure(), ControlPlaneOptions(controllers=False, kwok=False)) as plane,
         population.bulk_creator(plane) as crowd,

@@ -46,7 +46,7 @@ _HOT: Final = 5
 _PER_NODE: Final = SIZES.pods // SIZES.nodes
 _INTERVAL: Final = 3.0
 WARM_CYCLES: Final = 2
-STEP: Final = 15.0  # the presets'
+STEP: Final = 15.0  # the preset's
 CYCLES: Final = 8  # two calm steps
 _TURNS: Final = 2
 _RUNS: Final = 5
@@ -244,8 +244,7 @@ def loaded_pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> O
 
 def prometheus_for(stage: BenchEnvironment, contest: Contest) -> Program:
     """Return the stub Prometheus with the load of a contest's cluster."""
-    draw = _draw_in_bytes if contest.as_installed else _draw
-    answers = policies.stub_answers(policy_for(stage, contest), _measured(contest), draw, seed=stage.seed)
+    answers = policies.stub_answers(policy_for(stage, contest), _measured(contest), _draw, seed=stage.seed)
     return stage.prometheus(answers)
 
 
@@ -253,7 +252,7 @@ def policy_for(stage: BenchEnvironment, contest: Contest) -> str:
     """Return Bayplan's policy in a contest."""
     eviction = {"minPodAge": "0s", **contest.eviction}
     if contest.as_installed:
-        return yaml.safe_dump(fleet.policy(stage.url("prometheus"), stage.side.preset) | {"eviction": eviction})
+        return yaml.safe_dump(fleet.policy(stage.url("prometheus")) | {"eviction": eviction})
     if not contest.measured:
         return policies.unmeasured_policy(rules=dict(contest.rules), eviction=eviction)
     objective = {
@@ -264,8 +263,9 @@ def policy_for(stage: BenchEnvironment, contest: Contest) -> str:
         "atMost": "250ms",
         "window": "60s",
     }
-    rules = yaml.safe_dump({"rules": dict(contest.rules)}) if contest.rules else ""
-    return policies.policy(stage.url("prometheus"), slos=[objective], eviction=eviction) + rules
+    return policies.measured_policy(
+        stage.url("prometheus"), slos=[objective], rules=dict(contest.rules), eviction=eviction
+    )
 
 
 def _measured(contest: Contest) -> StubSeries:
@@ -287,6 +287,8 @@ def _labels(metadata: Object) -> dict[str, str]:
 
 
 def _draw(name: str, number: int, chance: random.Random) -> float:
+    if steady := fleet.STEADY_VALUES.get(name):
+        return steady
     hot = number < _HOT * (_PER_NODE if name == "cpu.pod" else 1)
     if name == "cpu.node":
         return 0.98 if hot else chance.uniform(0.1, 0.6)
@@ -297,10 +299,6 @@ def _draw(name: str, number: int, chance: random.Random) -> float:
     if name == "slo/latency":
         return chance.uniform(0.05, 0.2)
     return policies.draw_busy_value(name, number, chance)
-
-
-def _draw_in_bytes(name: str, number: int, chance: random.Random) -> float:
-    return fleet.STEADY_VALUES.get(name) or _draw(name, number, chance)
 
 
 def _measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs, *, interval: float) -> None:

@@ -27,8 +27,9 @@ _FIRST, _RETRY, _LARGE_RETRY, _PASS = "first requests", "retries", "retries amon
 _POLICY: Final = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
-preset: standalone
-eviction: {mode: enforce}
+preset: recommended-v2
+enforce: ["*"]
+signals: {source: none}
 drains: {enabled: true, deadline: 5m, fullCapacity: true}
 """
 _ANSWERS: Final = {

@@ -8,7 +8,8 @@ from typing import Final
 
 import orjson
 
-from bench import policies, population
+from bench import placing, policies, population
+from bench.loads import fleet
 from bench.results import BenchResult
 from bench.rows.extender import EVENTS, SIZES
 from bench.setup import BenchEnvironment
@@ -24,7 +25,7 @@ _HOT: Final = SIZES.nodes - 1  # the node, and the workload whose pods are all o
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield a result for a pod, its node and its workload. The target is met only by a complete answer."""
     pods = [population.running_pod(at, SIZES, created=0.0) for at in range(_HOT, SIZES.pods, SIZES.nodes)]
-    namespace, policy = population.namespace(_HOT), policies.policy(stage.url("prometheus"))
+    namespace, policy = population.namespace(_HOT), placing.policy(stage.url("prometheus"))
     labels = [{"namespace": namespace, "pod": pod["metadata"]["name"]} for pod in pods]
     answers = policies.stub_answers(policy, replace(policies.stub_series(SIZES), pods=labels), _draw, seed=stage.seed)
     lists = stage.run.write("lists.json", orjson.dumps(_lists(pods, stage.run.port("bayplan-admin"))).decode())
@@ -64,7 +65,9 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
 
 
 def _draw(name: str, number: int, chance: random.Random) -> float:
-    return 1.1 if (name, number) == ("cpu.node", _HOT) else policies.draw_busy_value(name, number, chance)
+    if (name, number) == ("cpu.node", _HOT):
+        return 1.1
+    return fleet.STEADY_VALUES.get(name) or policies.draw_busy_value(name, number, chance)
 
 
 def _lists(pods: list[Object], admin_port: int) -> dict[str, list[Object]]:

@@ -67,7 +67,7 @@ def loaded_extender(
 ) -> Iterator[MeteredService]:
     """Run an extender against the stub servers."""
     with stub_servers(stage, sizes, objects={"deschedulerreports": placing.report(sizes), **(plan or {})}):
-        policy = placing.policy(stage.url("prometheus"), preset=stage.side.preset)
+        policy = placing.policy(stage.url("prometheus"))
         with stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")), *options) as extender:
             yield extender
 
@@ -75,7 +75,7 @@ def loaded_extender(
 @contextmanager
 def stub_servers(stage: BenchEnvironment, sizes: ClusterSize, *, objects: dict[str, Any]) -> Iterator[None]:
     """Run the stub Prometheus and the stub API server, which also serves Bayplan's `objects`, by resource name."""
-    policy = placing.policy(stage.url("prometheus"), preset=stage.side.preset)
+    policy = placing.policy(stage.url("prometheus"))
     answers = placing.answers(policy, sizes, seed=stage.seed)
     counts = f"--nodes={sizes.nodes}", f"--pods={sizes.pods}", f"--workloads={sizes.workloads}"
     own = stage.run.write("active.json", orjson.dumps(objects).decode())

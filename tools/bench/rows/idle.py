@@ -12,6 +12,7 @@ from typing import Final
 import yaml
 
 from bench import metering, policies, population
+from bench.loads import fleet
 from bench.population import ClusterSize
 from bench.results import BenchResult
 from bench.setup import BenchEnvironment
@@ -19,7 +20,7 @@ from controlplane import build, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import AuditedRequest
-from launching.cluster_objects import DEPLOY, OWN
+from launching.cluster_objects import DEPLOY, OWN, SECOND_SCHEDULER
 from launching.services import Kind, Launch
 
 _SIZES: Final = ClusterSize(nodes=20, pods=0, workloads=0)
@@ -37,9 +38,8 @@ _SLEEPS: Final = re.compile(r"^voluntary_ctxt_switches:\s+(\d+)", re.MULTILINE)
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Install the overlay `recommended`, enrol a namespace, and read a minute of the audit log."""
-    shipped = yaml.safe_load((DEPLOY / "overlays/recommended/policy.yaml").read_text())
-    policy = yaml.safe_dump(shipped | {"signals": {"prometheus": {"url": stage.url("prometheus")}}})
+    """Install the second scheduler, let it act in one namespace, and read a minute of the audit log."""
+    policy = policies.policy(stage.url("prometheus"), enforce=["shop"], drains={"enabled": False})  # no webhook runs
     flags = (f"--audit-policy-file={stage.run.write('audit.yaml', yaml.safe_dump(_AUDIT))}",)
     with (
         ControlPlane(
@@ -49,11 +49,9 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         stage.prometheus(policies.stub_answers(policy, policies.stub_series(_SIZES), _draw, seed=stage.seed)),
         ExitStack() as stack,
     ):
-        plane.kubectl("apply", "-k", str(DEPLOY / "overlays/recommended"))
+        plane.kubectl("apply", "-k", str(SECOND_SCHEDULER))
         plane.wait_established()
-        plane.admin.create(
-            "/api/v1/namespaces", {"metadata": {"name": "shop", "labels": {"bayplan.dev/enroll": "true"}}}
-        )
+        plane.admin.create("/api/v1/namespaces", {"metadata": {"name": "shop"}})
         crowd.nodes(range(_SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
         pids = _start(stage, plane, policy, stack)
         time.sleep(_SETTLE)
@@ -78,8 +76,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     yield BenchResult(row="idle", what=what, target="", seen=woken, met=None, cells=(what, woken))
 
 
-def _draw(_name: str, _number: int, chance: random.Random) -> float:
-    return chance.uniform(0.01, 0.05)
+def _draw(name: str, _number: int, chance: random.Random) -> float:
+    return fleet.STEADY_VALUES.get(name) or chance.uniform(0.01, 0.05)
 
 
 def _start(stage: BenchEnvironment, plane: ControlPlane, policy: str, stack: ExitStack) -> dict[Kind, int]:

@@ -16,7 +16,7 @@ SIZES: Final = ClusterSize(nodes=1_000, pods=30_000, workloads=997)  # a prime, 
 _BODIES: Final = 12  # none is ever bound, so all count as coming: the pods of half a second
 _MOST: Final = 1.5
 _PACKED: Final = "bayplan_extender_packed_pods_total"
-_PACKS: Final = {"eviction": {"mode": "enforce"}, "plan": {"consolidation": {"mode": "enforce", "pack": True}}}
+_PACKS: Final = {"plan": {"consolidation": {"mode": "enforce", "pack": True}}}
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -27,8 +27,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     series = CallSeries(bodies=bodies, verbs=("prioritize",), targets=targets, rate=25.0, rounds=500)
     with (
         stub_servers(stage, SIZES, objects={"deschedulerreports": placing.report(SIZES)}),
-        stage.extender(placing.policy(url, preset=stage.side.preset), kubeconfig),
-        stage.extender(placing.policy(url, preset=stage.side.preset, **_PACKS), kubeconfig, name="packing") as packing,
+        stage.extender(placing.policy(url), kubeconfig),
+        stage.extender(placing.policy(url, **_PACKS), kubeconfig, name="packing") as packing,
     ):
 
         def packs() -> float:

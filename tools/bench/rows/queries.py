@@ -127,7 +127,7 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float) -> _Load:
                 run=stage.run,
                 kind=kind,
                 name=f"{who}-{nodes}",
-                policy=fleet.policy(f"{proxy}/{who}", stage.side.preset),
+                policy=fleet.policy(f"{proxy}/{who}"),
                 kubeconfig=kubeconfig,
                 launcher=stage.side.launcher,
                 environment=setup.AS_IN_IMAGES | {"BAYPLAN_SCHEDULER_LEASE": _LEASE},  # older code refuses the flag

@@ -25,7 +25,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
 
 
 def _measure(stage: BenchEnvironment, what: str, *, gates: bool) -> Iterator[BenchResult]:
-    policy = yaml.safe_load((DEPLOY / "overlays/webhook/policy.yaml").read_text())
+    policy = yaml.safe_load((DEPLOY / "overlays/recommended-v2/policy.yaml").read_text())
+    policy["enforce"] = ["*"]
     policy["steering"]["gates"] = gates
     caller, kubeconfig = ReviewCaller(stage.run, "/pods"), stage.plain_kubeconfig(stage.url("steering"))
     with (

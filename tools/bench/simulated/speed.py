@@ -14,13 +14,13 @@ from typing import Final
 
 import yaml
 
-from policies.model.presets import preset_text
+from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS
 from simulator.loads import CPU, DemandModel, Machine, Profile
 from simulator.shards import Shards
-from simulator.story.scenario import FRONTEND, PRESET
+from simulator.story.scenario import FRONTEND
 from simulator.story.scenario import policy as story_policy
 from simulator.traces.generator import NODE, SEEDS, FleetWorkload, Shape, trace
 
@@ -67,12 +67,12 @@ def steady(nodes: int) -> SimulatedCluster:
     for pod in [*residents.values()][::_HOT_EVERY]:
         cluster.loads.surges[pod] = Profile(cores=8.0)
     Shards(cluster)
-    cluster.install(story_policy(preset_text(PRESET)))
+    cluster.install(story_policy(preset_text(DEFAULT_PRESET)))
     return cluster
 
 
 def eventful(nodes: int) -> SimulatedCluster:
-    """Return a cluster with 20 pods a node under `recommended`, in which a workload's load shifts every 10 minutes."""
+    """Return a cluster with 20 pods a node, in which a workload's load shifts every 10 minutes."""
     apps, chance = [f"app-{at}" for at in range(4 * nodes)], random.Random(1)  # noqa: S311  # repeatable, no secret
     profiles = dict.fromkeys(apps, Profile(cores=_USUAL_CORES))
     cluster = SimulatedCluster(loads=DemandModel(profiles=profiles))
@@ -89,9 +89,9 @@ def eventful(nodes: int) -> SimulatedCluster:
 
     shift([])
     cluster.run(_WARM_UP)
-    policy = yaml.safe_load(story_policy(preset_text("recommended")))
+    policy = yaml.safe_load(story_policy(preset_text(DEFAULT_PRESET)))
     others = dict.fromkeys(policy["signals"]["resources"].keys() - {CPU})
-    changes = {"plan": None, "slos": None, "scope": {"enrolment": False}, "signals": {"resources": others}}
+    changes = {"plan": None, "slos": None, "signals": {"resources": others}}
     cluster.install(yaml.safe_dump(merged(policy, changes)))
     return cluster
 
@@ -118,7 +118,7 @@ def traced(shape: Shape) -> SimulatedCluster:
     for stay in stays:
         cluster.clock.call_after(stay.comes, partial(server.put, _deployment(stay.workload)))
         cluster.clock.call_after(stay.goes, partial(server.remove, "deployments", stay.workload.name))
-    policy = yaml.safe_load(story_policy(preset_text(PRESET)))
+    policy = yaml.safe_load(story_policy(preset_text(DEFAULT_PRESET)))
     cluster.install(yaml.safe_dump(merged(policy, {"plan": {"trigger": "off"}, "slos": None})))
     return cluster
 

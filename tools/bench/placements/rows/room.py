@@ -43,6 +43,7 @@ _POOL_CPU: Final = 128_000  # the only 8-GPU nodes that every recorded pod fits 
 _POLICY: Final = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
+enforce: ["*"]
 scope: {schedulerNames: [default-scheduler]}
 plan:
   timeLimit: 1s
