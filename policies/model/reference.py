@@ -14,13 +14,12 @@ from policies.model.fields import duration_text
 from policies.model.loading import load_preset, policy_to_dict
 from policies.model.merging import PRESET
 from policies.model.policy import Policy
-from policies.model.presets import preset_names
+from policies.model.presets import DEFAULT_PRESET, preset_names
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
 from policies.values.markdown import page, table
 
-_SHOWN_PRESET: Final = "recommended-v2"
 # What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
 COMMON_FIELDS: Final = (
     "enforce",
@@ -128,7 +127,7 @@ def render_rules(examples: Mapping[str, str] | None = None) -> str:
         own = {key: field for key, field in section["properties"].items() if key not in {*shared, "type"}}
         built_in = _dump(rule.model_construct())
         values = Values(chosen=listed.get(name, built_in), built_in=built_in)
-        state = f"**{'On' if name in running else 'Off'} in `{_SHOWN_PRESET}`.**"
+        state = f"**{'On' if name in running else 'Off'} in `{DEFAULT_PRESET}`.**"
         needs = " It needs metrics, and the extender or the webhook." if rule.needs_steering else ""
         blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}{needs}"]
         blocks.append((examples or {}).get(name, ""))
@@ -137,7 +136,7 @@ def render_rules(examples: Mapping[str, str] | None = None) -> str:
 
 
 def _preset_values() -> dict[str, Any]:
-    return policy_to_dict(load_preset(_SHOWN_PRESET).policy)
+    return policy_to_dict(load_preset(DEFAULT_PRESET).policy)
 
 
 def _dump(rule: RuleSettings) -> dict[str, Any]:

@@ -89,13 +89,13 @@
 - name: keys are written in camelCase only
   body: |
     steering: {avoid_source: 1m}
-  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: by, gates, avoidSource, reserveDestination, sampleNodes, requireExtender"]
+  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: by, gates, avoidSource, reserveDestination, requireExtender"]
 
 - name: an unknown key that resembles nothing
   body: |
     zzz: 1
   errors:
-  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, drains, preset"
+  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, enforce, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, drains, preset"
 
 - name: another kind of value than a section, a list, a mapping
   body: |
@@ -364,33 +364,14 @@
     signals:
       source: metrics-server
       resources:
-        cpu: {node: a, podAge: b}
+        cpu: {node: a, podAge: b, podPer: allocatable}
         io: {}
     slos:
     - {name: a, selector: {}, indicator: q, age: b, atMost: 1}
   errors:
-  - "p.yaml:6: signals.resources.cpu.node: metrics-server does not support queries: remove this one, or set source: prometheus"
-  - "p.yaml:6: signals.resources.cpu.podAge: metrics-server does not support queries: remove this one, or set source: prometheus"
+  - "p.yaml:6: signals.resources.cpu.node: expected 'usage' with source: metrics-server, which runs no queries"
+  - "p.yaml:6: signals.resources.cpu.podAge: expected nothing with source: metrics-server, which runs no queries"
   - "p.yaml:7: signals.resources.io: metrics-server does not measure 'io', only cpu and memory"
-
-- name: metrics-server keeps no history
-  body: |
-    signals:
-      source: metrics-server
-      resources: {cpu: {full: 0.85, podPer: allocatable, additive: true}}
-  warnings:
-  - "p.yaml:1: eviction.consecutive: set to 3, but metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
-  - "p.yaml:1: buoyancy.descheduleAfter: set to 3m, but metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
-
-- name: metrics-server where one sample decides needs no history
-  body: |
-    signals:
-      source: metrics-server
-      resources: {cpu: {full: 0.85, podPer: allocatable, additive: true}}
-    eviction: {consecutive: 1}
-    buoyancy: {descheduleAfter: 0s}
-  warnings:
-  - "p.yaml:7: buoyancy.descheduleAfter: 0s is less than step (15s), so a single evaluation can cause an eviction"
 
 - name: a history longer than Prometheus answers
   body: |
@@ -640,7 +621,7 @@
 
 - name: plans in a cluster whose own scheduler knows nothing of them
   body: |
-    plan: {trigger: periodic}
+    plan: {trigger: periodic, violations: true}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
   - "p.yaml:3: plan.trigger: scope.schedulerNames lists only bayplan-scheduler: any pods of default-scheduler may take reserved capacity, which aborts the plan"
@@ -651,7 +632,7 @@
       schedulerNames: [default-scheduler]
       namespaces: {include: [shop, books]}
       podSelector: {matchLabels: {app: web}}
-    plan: {trigger: stable-queue}
+    plan: {trigger: stable-queue, violations: true}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
   - "p.yaml:7: plan.trigger: scope.namespaces.include is set: pods in other namespaces may take reserved capacity, which aborts the plan"
@@ -668,7 +649,7 @@
 - name: plans with all pods in scope
   body: |
     scope: {schedulerNames: [default-scheduler]}
-    eviction: {mode: enforce}
+    enforce: [shop]
     plan: {mode: enforce, trigger: scheduling-failure, beforePreemption: 5s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
@@ -684,7 +665,7 @@
 - name: preemption that does not wait long enough
   body: |
     scope: {schedulerNames: [default-scheduler]}
-    eviction: {mode: enforce}
+    enforce: [shop]
     plan: {mode: enforce, trigger: periodic, beforePreemption: 8s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
@@ -693,23 +674,17 @@
 - name: preemption that waits for plans that are only shown
   body: |
     scope: {schedulerNames: [default-scheduler]}
-    eviction: {mode: enforce}
-    plan: {trigger: scheduling-failure, beforePreemption: 5s}
+    enforce: [shop]
+    plan: {mode: observe, trigger: scheduling-failure, beforePreemption: 5s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
+  - "p.yaml:5: plan.mode: observe overrides the list enforce, so plans are only shown: remove plan.mode to carry them out"
   - "p.yaml:5: plan.beforePreemption: 5s has no effect with mode observe: no plan is carried out"
-
-- name: plans that follow eviction.mode
-  body: |
-    scope: {schedulerNames: [default-scheduler]}
-    plan: {mode: enforce, trigger: periodic}
-  warnings:
-  - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
 
 - name: plans that may do nothing
   body: |
     scope: {schedulerNames: [default-scheduler]}
-    plan: {trigger: periodic, maxDisruptions: 0, maxGrace: 29s}
+    plan: {trigger: periodic, maxDisruptions: 0, maxGrace: 29s, waitForSlowPods: 0s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
   - "p.yaml:4: plan.maxDisruptions: with 0, plans place only pods that already fit"
@@ -819,7 +794,7 @@
   warnings:
   - "p.yaml:3: signals.resources.memory: has no age query: it can score nodes, but never refuse one or evict a pod"
   - "p.yaml:3: signals.resources.memory: has no podAge query: no pod is ever evicted for it"
-  - "p.yaml:4: rules.memory: has no effect: signals.resources.memory is not the working set; see the preset recommended"
+  - "p.yaml:4: rules.memory: has no effect: signals.resources.memory is not the working set; see the preset recommended-v2"
 
 - name: an objective without a source
   body: |
@@ -831,8 +806,8 @@
 
 - name: a histogram that no objective reads
   body: |
-    preset: cautious
-    objectives: {histograms: {grpc: {metric: grpc_seconds}}}
+    preset: recommended-v2
+    objectives: {namespaces: [], histograms: {grpc: {metric: grpc_seconds}}}
   warnings:
   - "p.yaml:4: objectives.histograms: has no effect without namespaces or latency"
 
@@ -881,10 +856,9 @@
   errors:
   - "p.yaml:3: signals.resources.memory.available: requires `nodePer: allocatable`"
 
-- name: a resource that metrics-server lacks, beside a kept history
+- name: a resource that metrics-server lacks
   body: |
     preset: recommended-v2
     signals: {source: metrics-server, resources: {llc: {node: a}}}
   errors:
   - "p.yaml:4: signals.resources.llc: metrics-server does not measure 'llc', only cpu and memory"
-  - "p.yaml:4: signals.resources.llc.node: metrics-server does not support queries: remove this one, or set source: prometheus"

@@ -108,7 +108,6 @@ BUOYANCY: Final = part(
     maxHold=DURATIONS,
 )
 EVICTION: Final = part(
-    mode=st.sampled_from(["observe", "enforce"]),
     paused=st.booleans(),
     limits=limits(),
     minReadyReplicas=st.integers(0, 9),

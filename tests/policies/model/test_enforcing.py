@@ -1,4 +1,4 @@
-"""The lists `enforce` and `drains.enforce`: what they mean beside the older switches, and what is refused."""
+"""The lists `enforce` and `drains.enforce`: what they mean, and what is refused."""
 
 import pytest
 
@@ -10,7 +10,7 @@ NAMESPACES = ("shop", "search", "kube-system", "metrics")
 PROMETHEUS = "signals: {prometheus: {url: 'http://prometheus.metrics.svc:9090'}}"
 
 
-def loaded(*lines, preset="recommended"):
+def loaded(*lines, preset="recommended-v2"):
     return load("\n".join((f"preset: {preset}", *lines)), file="policy.yaml")
 
 
@@ -18,16 +18,14 @@ def loaded(*lines, preset="recommended"):
     ("written", "of_drains", "acts", "holds"),
     [
         ("", "null", "", ""),
-        ("eviction: {mode: enforce}", "null", "shop search", "shop search"),
         ("enforce: []", "null", "", ""),
-        ("enforce: []\neviction: {mode: enforce}", "null", "", ""),
         ("enforce: [shop]", "null", "shop", "shop"),
         ("enforce: [shop]\n---\nkind: PolicyPatch\nenforce: {add: [search]}", "null", "shop search", "shop search"),
         ("enforce: ['*']", "null", "shop search", "shop search"),
         ("enforce: ['*']\nscope: {namespaces: {include: [shop]}}", "null", "shop", "shop"),
         ("enforce: []", "['*']", "", "shop search"),
         ("enforce: [shop]", "[kube-system]", "shop", "shop kube-system"),
-        ("enforce: [shop]\neviction: {mode: observe}", "[search]", "", ""),
+        ("", "[search]", "", "search"),
     ],
 )
 def test_where_pods_move_and_drains_are_held(written, of_drains, acts, holds):
@@ -46,12 +44,11 @@ def test_no_preset_holds_the_list_back_or_consolidates_by_it(preset):
     assert (policy.acts_in("shop"), policy.carries_out_plans, policy.consolidates) == (True, True, False)
 
 
-@pytest.mark.parametrize("section", ["eviction", "plan"])
-def test_a_written_observe_wins_with_a_warning(section):
-    found = loaded("enforce: [shop]", f"{section}: {{mode: observe}}")
+def test_plans_can_be_held_back_with_a_warning():
+    found = loaded("enforce: [shop]", "plan: {mode: observe}")
 
     assert not found.policy.carries_out_plans
-    assert [(one.path, one.line) for one in found.warnings if "overrides" in one.message] == [(f"{section}.mode", 3)]
+    assert [(one.path, one.line) for one in found.warnings if "overrides" in one.message] == [("plan.mode", 3)]
 
 
 @pytest.mark.parametrize(
@@ -62,7 +59,6 @@ def test_a_written_observe_wins_with_a_warning(section):
         ("enforce: [a]\nscope: {namespaces: {include: [b]}}", "is not in scope.namespaces.include"),
         ("enforce: [metrics]", "hosts the Service in signals.prometheus.url"),
         ("enforce: ['team-*']\ndrains: {enforce: [a]}", "invalid namespace"),
-        ("drains: {enforce: [a]}", "adds to enforce, which is not set"),
         ("enforce: []\ndrains: {enforce: [bayplan-system]}", "Bayplan's own namespace"),
     ],
 )

@@ -150,17 +150,6 @@ def test_hash_does_not_change_with_comments_order_and_spelled_out_defaults() -> 
     assert content_hash(bare) == content_hash(spelled)
 
 
-def test_hash_of_an_unchanged_policy_is_that_of_the_last_release() -> None:
-    assert load(HEAD, file="p").hash == "cf1a41831703"
-    assert load(HEAD + "plan: {repairs: 0}", file="p").hash != "cf1a41831703"
-
-
-def test_hash_of_sections_that_count_only_when_set_is_that_of_the_last_release() -> None:
-    assert load(HEAD + "drains: {enabled: true}", file="p").hash == "67718284bbcc"
-    assert load(HEAD + "plan: {consolidation: {quietFor: 1m}}", file="p").hash == "1026986c3b99"
-    assert load(HEAD + "eviction: {surge: {enabled: true}}", file="p").hash == "2d43d677bff6"
-
-
 def test_hash_changes_with_any_value() -> None:
     hashes = {load(HEAD + f"steering: {{avoidSource: {n}m}}", file="p").hash for n in range(1, 20)}
 

@@ -7,7 +7,7 @@ from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
 from policies.model.presets import preset_names, preset_text
 
-SHORT = "preset: cautious\n"
+SHORT = "preset: recommended-v2\n"
 PATCH = "---\nkind: PolicyPatch\n"
 
 
@@ -29,7 +29,7 @@ def test_a_preset_by_name_is_the_same_policy_as_its_copy(name):
 def test_mappings_merge_and_lists_replace():
     policy = loaded(SHORT + "scope: {namespaces: {exclude: [ops]}}\nsignals: {resources: {io: {full: 0.5}}}").policy
 
-    assert changed_settings(load_preset("cautious").policy, policy).keys() == {
+    assert changed_settings(load_preset("recommended-v2").policy, policy).keys() == {
         "scope.namespaces.exclude",
         "signals.resources.io.full",
     }
@@ -37,7 +37,7 @@ def test_mappings_merge_and_lists_replace():
 
 
 def test_null_drops_an_entry_or_restores_a_default():
-    policy = loaded("preset: recommended\nscope: {enrolment: null}\nsignals: {resources: {io: null}}").policy
+    policy = loaded("preset: recommended-v2\nscope: {enrolment: null}\nsignals: {resources: {io: null}}").policy
 
     assert (policy.scope.enrolment, list(policy.signals.resources)) == (False, ["cpu", "memory"])
 
@@ -45,7 +45,8 @@ def test_null_drops_an_entry_or_restores_a_default():
 def test_another_source_brings_its_own_resources():
     policy = loaded("preset: paper\n" + PATCH + "signals: {source: metrics-server}").policy
 
-    assert (policy.signals.resources, policy.slos) == (load_preset("metrics-server").policy.signals.resources, ())
+    figures = {name: resource.node for name, resource in policy.signals.resources.items()}
+    assert (figures, policy.slos) == ({"cpu": "usage", "memory": "workingSet"}, ())
 
 
 def test_dropping_an_entry_that_is_not_there_warns():
@@ -55,22 +56,22 @@ def test_dropping_an_entry_that_is_not_there_warns():
 
 
 def test_a_dump_is_whole_and_names_no_preset():
-    short = loaded(SHORT + "eviction: {mode: enforce}")
+    short = loaded(SHORT + "enforce: [shop]")
 
     again = loaded(dump(short.policy))
 
-    assert (again.hash, again.preset, short.preset) == (short.hash, None, "cautious")
+    assert (again.hash, again.preset, short.preset) == (short.hash, None, "recommended-v2")
 
 
 @pytest.mark.parametrize(
     ("text", "error"),
     [
-        ("# mine\npreset: cautios", "p.yaml:2: preset: expected one of cadvisor-resctrl-perf, cautious,"),
-        ("preset: [cautious]", "p.yaml:1: preset: expected one of"),
-        (SHORT + "\neviction:\n  mode: on", "p.yaml:4: eviction.mode: expected 'observe' or 'enforce', got 'on'"),
-        (SHORT + "eviction:\n  mod: null", "p.yaml:3: eviction.mod: unknown key; did you mean mode?"),
-        (SHORT + "eviction:\n  # mode: enforce", "p.yaml:2: eviction: expected a value, got nothing"),
-        (SHORT + "buoyancy:\n  maxHold: 1m\n  descheduleBelow: 0.09", "p.yaml:4: buoyancy.filterBelow: "),
+        ("# mine\npreset: papre", "p.yaml:2: preset: expected one of paper, recommended-v2, got"),
+        ("preset: [paper]", "p.yaml:1: preset: expected one of"),
+        (SHORT + "\nplan:\n  mode: on", "p.yaml:4: plan.mode: expected 'observe' or 'enforce', got 'on'"),
+        (SHORT + "plan:\n  mod: null", "p.yaml:3: plan.mod: unknown key; did you mean mode?"),
+        (SHORT + "eviction:\n  # paused: true", "p.yaml:2: eviction: expected a value, got nothing"),
+        (SHORT + "buoyancy:\n  maxHold: 1m\n  descheduleBelow: 0.09", "p.yaml:4: buoyancy.clearAbove: "),
         (SHORT + "signals:\n  resources:\n    gpu: {full: 2, age: a}", "p.yaml:4: signals.resources.gpu"),
         (SHORT + "buoyancy: {filterBelow: '0.2'}", "p.yaml:2: buoyancy.filterBelow: expected a number"),
         (SHORT + PATCH + "plan: {price: many}", "p.yaml:4: plan.price: "),
@@ -85,11 +86,11 @@ def test_an_error_names_the_line_that_the_user_wrote(text, error):
 
 
 def test_a_mistyped_preset_key_is_recognised():
-    assert any("did you mean preset?" in error for error in errors("presets: cautious"))
+    assert any("did you mean preset?" in error for error in errors("presets: paper"))
 
 
 def test_a_patch_changes_a_whole_policy_and_keeps_its_strings():
-    whole = preset_text("cautious").replace("podSelector: {}", "podSelector: {matchLabels: {bayplan: on}}")
+    whole = preset_text("recommended-v2").replace("podSelector: {}", "podSelector: {matchLabels: {bayplan: on}}")
 
     policy = loaded(whole + PATCH + "eviction: {paused: true}").policy
 
@@ -111,18 +112,18 @@ slos: [{name: web, selector: {}, indicator: q, atMost: "0.25"}]
     assert (policy.eviction.paused, policy.scope.pod_selector.match_labels) == (False, {"version": "0.2"})
 
 
-SCRATCH = "preset: recommended\neviction: {discardEmptyDirs: {matching: %s}}\n"
+SCRATCH = "preset: recommended-v2\neviction: {discardEmptyDirs: {matching: %s}}\n"
 
 
 def test_add_keeps_the_list_of_the_preset():
     result = loaded(SCRATCH % "{add: [{paths: [/work]}]}")
 
     *kept, added = result.policy.eviction.discard_empty_dirs.matching
-    assert tuple(kept) == load_preset("recommended").policy.eviction.discard_empty_dirs.matching
+    assert tuple(kept) == load_preset("recommended-v2").policy.eviction.discard_empty_dirs.matching
     assert (added.paths, result.warnings) == (("/work",), ())
 
 
-@pytest.mark.parametrize("head", ["preset: standalone\n", "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"])
+@pytest.mark.parametrize("head", [SHORT, "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"])
 def test_add_extends_a_default_and_then_what_came_before(head):
     limit = "{scope: cluster, max: 50, window: 1d}"
     text = f"{head}eviction: {{protectedNamespaces: {{add: [a]}}, limits: {{add: [{limit}]}}}}\n"
@@ -134,7 +135,7 @@ def test_add_extends_a_default_and_then_what_came_before(head):
 
 
 def test_add_reaches_the_lists_of_rules():
-    own = "preset: standalone\nrules: {mine: {states: {add: [Pending]}, type: podLifetime}}\n"
+    own = SHORT + "rules: {mine: {states: {add: [Pending]}, type: podLifetime}}\n"
     patch = "rules: {mine: {states: {add: [Failed]}}, tooManyRestarts: {states: {add: [Running]}}}"
 
     rules = loaded(own + PATCH + patch).policy.rules
@@ -206,28 +207,23 @@ def test_adding_is_not_advised_for_a_limit_that_the_preset_has():
 
 
 def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning():
-    text = "preset: standalone\neviction: {limits: [{scope: cluster, max: 9, window: 1m}]}"
+    text = "preset: paper\neviction: {protectedNamespaces: [vault]}"
 
-    assert "drops the limit per workload, namespace, node" in str(load(text, file="policy.yaml").warnings)
+    assert "drops kube-system, monitoring" in str(load(text, file="policy.yaml").warnings)
 
 
 @pytest.mark.parametrize(
-    "changes",
+    ("blank", "advice", "value"),
     [
-        "signals: {source: kubelet}",
-        "signals: {source: none}",
-        "rules: {memory: null}",
-        "scope: {namespaces: {exclude: {add: [pay]}}}",
-        "eviction: {limits: [{scope: cluster, max: 3, window: 10m}]}",
+        ("enforce:", "write a list; [] is the empty one", "[]"),
+        ("drains:\n  enforce:", "write a list; [] is the empty one", "[]"),
+        ("rules:\n  memory:", "write off to switch it off", "off"),
+        ("signals:\n  prometheus:\n    selector:", "write off to switch it off", "off"),
+        ("eviction:\n  minPodAge:", "give it a value", "1m"),
     ],
 )
-def test_changes_to_a_derived_preset_reach_the_settings_of_its_base(changes: str) -> None:
-    added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
-    added |= {"drains": True, "plan": True, "rules": {"objectives", "evenOut"}}
-    added |= {"eviction": {"like_rolling_update"}, "adapt_to_single_runs": True}
+def test_a_blank_key_is_advised_a_value_that_it_accepts(blank, advice, value):
+    (error,) = errors(SHORT + blank)
 
-    base, derived = (loaded(f"preset: {name}\n{changes}") for name in ("recommended", "recommended-v2"))
-
-    assert derived.policy.model_dump(exclude=added) == base.policy.model_dump(exclude=added)
-    assert {one for one in base.warnings if one.only_with != "single-run"} <= set(derived.warnings)
-    assert (derived.preset, "objectives" in derived.policy.rules) == ("recommended-v2", True)
+    assert error.endswith(f"expected a value, got nothing: remove this line, or {advice}")
+    assert loaded(f"{SHORT}{blank} {value}").preset == "recommended-v2"

@@ -77,7 +77,7 @@ def test_the_policy_comes_first_then_the_workload_then_the_newest_pod(in_policy,
     ],
 )
 def test_a_duration_against_milliseconds_gets_a_warning(indicator, at_most, warned):
-    text = yaml.safe_dump({"preset": "recommended", "slos": [SLO | {"indicator": indicator, "atMost": at_most}]})
+    text = yaml.safe_dump({"preset": "recommended-v2", "slos": [SLO | {"indicator": indicator, "atMost": at_most}]})
 
     assert any(one.message.endswith("write 250") for one in load(text, file="p.yaml").warnings) == warned
 
@@ -86,11 +86,11 @@ def test_a_duration_against_milliseconds_gets_a_warning(indicator, at_most, warn
     ("preset", "indicator", "seconds"),
     [
         ("paper", ISTIO, None),
-        ("kubelet-psi", ISTIO, 60),
-        ("kubelet-psi", "p99", None),
-        ("recommended", 'p99{path="[9m]"}', 60),
-        ("recommended", "pod:latency:p99_rate5m", 300),
-        ("recommended", "max_over_time(rate(a[5m])[15m:1m])", 1200),
+        ("recommended-v2", ISTIO, 60),
+        ("recommended-v2", "p99", 60),
+        ("recommended-v2", 'p99{path="[9m]"}', 60),
+        ("recommended-v2", "pod:latency:p99_rate5m", 300),
+        ("recommended-v2", "max_over_time(rate(a[5m])[15m:1m])", 1200),
     ],
 )
 def test_the_history_holds_two_windows_of_an_slo(preset, indicator, seconds):

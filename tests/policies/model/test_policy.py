@@ -39,7 +39,7 @@ def test_outages_and_restarts_are_not_taken_for_the_interval(moments, interval):
 
 
 def test_a_preset_follows_scrapes_that_come_once_a_minute() -> None:
-    policy = load_preset("kubelet-psi").policy
+    policy = load_preset("recommended-v2").policy
     windows = dict.fromkeys(adaptive_queries(policy), 240.0) | {"cpu.pod": 60.0}
 
     found = with_rate_windows(policy, windows)
@@ -51,7 +51,7 @@ def test_a_preset_follows_scrapes_that_come_once_a_minute() -> None:
 
 
 def test_usual_scrapes_change_nothing() -> None:
-    policy = load_preset("kubelet-psi").policy
+    policy = load_preset("recommended-v2").policy
 
     assert with_rate_windows(policy, dict.fromkeys(adaptive_queries(policy), 60.0)) is policy
     assert "[1m]" in policy.signals.queries("cpu")["node"]
@@ -85,7 +85,7 @@ def test_what_a_policy_says_itself_stays() -> None:
     [("staleAfter", (60, 240, 360)), ("rateWindow", (60, 60, 180)), ("descheduleAfter", (240, 240, 180))],
 )
 def test_a_pinned_default_does_not_follow_the_scrapes(pinned: str, expected: tuple[int, ...]) -> None:
-    text = preset_text("kubelet-psi").replace("  minCoverage:", f"  pinned: [{pinned}]\n  minCoverage:")
+    text = preset_text("recommended-v2").replace("  minCoverage:", f"  pinned: [{pinned}]\n  minCoverage:")
     policy = load(text, file="policy.yaml").policy
 
     found = with_rate_windows(policy, dict.fromkeys(adaptive_queries(policy), 240.0))

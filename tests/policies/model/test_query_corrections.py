@@ -7,12 +7,12 @@ from policies.model.loading import load, load_preset
 from policies.model.presets import preset_names
 from policies.model.queries import expand
 from policies.model.query_corrections import apply_corrections, revert_corrections
-from tests.released.running import INPUTS
+from tests.stored.running import INPUTS
 
 
 @pytest.fixture(scope="module")
 def saved():
-    """The signals of `kubelet-psi`, as a release installed them."""
+    """The signals of a policy that the first release installed."""
     objects = yaml.load_all((INPUTS / "base-layout.yaml").read_text(), yaml.CSafeLoader)
     (text,) = (one["data"]["policy.yaml"] for one in objects if "policy.yaml" in one.get("data", ()))
     return load(text, file="policy.yaml").policy.signals
@@ -22,9 +22,9 @@ def written_queries(signals):
     return [query for resource in signals.resources.values() for query in resource.queries().values()]
 
 
-@pytest.mark.parametrize("resource", ["cpu", "memory", "io"])
+@pytest.mark.parametrize("resource", ["cpu", "io"])
 def test_saved_copy_measures_nodes_as_the_preset_does(saved, resource):
-    preset = load_preset("kubelet-psi").policy.signals
+    preset = load_preset("recommended-v2").policy.signals
 
     assert saved.resources[resource].node != preset.resources[resource].node
     for field in ("node", "pressure"):

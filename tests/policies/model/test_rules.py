@@ -13,7 +13,7 @@ from policies.rules.registry import BUILDERS, RULES, rules_for
 
 
 def loaded(rules, more=""):
-    return load(f"preset: cautious\nrules: {{{rules}}}\n{more}", file="p")
+    return load(f"apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nrules: {{{rules}}}\n{more}", file="p")
 
 
 def test_every_type_of_rule_can_be_built():

@@ -46,7 +46,9 @@ def test_off_stands_for_null_at_every_entry_of_a_preset(preset):
 @pytest.mark.parametrize("off", ["off", False])
 def test_resources_and_queries_are_dropped(off):
     def with_word(word):
-        return policy_of({"preset": "recommended", "signals": {"resources": {"io": word, "cpu": {"pressure": word}}}})
+        return policy_of(
+            {"preset": "recommended-v2", "signals": {"resources": {"io": word, "cpu": {"pressure": word}}}}
+        )
 
     assert with_word(off) == with_word(None)
 
@@ -72,4 +74,4 @@ def test_a_whole_policy_and_a_patch_may_say_off():
 )
 def test_off_hides_no_typo_and_widens_nothing(path):
     with pytest.raises(PolicyErrors, match=path):
-        policy_of({"preset": "recommended"} | nested(path.split("."), False))
+        policy_of({"preset": "recommended-v2"} | nested(path.split("."), False))

@@ -20,7 +20,7 @@ from tests.builders import NOW, make_pod
 SAVED = '''"$1", "pod",
         "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"'''
 WORDS = "payments-ledger-db-2-svc-reconciliation-"  # some of its parts look like the rest of a hash
-SIGNALS = load_preset("recommended").policy.signals
+SIGNALS = load_preset("recommended-v2").policy.signals
 
 
 def named(length, shift=0):
