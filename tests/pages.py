@@ -7,15 +7,15 @@ from contextlib import contextmanager
 
 from flask import Flask
 
-from bayplan.policy.command import preset_text
 from extender.http.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
+from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.loads import DemandModel, Profile
 from simulator.story import scenario
 
-POLICY = scenario.policy(preset_text(scenario.PRESET)).replace("scheduling-failure", "'off'")
+POLICY = scenario.policy(preset_text(DEFAULT_PRESET)).replace("scheduling-failure", "'off'")
 MARKUP = "</script></title><!--<img src=x onerror=alert(1)>\"'&amp; $title ${1} ü"
 
 

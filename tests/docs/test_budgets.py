@@ -36,7 +36,6 @@ BUDGETS = {
     "operate/security.md": 1600,
     "reference/drains.md": 1200,
     "reference/formats.md": 3300,
-    "reference/older-settings.md": 1200,
     "reference/policy.md": 8800,
     "reference/reasons.md": 8000,
     "reference/commands.md": 5000,

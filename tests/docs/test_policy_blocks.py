@@ -21,7 +21,7 @@ DRY_RUN = "so plans are only shown"  # the purpose of the block that causes this
 
 def warnings_of(policy):
     loaded = load(yaml.safe_dump(policy), file="policy.yaml")
-    messages = (warning.message for warning in loaded.warnings if warning.only_with != "single-run")
+    messages = (warning.message for warning in loaded.warnings)
     return [message for message in messages if DRY_RUN not in message]
 
 

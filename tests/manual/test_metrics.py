@@ -10,7 +10,6 @@ from manual.manifests import DEPLOY
 from manual.metrics.exported import metrics_by_service
 from manual.pages import FOLDER
 from policies.values.evictions import Scope
-from tests.released.comparing import released
 
 PAGE = (FOLDER / "metrics.md").read_text()
 DESCHEDULER = {path: path.read_text() for path in source_files("descheduler/**/*.py")}
@@ -18,9 +17,9 @@ EVENTS = {name: reason for name, reason in vars(event_reasons).items() if name.i
 METRIC_NAME = r'"(bayplan_(?:descheduler|extender|webhook|eviction)\w*)"'
 
 
-def test_every_released_metric_is_listed_with_its_type():
-    metrics = [metric for of_service in released("metrics").values() for metric in of_service.items()]
-    own = [(name, details["type"]) for name, details in metrics if name.startswith("bayplan_")]
+def test_every_exported_metric_is_listed_with_its_type():
+    metrics = [metric for of_service in metrics_by_service().values() for metric in of_service]
+    own = [(metric.name, metric.type) for metric in metrics if metric.name.startswith("bayplan_")]
 
     assert len(own) > 80
     assert [name for name, kind in own if f"* **`{name}`** ({kind}" not in PAGE] == []

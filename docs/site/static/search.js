@@ -11,7 +11,7 @@ const MOST_HITS = 15;
 const EXCERPT_LENGTH = 260;
 // Most readers look for a guide. The reference and the pages on the background use the same words, so they count less.
 const PAGE_WEIGHTS = [
-  [/^(CHANGELOG|CONTRIBUTING|docs\/(design|measurements|architecture|testing|reference\/older-settings))/, 0.6],
+  [/^(CHANGELOG|CONTRIBUTING|docs\/(design|measurements|architecture|testing))/, 0.6],
   [/^docs\/reference/, 0.8],
 ];
 // Sphinx ignores these words, but they tell "pods are not evicted" from "pods are evicted again".

@@ -35,7 +35,7 @@ def sections() -> Iterator[str]:
     yield as_list([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
     yield (
         "The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: `bayplan.dev/checked`, "
-        "`bayplan.dev/parent-chart` and `bayplan.dev/preset-value`."
+        "`bayplan.dev/parent-chart` and `bayplan.dev/layout`."
     )
     yield "### Those of Kubernetes and other tools"
     yield "Bayplan recognises the labels of [pod groups](reasons.md#pod-group), and these keys and names:"

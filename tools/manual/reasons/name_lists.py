@@ -27,7 +27,7 @@ def _data_stores() -> Iterator[str]:
         "A pod is a data store if a container's image has one of these names. Registry, tag, version and edition are "
         "ignored, so `postgresql-15` counts. Any other word makes it another program, such as `redis-exporter`."
     )
-    kinds = data_stores._NAMES  # noqa: SLF001  # a public name would have to be kept for ever
+    kinds = data_stores._NAMES  # noqa: SLF001  # only this page needs the whole list
     yield "\n".join(f"* {kind}: {_quoted(names.split())}" for kind, names in kinds.items())
 
 
@@ -67,7 +67,7 @@ def _signs_of_state() -> Iterator[str]:
         "first. The signs include a data store's name, a PVC, an emptyDir with a name such as `data`, and these words "
         "in the name of an image, a container or the Deployment:"
     )
-    meanings = state_signs._WORDS  # noqa: SLF001  # a public name would have to be kept for ever
+    meanings = state_signs._WORDS  # noqa: SLF001  # only this page needs the whole list
     items = [f"* {meaning}: {_quoted(words.split())}" for meaning, words in meanings.items()]
     ports = ", ".join(map(str, state_signs.STORE_PORTS))
     yield "\n".join([*items, f"* a store's port: {ports}"])
