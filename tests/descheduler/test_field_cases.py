@@ -112,7 +112,8 @@ def test_fc_040_a_policy_that_selects_batch_pods_moves_no_others() -> None:
     site.policy = make_policy(
         signals={"resources": {"cpu": CPU}},
         scope=scope,
-        eviction={"mode": "enforce", "coolDown": {"initial": "1s", "max": "1s"}},
+        enforce=["*"],
+        eviction={"coolDown": {"initial": "1s", "max": "1s"}},
     )
     for pod in site.server.all("pods"):
         if pod["metadata"]["name"].startswith("api-"):
@@ -123,8 +124,8 @@ def test_fc_040_a_policy_that_selects_batch_pods_moves_no_others() -> None:
 
 
 def shipped(**eviction: Any) -> Policy:
-    """Return a policy with every default but the mode."""
-    return make_policy(signals={"resources": {"cpu": CPU}}, eviction={"mode": "enforce"} | eviction)
+    """Return a policy with every default but `enforce`."""
+    return make_policy(signals={"resources": {"cpu": CPU}}, enforce=["*"], eviction=eviction)
 
 
 def test_fc_043_by_default_a_minute_of_heat_moves_nobody_and_ten_minutes_one() -> None:
@@ -166,7 +167,7 @@ def test_fc_064_a_pod_that_waits_on_a_dead_node_is_left_alone() -> None:
 def test_fc_065_a_selector_that_matches_nobody_is_named_for_everybody() -> None:
     site = hot()
     scope = {"podSelector": {"matchLabels": {"tier": "nobody"}}}
-    site.policy = make_policy(signals={"resources": {"cpu": CPU}}, scope=scope, eviction={"mode": "enforce"})
+    site.policy = make_policy(signals={"resources": {"cpu": CPU}}, scope=scope, enforce=["*"])
 
     result = site.process().run()
 

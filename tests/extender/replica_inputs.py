@@ -5,6 +5,7 @@ from tests.raw import raw_pod
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
+enforce: ["*"]
 signals:
   resources:
     cpu: {node: q, age: q, additive: true}

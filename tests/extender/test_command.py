@@ -4,6 +4,7 @@ import threading
 from pathlib import Path
 
 import pytest
+import yaml
 from click.testing import CliRunner, Result
 
 from bayplan.exits import Exit
@@ -11,6 +12,7 @@ from bayplan.options import ProcessSettings
 from bayplan.services.extender import AdminAddress, _service, extender
 from extender.http.server import ListenerConfig
 from sources.policy_file import PolicyFile
+from tests.descheduler.removed_settings import with_harmful_settings, write_policy
 
 KUBECONFIG = """
 current-context: x
@@ -41,6 +43,15 @@ def test_an_invalid_policy_is_refused_with_every_error(policy: Path) -> None:
     assert result.exit_code == Exit.BAD_POLICY
     assert f"{policy}:3: buoyancy.filterBelow" in result.output
     assert f"{policy}:4: mode" in result.output
+
+
+@with_harmful_settings
+def test_a_removed_setting_is_refused_with_the_remedy(policy, settings, remedy):
+    write_policy(policy, yaml.safe_load(POLICY) | {"enforce": ["shop"]}, settings)
+
+    result = run(policy)
+
+    assert (result.exit_code, remedy in result.output) == (Exit.BAD_POLICY, True)
 
 
 def test_an_address_that_others_can_reach_needs_a_certificate(policy: Path) -> None:

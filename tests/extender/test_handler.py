@@ -13,7 +13,6 @@ from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings
 from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
-from policies.model.eviction import Eviction
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
@@ -32,7 +31,6 @@ from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_entry, make_plan, make_quota, moving_off, pending
 
 POD = make_pod(node=None, owner=Owner("ReplicaSet", "web-7d4"), labels={"pod-template-hash": "7d4"})
-ENFORCE = Eviction(mode="enforce")
 
 
 class ChangingNodes(FakeNodes):
@@ -213,8 +211,8 @@ def test_fc_058_at_debug_level_each_filter_call_is_logged_with_its_refusals(capl
 def _enforcing(clock: ManualClock, **plan: Any) -> HandlerState:
     """Return a state under a policy whose plans come and go first."""
     state = make_state(clock=clock)
-    chosen = {"mode": "enforce", "trigger": "periodic", "before_preemption": 10.0} | plan
-    policy = state.compiled_policies.current.policy.model_copy(update={"plan": Plan(**chosen), "eviction": ENFORCE})
+    chosen = {"trigger": "periodic", "before_preemption": 10.0} | plan
+    policy = state.compiled_policies.current.policy.model_copy(update={"plan": Plan(**chosen)})
     state.compiled_policies.current = replace(state.compiled_policies.current, policy=policy)
     state.plans.leader(("d", "2"), now=clock.monotonic())
     return state
@@ -267,7 +265,7 @@ def test_nobody_waits_for_a_plan_that_cannot_come(clock: ManualClock) -> None:
 
 def test_a_leader_that_only_observes_brings_no_plan(clock: ManualClock) -> None:
     state = _enforcing(clock)
-    policy = state.compiled_policies.current.policy.model_copy(update={"eviction": Eviction()})
+    policy = state.compiled_policies.current.policy.model_copy(update={"enforce": ()})
     state.compiled_policies.current = replace(state.compiled_policies.current, policy=policy)
 
     assert ExtenderHandler(state).preempt(POD, ONE_VICTIM).veto is None
@@ -400,7 +398,11 @@ def test_why_a_pod_is_none_of_our_business_is_said(clock: ManualClock) -> None:
 def test_an_explanation_is_not_remembered_as_a_refusal(clock: ManualClock) -> None:
     signals = Signals(resources={"cpu": ResourceSignal(node="q", age="q")})
     policy = Policy(
-        api_version="bayplan.dev/v1alpha1", kind="Policy", signals=signals, buoyancy=Buoyancy(max_refused_nodes=1.0)
+        api_version="bayplan.dev/v1alpha1",
+        kind="Policy",
+        enforce=("*",),
+        signals=signals,
+        buoyancy=Buoyancy(max_refused_nodes=1.0),
     )
     memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     read(memory, n1=0.95)

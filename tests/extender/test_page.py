@@ -123,9 +123,9 @@ def test_the_log_of_refusals_is_bounded():
     assert (len(log.entries), log.entries[-1]["node"]) == (timeline.MAX_REFUSALS, "n299")
 
 
-@pytest.mark.parametrize(("mode", "left", "frees_at"), [("enforce", 1, None), ("observe", 0, 1100)])
-def test_budgets_count_records_as_the_rail_does(mode, left, frees_at):
-    policy = ENFORCING.model_copy(update={"eviction": ENFORCING.eviction.model_copy(update={"mode": mode})})
+@pytest.mark.parametrize(("enforce", "left", "frees_at"), [(("*",), 1, None), ((), 0, 1100)])
+def test_budgets_count_records_as_the_rail_does(enforce, left, frees_at):
+    policy = ENFORCING.model_copy(update={"enforce": enforce})
     states = {400: "Accepted", 500: "Accepted", 600: "Intent", 700: "Unknown", 800: "Accepted", 900: "Observed"}
     same = {"name": "", "pod_uid": "", "pod": "", "namespace": "shop", "node": "n1", "rule": "", "reason": ""}
     records = [EvictionRecord(at=at, state=RecordState(one), **same) for at, one in (states | {950: "Refused"}).items()]

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from flask.testing import FlaskClient
 
 from extender.http.admin import create_admin_app
@@ -18,11 +19,12 @@ from simulator.clock import ManualClock
 from simulator.kube import faults
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import encode_plan, encode_record, encode_slot
-from sources.kube.leases import SCHEDULERS
+from sources.kube.leases import RESERVATIONS, SCHEDULERS
 from sources.policy_file import PolicyFile
 from sources.signals.prober import NOT_YET
 from sources.signals.probing import Report
 from tests.builders import make_resources
+from tests.descheduler.removed_settings import with_harmful_settings, write_policy
 from tests.extender.replica_inputs import OWN, PENDING, POLICY
 from tests.extender.scores.polled import FakeSource
 from tests.manifests import rights
@@ -211,6 +213,18 @@ def test_an_invalid_change_keeps_the_old_policy_and_shows(replica: Replica) -> N
     assert any("the file is invalid" in remark for remark in report["remarks"])
 
 
+@with_harmful_settings
+def test_a_removed_setting_in_a_reload_keeps_the_old_policy_and_shows_the_remedy(replica, settings, remedy):
+    before = replica.policy_file.current.hash
+    write_policy(replica.policy, yaml.safe_load(POLICY), settings)
+
+    replica.policy_file.poll()
+
+    report = replica.admin.get("/readyz").get_json()
+    assert (report["ready"], report["policyHash"]) == (True, before)
+    assert any(remedy in remark for remark in report["remarks"])
+
+
 def test_a_replica_that_nobody_can_connect_to_is_not_ready_and_says_why(replica: Replica) -> None:
     replica.tls_trouble = "tls.crt: no PEM"
 
@@ -295,7 +309,8 @@ def test_a_plan_whose_leader_died_is_dropped_and_the_lease_says_so(replica: Repl
 
     clock.advance(10.1)
 
-    eventually(lambda: says(replica) == {DROPPED: version, SCHEDULERS: "bayplan-scheduler"})
+    besides = {SCHEDULERS: "bayplan-scheduler", RESERVATIONS: "", "bayplan.dev/enforce": "*"}
+    eventually(lambda: says(replica) == {DROPPED: version} | besides)
     eventually(lambda: replica.filter("n1", "n2") == ["n2"])  # and n1 is hot, once that has been read
     remarks = replica.admin.get("/readyz").get_json()["remarks"]
     assert "plan p was dropped: the PlanSlot was not renewed for over 10 s" in remarks

@@ -36,7 +36,11 @@ def make_ruling(number: int) -> CompiledPolicy:
         resources["llc"] = ResourceSignal(node="l", age="q")
     buoyancy = Buoyancy(max_refused_nodes=1.0 if number % 2 else 0.5)
     policy = Policy(
-        api_version="bayplan.dev/v1alpha1", kind="Policy", signals=Signals(resources=resources), buoyancy=buoyancy
+        api_version="bayplan.dev/v1alpha1",
+        kind="Policy",
+        enforce=("*",),
+        signals=Signals(resources=resources),
+        buoyancy=buoyancy,
     )
     return CompiledPolicy.of(policy, digest=str(number), own_namespace="bayplan-system")
 

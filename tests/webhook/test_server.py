@@ -17,6 +17,7 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan import cli
+from bayplan.exits import Exit
 from controlplane import waiting
 from controlplane.processes import RunSandbox
 from launching.services import AdminClient, Launch
@@ -26,6 +27,7 @@ from simulator.services import OWN
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
 from tests.crashing import PRIVATE_POD, probe
+from tests.descheduler.removed_settings import with_harmful_settings, write_policy
 from tests.scenarios.drains.site import POLICY, DrainSite
 from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
 from webhook.callers import RecentCallers
@@ -80,9 +82,10 @@ class Served:
         self.server.put(*shipped(EMPTY_SECRET, NO_BUNDLE))
         self.port, admin = run.port("tls"), run.port("admin")
         self.admin = stack.enter_context(closing(AdminClient(f"http://127.0.0.1:{admin}")))
-        policy = PolicyFile(run.write("policy.yaml", yaml.safe_dump(POLICY)))
+        self.policy_path = run.write("policy.yaml", yaml.safe_dump(POLICY))
+        self.policy = PolicyFile(self.policy_path)
         settings = WebhookSettings(namespace=OWN, clock=self.server.clock, **settings)
-        self.service = WebhookService(self.server.connect("webhook", RIGHTS), policy, settings)
+        self.service = WebhookService(self.server.connect("webhook", RIGHTS), self.policy, settings)
         self.listeners = Listeners(host="127.0.0.1", port=self.port, admin_port=admin, linger=0, read_within=1)
 
     def connect(self):
@@ -262,6 +265,29 @@ def test_process_without_an_api_server_is_unready_allows_evictions_and_lingers()
             assert ask(connection, review("web"))["allowed"]
             assert connection.sock is None
         assert program.wait_ended() == 0
+
+
+@with_harmful_settings
+def test_removed_setting_is_refused_with_the_remedy(tmp_path, settings, remedy):
+    path = write_policy(tmp_path / "policy.yaml", POLICY, settings)
+    (kubeconfig := tmp_path / "kubeconfig").write_text("apiVersion: v1\nkind: Config\n")
+
+    result = CliRunner().invoke(cli.main, ["webhook", "serve", f"--policy={path}", f"--kubeconfig={kubeconfig}"])
+
+    assert (result.exit_code, remedy in result.output) == (Exit.BAD_POLICY, True)
+
+
+@with_harmful_settings
+def test_removed_setting_in_a_reload_keeps_the_old_policy_and_logs_the_remedy(settings, remedy, caplog):
+    with serving() as served:
+        before = served.service.policy_hash
+        write_policy(served.policy_path, POLICY, settings)
+
+        served.policy.poll()
+
+        waiting.wait_until(lambda: "the policy file is invalid" in served.admin.readyz()["troubles"], "the rejection")
+        assert served.service.policy_hash == before
+    assert remedy in caplog.text
 
 
 def test_ports_must_differ():

@@ -59,8 +59,8 @@ def under_karpenter(*pdbs, **daemon):
     return replace(cluster, workload_of={**cluster.workload_of, **refs})
 
 
-def context_of(cluster, *, records=(), consolidation=None, plan=None, **sections):
-    policy = make_policy(plan={**(plan or {}), "consolidation": consolidation or {}}, **sections)
+def context_of(cluster, *, records=(), enforce=("*",), consolidation=None, plan=None, **sections):
+    policy = make_policy(enforce=enforce, plan={**(plan or {}), "consolidation": consolidation or {}}, **sections)
     return EvictionContext(cluster=cluster, policy=policy, observing=False, records=records)
 
 

@@ -77,8 +77,7 @@ def test_no_pod_moves_while_another_is_held_for_a_reason_of_its_own():
 
 
 def test_single_replica_is_not_evicted_even_if_other_plans_may():
-    enforce = {"mode": "enforce"}
-    context = context_of(cluster_of({"n1": "solo", "n2": ""}), plan=ANY_POD, consolidation=enforce, eviction=enforce)
+    context = context_of(cluster_of({"n1": "solo", "n2": ""}), plan=ANY_POD, consolidation={"mode": "enforce"})
 
     assert next_of(context, solo_0="n2") == ([], "ready-floor")
 

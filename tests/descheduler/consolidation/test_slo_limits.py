@@ -25,6 +25,7 @@ from tests.descheduler.plans.problem.loaded import SIGNALS, standing
 
 SHARE = 0.15
 POLICY = make_policy(
+    enforce=["*"],
     plan={**ANY_POD, "consolidation": {"margin": 0}},
     signals=SIGNALS,
     rules={"objectives": {"enabled": True}},

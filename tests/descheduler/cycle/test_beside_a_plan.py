@@ -129,7 +129,7 @@ def test_victims_share_one_step_of_waiting_for_a_plan_that_holds_every_pod():
         site.server.put(raw_node(name, patch={"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}}))
     rules = {"nodeTaints": {"includedTaints": ["old"]}}
     site.policy = make_policy(
-        eviction={"mode": "enforce", "limits": WIDE, "misplacedFor": "0s"}, signals=site.policy.signals, rules=rules
+        enforce=["*"], eviction={"limits": WIDE, "misplacedFor": "0s"}, signals=site.policy.signals, rules=rules
     )
     process = site.process()
     begin(process, "periodic", hold="all")
@@ -159,7 +159,7 @@ def test_swap_gets_the_limit_before_a_repair():
         "rules": {"expectedOverload": {}, "nodeTaints": {"includedTaints": ["old"]}},
     }
     site.policy = make_policy(
-        eviction={"mode": "enforce", "limits": [WIDE[0] | {"max": 2}], "misplacedFor": "0s"}, **settings
+        enforce=["*"], eviction={"limits": [WIDE[0] | {"max": 2}], "misplacedFor": "0s"}, **settings
     )
     process = site.process()
 

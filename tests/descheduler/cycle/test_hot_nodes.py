@@ -46,7 +46,8 @@ def new_site(**load):
     policy = make_policy(
         signals={"resources": {"cpu": CPU | {"pressure": "node_pressure"}}},
         buoyancy={"descheduleAfter": f"{DESCHEDULE_AFTER}s"},
-        eviction={"mode": "enforce", "limits": [ONE_PER_WORKLOAD, *WIDE]},
+        enforce=["*"],
+        eviction={"limits": [ONE_PER_WORKLOAD, *WIDE]},
     )
     return SiteWithPressure(policy=policy, **load)
 

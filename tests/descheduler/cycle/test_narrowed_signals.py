@@ -109,6 +109,8 @@ class Reading(Process):
 
 def start(store, **changes):
     site = Site()
+    signals = site.policy.signals.model_copy(update={"calm_step": 0.0})  # no screening, which keeps what it has read
+    site.policy = site.policy.model_copy(update={"signals": signals})
     site.add("web", "n1", "n3", "rest", "rest")
     site.add("api", "n1", "n2", "n3", "rest")
     for node in NODES:

@@ -86,12 +86,12 @@ def test_enforcing_refuses_what_was_observed_of_another_scheduler():
     assert site.evictions() == []
 
 
-@pytest.mark.parametrize(("mode", "state"), [("enforce", "Accepted"), ("observe", "Observed")])
-def test_observations_of_another_scheduler_cost_pods_in_scope_nothing(mode, state):
+@pytest.mark.parametrize(("enforce", "state"), [(["*"], "Accepted"), ([], "Observed")])
+def test_observations_of_another_scheduler_cost_pods_in_scope_nothing(enforce, state):
     site = newly_installed()
     process = site.process()
     process.run()
-    placed_by(site, "bayplan-scheduler", "api-0").policy = policy(mode=mode, limits=ONE, maxRecords=1)
+    placed_by(site, "bayplan-scheduler", "api-0").policy = policy(enforce=enforce, limits=ONE, maxRecords=1)
 
     process.run(after=15)
 

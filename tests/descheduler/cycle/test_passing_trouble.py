@@ -11,9 +11,12 @@ from tests.descheduler.site import Site
 from tests.descheduler.surging import PROBE, layout, surge, surge_rights
 
 POLICY = """
-preset: standalone
-rules: {preferNoSchedule: {}}
-eviction: {mode: enforce, surge: {enabled: true}}
+apiVersion: bayplan.dev/v1alpha1
+kind: Policy
+enforce: ["*"]
+signals: {source: none}
+rules: {nodeTaints: {}, nodeAffinity: {}, podAntiAffinity: {}, topologySpread: {}, preferNoSchedule: {}}
+eviction: {surge: {enabled: true}}
 """
 APART = [{"topologyKey": "rack", "labelSelector": {"matchLabels": {"app": "web"}}}]
 SPREAD = spread_over_nodes("web")["topologySpreadConstraints"][0] | {"topologyKey": "rack"}
@@ -147,7 +150,7 @@ def test_pod_whose_trouble_returns_moves_at_the_second_attempt():
 
 def test_dry_run_beside_the_leader_shows_the_move_at_once():
     world = Flapping()
-    world.site.policy = policy_file(POLICY.replace("enforce", "observe")).current.policy
+    world.site.policy = policy_file(POLICY.replace('["*"]', "[]")).current.policy
     world.run(0, trouble=False)
     world.switch(trouble=True)
 

@@ -23,7 +23,7 @@ NOT_PLACEMENT = "not-a-placement-problem"
 def policy(*, window="60s", preset=None, **eviction):
     """Return an enforcing policy with one objective for every pod."""
     objective = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": OBJECTIVE}
-    document = {"slos": [objective | {"window": window}], "eviction": {"mode": "enforce"} | eviction}
+    document = {"enforce": ["*"], "slos": [objective | {"window": window}], "eviction": eviction}
     if preset:
         document["preset"] = preset
     else:

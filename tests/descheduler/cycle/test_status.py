@@ -62,9 +62,9 @@ def settings(**eviction):
 @pytest.mark.parametrize(
     ("change", "state", "cause"),
     [
-        (lambda _: None, "acting", "eviction.mode is enforce"),
-        (lambda site: may_evict_in(site, "default"), "acting", "eviction.mode is enforce"),
-        (settings(enforce=[]), "observing", "eviction.mode is observe"),
+        (lambda _: None, "acting", "enforce has every namespace in scope"),
+        (lambda site: may_evict_in(site, "default"), "acting", "enforce has every namespace in scope"),
+        (settings(enforce=[]), "observing", "enforce is empty"),
         (settings(paused=True), "paused", "eviction.paused"),
         (pause, "paused", "paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade"),
         (reject, "policy-rejected", "eviction.pasued"),
@@ -73,7 +73,7 @@ def settings(**eviction):
         (signals(nodes={"n1": 0.2}), "blind", "coverage: only 25%"),
         (signals(remembers=15), "blind", "no-history"),
         (hot_for_a_minute(before=None), "blind", "no-history: n1 is overloaded, but was not measured"),
-        (hot_for_a_minute(before=0.2), "acting", "eviction.mode is enforce"),
+        (hot_for_a_minute(before=0.2), "acting", "enforce has every namespace in scope"),
         (forbid("*/replicasets"), "blind", "replicasets could not be read"),
         (forbid("*/evictionrecords"), "blind", "evictionrecords could not be read"),
         (forbid_leases, "blind", "evictions count as paused"),
@@ -114,7 +114,7 @@ def test_an_overloaded_node_that_has_just_joined_is_no_sign_of_lost_history():
 
 def test_a_policy_without_signals_is_not_blind():
     site = quiet()
-    site.policy = make_policy(eviction={"mode": "enforce"})
+    site.policy = make_policy(enforce=["*"])
 
     assert site.process().run().status.state == "acting"
 
@@ -140,7 +140,9 @@ def test_an_observing_policy_needs_no_right_to_evict():
 def test_a_limit_that_is_used_up_is_acting_and_named():
     site = hot(limits=[{"scope": "cluster", "max": 0, "window": "1h"}])
 
-    assert str(site.process().run().status).startswith("acting: eviction.mode is enforce; limits: cluster limit of 0")
+    status = site.process().run().status
+
+    assert str(status).startswith("acting: enforce has every namespace in scope; limits: cluster limit of 0")
 
 
 def test_conditions_show_all_that_applies_and_since_when():

@@ -102,7 +102,7 @@ class Trial:
 
     def __init__(self, address, story, monkeypatch):
         prometheus = {"url": address, "selector": f'story="{story}"', "timeout": "15s"}
-        policy = policy_with(signals={"prometheus": prometheus}, eviction={"mode": "enforce", "limits": WIDE})
+        policy = policy_with(signals={"prometheus": prometheus}, enforce=["*"], eviction={"limits": WIDE})
         self.site = Site(policy=policy, place=lambda _: "rest")
         self.site.server.put(*map(raw_node, (*HOT, *CALM[4:])))
         for node in HOT:

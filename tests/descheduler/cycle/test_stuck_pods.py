@@ -141,7 +141,7 @@ def test_observing_reports_a_failed_pod_once():
 
     first = process.run()
 
-    assert (first.counted(DecisionKind.OBSERVED), str(first.status)) == (1, "observing: eviction.mode is observe")
+    assert (first.counted(DecisionKind.OBSERVED), str(first.status)) == (1, "observing: enforce is empty")
     assert (refusals(process, after=15), site.evictions()) == ({"dead-0": "recorded"}, [])
 
 

@@ -292,7 +292,7 @@ def test_an_unanswered_call_is_refunded_only_when_it_cannot_arrive_any_more(sinc
 
 def test_records_are_kept_as_long_as_the_longest_window_and_twice_the_longest_cool_down() -> None:
     hour = {"scope": "cluster", "max": 1, "window": "3h"}
-    short = {"limits": [hour], "coolDown": {"max": "30m"}, "landingTimeout": "10m"}
+    short = {"limits": [hour], "coolDown": {"max": "30m"}, "landingTimeout": "10m", "restAfter": 0}
     old = make_record("old", at=NOW - 3 * 3600 - 1, node="n2", verification=landed(Landing.MOVED))
     young = make_record("young", at=NOW - 3600)
 
@@ -311,12 +311,12 @@ def test_an_eviction_whose_landing_is_not_known_is_not_forgotten() -> None:
 
 
 def test_without_limits_the_cool_down_decides() -> None:
-    assert ledger.retention(make_policy(eviction={"limits": [], "coolDown": {"max": "1h"}})) == 7200
+    assert ledger.retention(make_policy(eviction={"limits": [], "coolDown": {"max": "1h"}, "restAfter": 0})) == 7200
 
 
 @pytest.mark.parametrize(("trigger", "kept"), [("off", 7200), ("periodic", 6 * 86400)])
 def test_records_are_kept_for_plans_while_there_are_plans(trigger: str, kept: float) -> None:
-    short = {"limits": [], "coolDown": {"max": "1h"}}
+    short = {"limits": [], "coolDown": {"max": "1h"}, "restAfter": 0}
 
     policy = make_policy(eviction=short, plan={"trigger": trigger, "eviction": {"coolDown": {"max": "3d"}}})
 

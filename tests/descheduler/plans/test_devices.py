@@ -26,7 +26,7 @@ from tests.devices import (
 )
 
 pytestmark = pytest.mark.slow
-V2 = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended-v2\neviction: {mode: enforce}\n"
+V2 = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended-v2\nenforce: ['*']\n"
 WEBHOOK = (
     "steering: {by: webhook, reserveDestination: true}\nscope: {schedulerNames: [default-scheduler], enrolment: off}\n"
 )
@@ -69,7 +69,6 @@ def scattered():
         cluster = stack.enter_context(closing(SimulatedCluster()))
         cluster.scheduler = "default-scheduler" if WEBHOOK in policy else "bayplan-scheduler"
         cluster.server.put(node("n1"), node("n2"), raw_class(), raw_slice("n1"), raw_slice("n2"))
-        cluster.enrol("default")
         add(cluster, "left", asking(2), on="n1")
         add(cluster, "right", asking(2), on="n2")
         before(cluster)
@@ -153,20 +152,13 @@ def test_unreadable_devices_stop_nothing_else(scattered, kind, status):
     assert cluster.descheduler._parts.watch.snapshot().unreadable == list_cluster(cluster.server).unreadable == {}
 
 
-@pytest.mark.parametrize(
-    ("more", "wanted", "words"),
-    [
-        ("plan: {alsoFor: []}", asking(4), "plan.alsoFor lacks `devices`"),
-        ("", asking(4) | {"constraints": [{"matchAttribute": "a.example.com/root"}]}, "uses matchAttribute"),
-    ],
-)
-def test_the_event_says_why_there_is_no_plan(scattered, more, wanted, words):
-    cluster = scattered(V2 + more, wanted=wanted)
+def test_the_event_says_why_there_is_no_plan(scattered):
+    cluster = scattered(wanted=asking(4) | {"constraints": [{"matchAttribute": "a.example.com/root"}]})
 
     cluster.run(25)
 
     assert phases(cluster) == []
-    assert words in no_plan(cluster)
+    assert "uses matchAttribute" in no_plan(cluster)
 
 
 @pytest.mark.parametrize("form", ["dump", "snapshot", "masked"])

@@ -54,8 +54,7 @@ def test_an_attempt_has_the_policys_price() -> None:
 def test_what_was_only_observed_holds_nobody() -> None:
     observed = make_record(pod_uid="uid-pod3", pod="pod3", workload=None, state=RecordState.OBSERVED)
     snapshot = Snapshot(cluster=paper_cluster(), records=(observed,))
-    policy = make_policy()
-    assert not policy.acts
+    policy = make_policy().model_copy(update={"enforce": ()})
 
     computed = bench(Script(), policy, snapshot).attempt(threading.Event())
 

@@ -26,7 +26,7 @@ def test_observed_plan_is_shown_and_changes_nothing() -> None:
 
 
 def test_plans_are_only_shown_where_evictions_are() -> None:
-    site = paper(policy=plan_policy(mode="enforce", evictions="observe"))
+    site = paper(policy=plan_policy(mode="enforce", enforce=[]))
 
     assert started(site).attempt().outcome == "observed"
     assert site.evictions() == []
@@ -41,7 +41,7 @@ def test_who_does_not_lead_shows_no_plans_where_evictions_are_enforced() -> None
 
 
 def test_observing_without_the_lease_writes_nothing_but_events() -> None:
-    site = paper(policy=plan_policy(mode="observe", evictions="observe"))
+    site = paper(policy=plan_policy(enforce=[]))
     started(site)
     second = site.process("b")
     before = len(site.server.calls)

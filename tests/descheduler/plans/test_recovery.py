@@ -171,3 +171,13 @@ def test_replaced_process_finds_the_pairs_that_rest() -> None:
     assert second.planner.ready()
 
     assert len(second.planner.memory.recovery.resting(site.loaded, site.clock.now())) == 1
+
+
+def test_plan_of_another_policy_is_aborted_after_an_upgrade() -> None:
+    site = paper(policy_hash="after")
+    left_behind(site, PlanPhase.EVICTING, revision=1, policy_hash="before")
+
+    assert started(site).planner.ready()
+
+    assert (site.plan().phase, site.plan().policy_hash, site.evictions()) == (PlanPhase.ABORTED, "before", [])
+    released(site)

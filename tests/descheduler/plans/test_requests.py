@@ -387,14 +387,15 @@ def test_pods_that_no_scheduler_has_failed_on_are_not_asked_about() -> None:
 def test_thread_of_the_triggers_reacts_to_a_failure_and_ends() -> None:
     scene = Scene(trigger="scheduling-failure")
     thread = Thread(target=scene.triggers.run, args=(scene.stop,))
+    assert scene.look(1) is None  # the pause after the first look is over
     thread.start()
     scene.fail()
 
     asked = scene.queue.take(5, stop=scene.stop)
-
-    assert asked == PlanRequest(trigger="scheduling-failure")
     scene.stop.set()
     thread.join(20)
+
+    assert asked == PlanRequest(trigger="scheduling-failure", waiting=tuple(scene.pods.values()))
     assert not thread.is_alive()
 
 

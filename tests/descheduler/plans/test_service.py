@@ -352,11 +352,9 @@ def test_relief_does_not_wait_for_the_back_off_of_a_plan_for_pending_pods():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("also_for", "age", "hurries"), [(["resizes"], 0, True), (["resizes"], 300, False), ([], 0, False)]
-)
-def test_the_back_off_is_short_while_vpa_waits_for_a_resize(also_for, age, hurries):
-    site = paper(policy=plan_policy(interval="5m", alsoFor=also_for))
+@pytest.mark.parametrize(("age", "hurries"), [(0, True), (300, False)])
+def test_the_back_off_is_short_while_vpa_waits_for_a_resize(age, hurries):
+    site = paper(policy=plan_policy(interval="5m"))
     process = started(site)
     site.extenders["one"].deaf = True
     doing, stop = attempts(site, process), SteppingEvent(site.clock)

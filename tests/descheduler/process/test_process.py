@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import logging
 import socket
 import threading
 import time
@@ -12,16 +13,21 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
+from click.testing import CliRunner
 
+from bayplan.cli import main
+from bayplan.exits import Exit
 from descheduler.process.cycle_runner import NotLeading
 from descheduler.process.service import Process
-from policies.model.loading import LoadedPolicy
+from policies.model.loading import LoadedPolicy, policy_to_dict
 from simulator.kube.faults import After, Fail
 from simulator.kube.objects import Failure
 from sources.kube import api
+from sources.policy_file import PolicyFile
 from sources.signals.probing import Report
 from tests.descheduler.cycles import hot
 from tests.descheduler.process.parts import PolicyInMemory, Signals, setting
+from tests.descheduler.removed_settings import HARMLESS, with_harmful_settings, write_policy
 from tests.descheduler.site import OWN, Site, policy
 
 
@@ -147,7 +153,7 @@ def test_another_policy_takes_effect_without_a_restart(start: Callable[[Site], R
     eventually(site.evictions)
 
     assert len(site.evictions()) == 1
-    assert [opened.eviction.mode for opened in run.signals.opened] == ["observe", "enforce"]
+    assert [opened.enforce for opened in run.signals.opened] == [(), ("*",)]
     eventually(lambda: last_run(site).get("policyHash") == "second")
 
 
@@ -217,3 +223,59 @@ def test_a_loop_that_cannot_list_pods_reports_blind_before_its_first_cycle(start
     (report,) = site.server.all("deschedulerreports")
     assert (report["status"]["state"], "lastRun" in report["status"]) == ("blind", False)
     assert "pods could not be read" in report["status"]["cause"]
+
+
+def reported_state(site: Site) -> tuple[str, str]:
+    """Return the state in the report, and its cause."""
+    report = site.server.find("deschedulerreports", "descheduler", OWN) or {}
+    status = report.get("status", {})
+    return status.get("state", ""), status.get("cause", "")
+
+
+@with_harmful_settings
+def test_a_removed_setting_at_start_up_ends_the_process_with_the_remedy(settings, remedy, tmp_path, monkeypatch):
+    site = hot(enforce=[])
+    predecessor = site.process()
+    predecessor.run()
+    predecessor.elector.release()
+    monkeypatch.setattr("bayplan.services.descheduler.connect", lambda *_, **__: site.server)
+    path = write_policy(tmp_path / "policy.yaml", policy_to_dict(policy()), settings)
+
+    result = CliRunner().invoke(main, ["descheduler", "run", "--policy", str(path)])
+
+    state, cause = reported_state(site)
+    assert (result.exit_code, state, site.evictions()) == (Exit.BAD_POLICY, "policy-rejected", [])
+    assert remedy in result.stderr
+    assert remedy in cause
+
+
+@with_harmful_settings
+def test_a_removed_setting_in_a_reload_stops_evictions_until_it_is_deleted(settings, remedy, start, tmp_path):
+    site, document = hot(), policy_to_dict(policy())
+    path = write_policy(tmp_path / "policy.yaml", document)
+    file = PolicyFile(path)
+    write_policy(path, document, settings)
+    file.poll()
+
+    run = start(site, policy=file)
+
+    eventually(lambda: reported_state(site)[0] == "policy-rejected")
+    assert remedy in reported_state(site)[1]
+    assert remedy in run.process.readiness()[1]["policyTrouble"]
+    assert site.evictions() == []
+
+    write_policy(path, document)
+    file.poll()
+    eventually(site.evictions)
+
+
+def test_a_harmless_removed_key_is_only_noted(start, tmp_path, caplog):
+    caplog.set_level(logging.INFO, "sources.policy_file")
+    site = hot()
+    file = PolicyFile(write_policy(tmp_path / "policy.yaml", policy_to_dict(policy()), HARMLESS))
+
+    start(site, policy=file)
+
+    eventually(site.evictions)
+    assert (file.current.policy, file.trouble) == (policy(), None)
+    assert [record.levelname for record in caplog.records if "was removed" in record.getMessage()] == ["INFO"] * 2

@@ -28,7 +28,8 @@ SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age
 BASE: Final[Raw] = {
     "signals": {"resources": {"cpu": CPU}},
     "slos": [SLO],
-    "eviction": {"mode": "enforce", "limits": WIDE, "coolDown": {"initial": "1s", "max": "1s"}},
+    "enforce": ["*"],
+    "eviction": {"limits": WIDE, "coolDown": {"initial": "1s", "max": "1s"}},
 }
 NODES: Final = {"n1": 1.15, "n2": 0.2, "n3": 0.3, "rest": 0.2}
 PODS: Final = {"default/web-0": 1.2, "default/api-0": 0.9, "default/web-9": 1.0}
@@ -160,13 +161,13 @@ def flips(time: float) -> float:
 
 VETO: Final = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
 IN_VAIN: Final = {"before": {"headroom": -0.1}, "benefit": Benefit(verdict=Verdict.IN_VAIN, at=NOW, final=True)}
+SAME_COST: Final = {"eviction": {"moveCost": {"statefulSet": 1, "claims": 1}}}  # so that the largest pod goes first
 DEEP: Final[Mapping[str, float | At]] = {"n1": 3.0}
 ROOMY: Final[Mapping[str, float | At]] = {"n1": 0.5}
 MODEST: Final[Mapping[str, float | At]] = {"n1": 0.8, "n2": 0.55, "n3": 0.58}
 FULL: Final[Mapping[str, float | At]] = {"n2": 0.85, "n3": 0.85}
 
 SCENARIOS: Final = (
-    Scenario(setting="eviction.mode", values=("enforce", "observe")),
     Scenario(setting="eviction.minRelief", values=("50%", "0%"), nodes=DEEP, prepare=edit("pods", "web-0", VETO)),
     Scenario(setting="eviction.placeholderRoom", values=(True, False), prepare=full_of_placeholders),
     Scenario(setting="eviction.paused", values=(False, True)),
@@ -211,21 +212,21 @@ SCENARIOS: Final = (
         values=("35%", "10%"),
         prepare=edit("nodes", "n3", {"spec": {"unschedulable": True}}),
     ),
-    Scenario(setting="eviction.evictPodsWithClaims", values=(True, False), prepare=claimed),
+    Scenario(setting="eviction.evictPodsWithClaims", values=(True, False), given=SAME_COST, prepare=claimed),
     Scenario(
         setting="eviction.discardEmptyDirs",
         values=({}, {"all": True}),
         prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "tmp", "emptyDir": {}}]}}),
     ),
     Scenario(setting="eviction.likeRollingUpdate", values=(False, True), prepare=stateless),
-    Scenario(setting="eviction.protectedStorageClasses", values=(["fast"], ["disk"]), prepare=claimed),
+    Scenario(setting="eviction.protectedStorageClasses", values=(["fast"], ["disk"]), given=SAME_COST, prepare=claimed),
     Scenario(
         setting="eviction.evictPodsWithHostPaths",
         values=(False, True),
         prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "logs", "hostPath": {"path": "/var/log"}}]}}),
     ),
-    Scenario(setting="eviction.moveCost", values=({}, {"claims": 3}), prepare=claimed),
-    Scenario(setting="eviction.statefulSetsForLoad", values=("always", "opt-in"), prepare=database),
+    Scenario(setting="eviction.moveCost", values=({"claims": 1}, {"claims": 3}), prepare=claimed),
+    Scenario(setting="eviction.statefulSetsForLoad", values=("always", "opt-in"), given=SAME_COST, prepare=database),
     Scenario(
         setting="eviction.deschedulerAnnotations",
         values=({}, {"noEvictionPolicy": "Preferred"}),
@@ -259,7 +260,6 @@ OF_THE_EXTENDER: Final = {
     "buoyancy.maxRefusedNodes",
     "buoyancy.maxHold",
     "steering.reserveDestination",
-    "steering.sampleNodes",
 }
 # They need further rights: test_scalable_owners.py and tests/scenarios/steering run clusters with them.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners", "steering.by", "steering.gates"}

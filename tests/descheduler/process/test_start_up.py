@@ -93,7 +93,7 @@ def test_readyz_says_what_is_not_measured_and_stays_ready(start):
 
 
 def test_a_standby_says_that_it_measures_nothing():
-    with closing(Start(f"{SHORT_POLICY}eviction: {{mode: enforce}}\n")) as start:
+    with closing(Start(f"{SHORT_POLICY}enforce: ['*']\n")) as start:
         assert start.readyz()[1]["remarks"] == ["signals: nothing is measured until this process leads"]
 
 

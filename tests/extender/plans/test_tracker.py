@@ -94,8 +94,8 @@ def test_our_lease_speaks_of_a_plan_once_all_pods_are_known(clock: ManualClock) 
     synced[0] = True
     word.told(word.words(), {}, at=clock.monotonic())
 
-    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", "bayplan.dev/enforce": None}
-    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b", "bayplan.dev/enforce": None}
+    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", "bayplan.dev/enforce": ""}
+    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b", "bayplan.dev/enforce": ""}
     assert scene.plans.active_plan.obeyed is not None
     assert scene.plans.active_plan.obeyed.told_at == clock.monotonic()
 

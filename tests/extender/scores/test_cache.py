@@ -29,7 +29,7 @@ class Scene:
     """A board over two nodes of 4 cores."""
 
     def __init__(self) -> None:
-        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", signals=SIGNALS)
+        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), signals=SIGNALS)
         self.cache = PodAndNodeCache()
         self.freed = threading.Event()
         self.compiled_policies = CompiledPolicyCache(

@@ -32,7 +32,7 @@ from policies.values.signals import Confidence, SignalHistory
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube.server import ApiServer
 from sources.runtime import Health, TaskState
-from sources.signals.metrics_server import MetricsServerReader
+from sources.signals.metrics_server_history import KeptUsageReader
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
@@ -221,7 +221,7 @@ class Scene:
         signals = Signals(
             prometheus=Prometheus(url=fake.url, timeout=FOREVER), resources={"cpu": ResourceSignal(node="use")}
         )
-        self.policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", signals=signals)
+        self.policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), signals=signals)
         self.reading = SubprocessSignalReader(self.policy, lambda: Inventory(nodes=self.nodes))
 
     def values(self, at: float = NOW) -> dict[str, float | None]:
@@ -388,7 +388,7 @@ def health() -> Health:
 @pytest.fixture
 def open_sources(clock: ManualClock, health: Health) -> Open:
     def run(**sections: object) -> Sources:
-        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", **sections)
+        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), **sections)
         opening = SignalSourceConfig(policy=policy, inventory=Inventory, pods=list, health=health, clock=clock)
         return signal_source_opener(ApiServer(clock))(opening)
 
@@ -445,5 +445,5 @@ def test_slacks_that_no_score_takes_in_are_not_folded(open_sources: Open) -> Non
 def test_metrics_server_is_read_through_the_api(open_sources: Open) -> None:
     sources = open_sources(signals=Signals(source="metrics-server"))
 
-    assert isinstance(sources.signals, MetricsServerReader)
+    assert isinstance(sources.signals, KeptUsageReader)
     sources.close()

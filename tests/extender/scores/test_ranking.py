@@ -96,9 +96,8 @@ def test_slo_on_a_node_costs_points_only_once_it_is_missed(slack, expected):
     ("text", "by_risk"),
     [
         ("preset: recommended-v2", True),
-        ("preset: recommended", True),
-        ("preset: recommended\nsignals: {source: metrics-server}", True),
-        ("preset: recommended\nsignals: {resources: {cpu: {history: off}}}", True),
+        ("preset: recommended-v2\nsignals: {source: metrics-server}", True),
+        ("preset: recommended-v2\nsignals: {resources: {cpu: {history: off}}}", True),
         ("preset: paper", False),
     ],
 )

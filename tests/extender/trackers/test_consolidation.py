@@ -28,13 +28,13 @@ ZONE = "topology.kubernetes.io/zone"
 SCORES = dict.fromkeys("abcd", 4)
 
 
-def compiled(mode="enforce", *, eviction="mode: enforce", more=""):
+def compiled(mode="enforce", *, enforce='["*"]', more=""):
     text = f"""
         apiVersion: bayplan.dev/v1alpha1
         kind: Policy
-        preset: metrics-server
+        enforce: {enforce}
+        signals: {{source: metrics-server, resources: {{cpu: {{podPer: allocatable, additive: true}}}}}}
         scope: {{schedulerNames: [{make_pod().scheduler_name}, default-scheduler]}}
-        eviction: {{{eviction}}}
         plan: {{consolidation: {{mode: "{mode}", {more}}}}}
     """
     return CompiledPolicy.of(load(text, file="p").policy, digest="", own_namespace="bayplan")
@@ -161,7 +161,7 @@ def test_pins_follow_pods_nodes_and_the_policy():
     assert state.pins.index is None
 
 
-@pytest.mark.parametrize("policy", [compiled("off"), compiled("observe"), compiled(eviction="mode: observe")])
+@pytest.mark.parametrize("policy", [compiled("off"), compiled("observe"), compiled(enforce="[]")])
 def test_nothing_is_tracked_or_decoded_unless_consolidation_is_enforced(policy):
     assert (tracking(policy).pins.index, policy.decode_pod) == (None, decode_lean_pod)
 
@@ -204,14 +204,19 @@ def test_the_extender_decodes_enough_to_tell_a_pin_and_takes_nothing_unknown_for
     ],
 )
 def test_what_a_rolling_update_discards_is_no_pin(kind, volume, rail):
-    policy = load("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, eviction: {likeRollingUpdate: true}}", file="p")
+    policy = load(
+        "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], eviction: {likeRollingUpdate: true}}",
+        file="p",
+    )
     raw = raw_pod(metadata__ownerReferences=owned_by(kind), spec__volumes=[volume])
     immovable = ImmovablePods(policy.policy, "bayplan")
     assert [immovable.rail_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [rail] * 2
 
 
 def test_with_enrolment_the_scheduler_pins_no_pod():
-    policy = load("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, scope: {enrolment: true}}", file="p").policy
+    policy = load(
+        "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], scope: {enrolment: true}}", file="p"
+    ).policy
     assert ImmovablePods(policy, "bayplan").rail_of(make_pod(scheduler_name="default-scheduler")) is None
 
 

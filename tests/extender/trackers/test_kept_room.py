@@ -15,7 +15,7 @@ SMALL = make_pod(node=None, cpu=1500)
 
 
 def compiled(entries="[{requests: {cpu: 3}, count: 2}]"):
-    text = f"{{apiVersion: bayplan.dev/v1alpha1, kind: Policy, plan: {{keepRoom: {entries}}}}}"
+    text = f"{{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], plan: {{keepRoom: {entries}}}}}"
     return CompiledPolicy.of(load(text, file="p").policy, digest="", own_namespace="bayplan")
 
 

@@ -22,7 +22,7 @@ FIRST = make_pod("shop-0", node=None, owner=OWNER)
 SECOND = make_pod("shop-1", node=None, owner=OWNER)
 
 
-def compiled(text="preset: recommended-v2"):
+def compiled(text="preset: recommended-v2\nenforce: ['*']"):
     return CompiledPolicy.of(load(text, file="policy").policy, digest="", own_namespace="bayplan-system")
 
 

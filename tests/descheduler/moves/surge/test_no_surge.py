@@ -19,7 +19,8 @@ POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
 signals: {source: none}
-eviction: {mode: enforce, surge: {enabled: true}}
+enforce: ["*"]
+eviction: {surge: {enabled: true}}
 """
 
 

@@ -51,6 +51,19 @@ def test_next_leader_finishes_the_move():
     assert (layout(site), surge(site)["phase"]) == (["n2"], "Done")
 
 
+@pytest.mark.parametrize(("enforce", "left", "phase"), [(["*"], ["n2"], "Done"), ([], ["n1"], "Undone")])
+def test_move_of_another_policy_is_finished_or_rolled_back(enforce, left, phase):
+    site, _ = started()
+    site.policy, site.policy_hash = site.policy.model_copy(update={"enforce": tuple(enforce)}), "upgraded"
+
+    site.clock.advance(60)
+    successor = site.process("b")
+    successor.run(after=30)
+    successor.run(after=15)
+
+    assert (layout(site), surge(site)["phase"]) == (left, phase)
+
+
 def test_single_run_waits_for_its_move():
     site = single()
 

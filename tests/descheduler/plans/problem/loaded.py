@@ -17,7 +17,7 @@ def loaded_policy(**cpu: Any) -> Policy:
     base = make_policy()
     resources = {"cpu": {**SIGNALS["resources"]["cpu"], **cpu}, "llc": SIGNALS["resources"]["llc"]}
     sections = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"resources": resources}}
-    return Policy.model_validate(sections).model_copy(update={"plan": base.plan})
+    return Policy.model_validate(sections).model_copy(update={"enforce": base.enforce, "plan": base.plan})
 
 
 def standing(node: str, score: float, **changes: Any) -> NodeStanding:

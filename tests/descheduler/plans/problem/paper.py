@@ -21,7 +21,8 @@ TEMPLATE = Plan(name="plan-1", trigger="periodic", writer="descheduler-0")
 def make_policy(*, ready_floor: int = 0, age: float = 0.0, eviction: Any = None, **plan: Any) -> Policy:
     """Return a policy whose plans may move anybody."""
     rails = PlanEviction(min_ready_replicas=ready_floor, min_pod_age=age, **(eviction or {}))
-    return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", plan=PlanPolicy(eviction=rails, **plan))
+    section = PlanPolicy(eviction=rails, **plan)
+    return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), plan=section)
 
 
 def make_situation(cluster: Cluster, policy: Policy | None = None, **changes: Any) -> EvictionContext:

@@ -44,7 +44,8 @@ PENDING = pod("big", None, 4000, unschedulable_since=NOW - 5)
 def context(*pods, nodes="ab", records=(), **plan):
     section = {"keepRoom": [WHOLE], "eviction": {"minReadyReplicas": 0}} | plan
     policy = load(
-        json.dumps({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "plan": section}), file="p"
+        json.dumps({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "enforce": ["*"], "plan": section}),
+        file="p",
     ).policy
     cluster = make_cluster([make_node(one) if isinstance(one, str) else one for one in nodes], pods)
     return EvictionContext(cluster=cluster, policy=policy, observing=False, records=records)

@@ -18,7 +18,7 @@ from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.plans.problem.paper import make_policy, make_situation
 
-POLICY = make_policy(also_for=("daemon-sets", "resizes"), max_grace=600)
+POLICY = make_policy(trigger="periodic", max_grace=600)
 
 
 def pod(name, cpu, node="n1", **more):
@@ -81,8 +81,8 @@ def test_the_plan_for_a_resize(pods, steps):
 @pytest.mark.parametrize(
     ("cluster", "policy", "why"),
     [
-        (cluster_of(DB, WEB), make_policy(), "plan.alsoFor lacks resizes"),
-        (cluster_of(daemon(), pod("web", 3000)), make_policy(), "plan.alsoFor lacks daemon-sets"),
+        (cluster_of(DB, WEB), make_policy(), "plan.trigger is off"),
+        (cluster_of(daemon(), pod("web", 3000)), make_policy(), "plan.trigger is off"),
         (cluster_of(DB), POLICY, "n1 has room for its resize"),
         (cluster_of(DB, replace(WEB, terminating=True), pod("other", 500)), POLICY, "that are leaving it have gone"),
         (cluster_of(DB, WEB, cordoned=True), POLICY, "its node n1 is cordoned"),

@@ -11,6 +11,7 @@ from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.solution import Proof
 from policies.eviction.context import preview_context
 from policies.model.loading import load_preset
+from policies.model.policy import enforcing_in
 from policies.plans.validation import validate_plan
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement, Resources
@@ -22,7 +23,7 @@ from tests.descheduler.plans.problem.loaded import standing
 
 pytestmark = pytest.mark.slow
 
-POLICY = load_preset("recommended-v2").policy
+POLICY = enforcing_in(load_preset("recommended-v2").policy, "*")
 ZONE = "topology.kubernetes.io/zone"
 MARKED = LabelSelector((Requirement("mark", Operator.IN, ("yes",)),))
 APART = Constraints(anti_affinity=(PodTerm(ZONE, MARKED, frozenset({"default"})),))

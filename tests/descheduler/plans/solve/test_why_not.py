@@ -45,7 +45,8 @@ def solved(cluster: Cluster, policy: Policy) -> tuple[DryRunner, ComputedPlan]:
 
 def allowing(**changes: Any) -> Policy:
     """Return a policy under which the plan exists, but for these changes; those of `plan.eviction` by name."""
-    plan = {name: changes.pop(name) for name in ("price", "max_disruptions", "max_grace") if name in changes}
+    of_plan = ("price", "max_disruptions", "max_grace", "wait_for_slow_pods")
+    plan = {name: changes.pop(name) for name in of_plan if name in changes}
     floor, age = changes.pop("ready_floor", 0), changes.pop("age", 0.0)
     eviction = {"limits": (), "victims_per_workload": "any"} | changes
     return make_policy(ready_floor=floor, age=age, eviction=eviction, **plan)
@@ -59,7 +60,8 @@ def allowing(**changes: Any) -> Policy:
         ({"age": 7200.0}, "plan.eviction.minPodAge is 2h, 1h would be enough"),
         ({"price": 1}, "plan.price is 1, 2 would be enough"),
         ({"max_disruptions": 1}, "plan.maxDisruptions is 1, 2 would be enough"),
-        ({"max_grace": 20.0}, "plan.maxGrace is 20s, 30s would be enough"),
+        ({"max_grace": 20.0, "wait_for_slow_pods": 0.0}, "plan.maxGrace is 20s, 30s would be enough"),
+        ({"max_grace": 10.0, "wait_for_slow_pods": 20.0}, "plan.waitForSlowPods is 20s, 30s would be enough"),
         *(
             (
                 {"limits": (Limit(scope=scope, max=1, window=600.0),)},
