@@ -300,7 +300,7 @@ HeaderName = Annotated[
 ]
 HeaderValue = Annotated[str, AfterValidator(Matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))]
 
-OnlyWith: TypeAlias = Literal["single-run", "other-schedulers"]
+OnlyWith: TypeAlias = Literal["other-schedulers"]
 Location: TypeAlias = tuple[str | int, ...]
 
 
