@@ -26,7 +26,6 @@ from controlplane.programs.prometheus import PrometheusProcess, scrape
 from tests.e2e.components import component
 from tests.e2e.descheduling import PAST
 from tests.e2e.missing_samples import expected_causes
-from tests.e2e.older_installations import OneOlderInstallation
 from tests.e2e.placing import Placing
 from tests.e2e.planning import Planning, planning
 from tests.e2e.scenes import Scene
@@ -46,8 +45,6 @@ def pytest_configure(config: pytest.Config) -> None:
     if "e2e" in config.option.markexpr:
         config.pluginmanager.register(Schedule())
         config.pluginmanager.register(Deselection())
-        if commit := os.environ.get("E2E_CHOOSE_BY"):
-            config.pluginmanager.register(OneOlderInstallation(commit))
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -90,16 +90,18 @@ class Descheduling:
         return {
             "apiVersion": "bayplan.dev/v1alpha1",
             "kind": "Policy",
+            "enforce": ["*"],
             "scope": {"namespaces": {"include": [self.scene.namespace]}, "schedulerNames": ["default-scheduler"]},
             "signals": {
                 "prometheus": {"url": self.prometheus.url, "timeout": "20s"},
                 "step": "1s",
+                "calmStep": "0s",
                 "staleAfter": "5s",
                 "resources": {"cpu": CPU},
             },
             "steering": {"requireExtender": False},  # these scenes have none
             "buoyancy": {"descheduleAfter": "3s"},
-            "eviction": {"mode": "enforce", "limits": _WIDE} | fast | eviction,
+            "eviction": {"limits": _WIDE} | fast | eviction,
         }
 
     @property

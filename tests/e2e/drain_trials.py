@@ -13,13 +13,13 @@ from controlplane.observer import Observer
 from controlplane.waiting import wait_until
 from tests.e2e.draining import draining
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
-from tests.e2e.services import preset
+from tests.e2e.services import on_preset
 
 STARTS = (5, 10, 20)  # seconds from binding to Ready
 _WITHOUT_LOAD = {
     "signals": {"source": "none"},
-    "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
-    "plan": {"trigger": "off", "alsoFor": []},
+    "scope": {"schedulerNames": ["default-scheduler"]},
+    "plan": {"trigger": "off"},
 }
 
 
@@ -105,7 +105,7 @@ def trial(binaries, *, bayplan, **drains):
         if options.keep:
             print(f"logs: {plane.run.folder}")  # noqa: T201
         if bayplan:
-            policy = preset("recommended-v2", enforce=["*"], drains=drains, **_WITHOUT_LOAD)
+            policy = on_preset(drains=drains, **_WITHOUT_LOAD)
             stack.enter_context(draining(plane, policy, replicas=2))
         scene = Scene(plane)
         yield Trial(scene, stack.enter_context(scene.observe()), {}, Counter())

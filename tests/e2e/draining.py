@@ -3,18 +3,20 @@
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+import yaml
+
 from controlplane.waiting import wait_until
 from launching.services import ServiceProcess
 from launching.webhook import HOLDS, Webhook, drains_installed, serving
 from policies.model.loading import load
 from tests.e2e.components import component
 from tests.e2e.placing import granted
-from tests.e2e.services import installed, preset
+from tests.e2e.services import installed, without_load
 
 
 def drain_policy(ready_for="1s", **drains):
-    """Return the preset `standalone`, enforcing and with drains."""
-    return preset("standalone", eviction={"mode": "enforce", "readyFor": ready_for}, drains={"enabled": True} | drains)
+    """Return the text of a policy that holds drains everywhere, and moves nothing for load."""
+    return yaml.safe_dump(without_load(eviction={"readyFor": ready_for}, drains=drains))
 
 
 @dataclass(frozen=True)

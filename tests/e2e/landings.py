@@ -161,7 +161,8 @@ def trial(binaries, *, nodes, gates):
         plane, exporter, figures = enter(ControlPlane(binaries, options)), enter(Exporter()), SyntheticSeries(past=15)
         exporter.put("figures", figures.exposition)
         prometheus = enter(PrometheusProcess(plane.run, [scrape("figures", exporter.address)], interval="2s"))
-        policy, scene = steering_policy(prometheus, gates=gates, eviction=_LIFTED), Scene(plane)
+        only_for_load = {"drains": {"enabled": False}, "plan": {"trigger": "off"}}
+        policy, scene = steering_policy(prometheus, gates=gates, eviction=_LIFTED, **only_for_load), Scene(plane)
         policy["rules"]["expectedOverload"] = {"price": 0.0001}  # it rises with each move
         site = SteeredScene(scene, enter(scene.observe()), enter(steering(plane, policy)), figures)
         made = Trial(site, enter(Observer(plane.admin, RECORDS)), nodes)

@@ -97,10 +97,11 @@ class Placing:
     def policy(
         self, *, signals: Mapping[str, object] | None = None, steering: str = "10m", **buoyancy: object
     ) -> dict[str, Any]:
-        """Return a policy with short times; the rest are further fields of `buoyancy`."""
+        """Return a policy with short times that acts everywhere; the rest are further fields of `buoyancy`."""
         given = {
             "prometheus": {"url": self.prometheus.url, "timeout": "5s"},
             "step": "1s",
+            "calmStep": "0s",  # or a change of a calm node would take up to a minute to show
             # A changed policy restarts the extender's reader process, which takes seconds on a busy machine.
             # If the last samples expired meanwhile, the extender would pass every node.
             "staleAfter": "30s",
@@ -109,6 +110,7 @@ class Placing:
         return {
             "apiVersion": "bayplan.dev/v1alpha1",
             "kind": "Policy",
+            "enforce": ["*"],
             "signals": given | dict(signals or {}),
             "buoyancy": buoyancy,
             "steering": {"avoidSource": steering},

@@ -54,16 +54,14 @@ class Planning(PlanSights):
 
         `eviction` are fields of `plan.eviction`; pods may be moved whatever their age.
         """
-        chosen = {
-            "mode": "enforce",
-            "trigger": "scheduling-failure",
-            "eviction": {"minPodAge": "0s"} | (eviction or {}),
-        }
+        chosen = {"trigger": "scheduling-failure", "eviction": {"minPodAge": "0s"} | (eviction or {})}
         return {
             "apiVersion": "bayplan.dev/v1alpha1",
             "kind": "Policy",
+            "enforce": ["*"],
             "scope": {"namespaces": {"include": [self.scene.namespace]}, "schedulerNames": [SCHEDULER]},
-            "eviction": {"mode": "enforce", "minPodAge": "0s"},
+            "signals": {"prometheus": {"url": self.placing.prometheus.url}},
+            "eviction": {"minPodAge": "0s"},
             "plan": chosen | plan,
         }
 

@@ -34,7 +34,6 @@ MARKERS = (
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
     "landings: moves many pods among up to 500 nodes, and runs only if asked for (make e2e-landings, e2e-churn)",
     "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
-    "older_installation: installs as an earlier release taught; make e2e-older runs one, make e2e-installations all",
 )
 ON_REQUEST = (
     "autoscaler",
@@ -45,7 +44,6 @@ ON_REQUEST = (
     "node_upgrade",
     "landings",
     "long_installation",
-    "older_installation",
 )
 
 

@@ -13,7 +13,6 @@ from typing import Any, Self
 
 import yaml
 
-from bayplan.policy.command import preset_text
 from controlplane import objects
 from controlplane.cluster import ControlPlane
 from controlplane.objects import Object, PodShape
@@ -22,16 +21,37 @@ from launching import cluster_objects, services
 from launching.cluster_objects import LEASES, OWN, PLANS, PODS, RECORDS, REPORT, REPORTS, SLOTS
 from launching.services import BAYPLAN, CompletedCycle, Launch, Policy, ServiceProcess
 from policies.model.document import parse_yaml_document
+from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.kube.objects import merged
 
 _LOUD = "--log-level=debug"
 _NUMBERS = itertools.count(1)
 
 
-def preset(name: str, **changes: object) -> str:
-    """Return a shipped preset as text, with what an operator sets merged in, mapping by mapping."""
-    shipped = parse_yaml_document(preset_text(name), file=name).data
-    return yaml.safe_dump(merged(shipped, changes), sort_keys=False)
+def on_preset(**changes: object) -> dict[str, Any]:
+    """Return a policy on the shipped preset that acts everywhere. No test's cluster has the rights for enrolment."""
+    usual = {"preset": DEFAULT_PRESET, "enforce": ["*"], "scope": {"enrolment": False}}
+    return merged(usual, changes)
+
+
+def without_load(**changes: object) -> dict[str, Any]:
+    """Return the same for a descheduler alone. It reads no metrics, makes no plans and leaves piled-up pods alone."""
+    alone = on_preset(signals={"source": "none"}, plan={"trigger": "off"}, rules={"evenOut": {"enabled": False}})
+    return merged(alone, changes)
+
+
+def only_for_load(**changes: object) -> dict[str, Any]:
+    """Return the same for plain evictions because of load. It needs no right but to evict."""
+    others = {"plan": {"trigger": "off"}, "rules": {"evenOut": {"enabled": False}}, "drains": {"enabled": False}}
+    return merged(on_preset(**others, eviction={"surge": {"enabled": False}}), changes)
+
+
+def with_short_windows(**changes: object) -> str:
+    """Return the text of `only_for_load`, with the whole preset written out and a third of its queries' windows."""
+    shipped = parse_yaml_document(preset_text(DEFAULT_PRESET), file=DEFAULT_PRESET).data
+    whole = merged(merged(shipped, only_for_load(preset=None, signals={"calmStep": "0s"})), changes)
+    text = yaml.safe_dump(whole, sort_keys=False)
+    return text.replace("rateWindow: 1m", "rateWindow: 20s").replace(":15s]", ":5s]")
 
 
 @dataclass(frozen=True, slots=True)

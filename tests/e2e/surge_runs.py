@@ -9,7 +9,7 @@ from bayplan.cli import main
 from controlplane.objects import UNREADY
 from tests.e2e.components import component
 from tests.e2e.placing import granted
-from tests.e2e.services import Services
+from tests.e2e.services import Services, without_load
 from tests.e2e.surging import USER, name_of
 
 STARTING = {"template": {"metadata": {"annotations": dict.fromkeys(UNREADY)}}}  # its pods become Ready by themselves
@@ -17,8 +17,8 @@ VETO = "karpenter.sh/do-not-disrupt"
 
 
 def policy(**eviction):
-    usual = {"mode": "enforce", "minPodAge": "0s", "surge": {"enabled": True}, "maxUnusableNodes": "100%"}
-    return {"preset": "standalone", "eviction": usual | eviction}
+    usual = {"minPodAge": "0s", "maxUnusableNodes": "100%"}
+    return without_load(eviction=usual | eviction, drains={"enabled": False})
 
 
 @contextmanager

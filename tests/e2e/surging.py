@@ -47,7 +47,6 @@ def surge_policy(placing, **eviction):
     pods = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
     signals = {"resources": {"cpu": resource("cpu", additive=True, **pods)}}
     usual = {
-        "mode": "enforce",
         "surge": {"enabled": True},
         "limits": [{"scope": "workload", "max": 1, "window": "10m"}],
         "maxUnusableNodes": "100%",  # what happens in one case must not stop the others
@@ -81,9 +80,9 @@ class Stage:
                     api.delete(f"{RECORDS}/{name_of(record)}")
 
     @contextmanager
-    def descheduler(self, plane, *, launcher=(), **eviction):
+    def descheduler(self, plane, *, launcher=(), enforce=("*",)):
         """Run a descheduler under its shipped rights and a token of `plane`, and kill it after the block."""
-        policy, rights = surge_policy(self.placing, **eviction), granted(plane, "descheduler")
+        policy, rights = surge_policy(self.placing) | {"enforce": [*enforce]}, granted(plane, "descheduler")
         with Services(plane).descheduler(policy, kubeconfig=rights, launcher=launcher) as process:
             try:
                 yield process

@@ -25,8 +25,7 @@ from tests.e2e.drain_trials import app_of
 from tests.e2e.landings import RARE_HEARTBEATS
 from tests.e2e.scenes import Scene, is_ready, node_of
 from tests.e2e.surging import name_of
-from tests.e2e.webhook_steering import SteeredScene, steered_to, steering
-from tests.scenarios.steering.site import SHIPPED
+from tests.e2e.webhook_steering import SHIPPED, SteeredScene, steered_to, steering
 
 pytestmark = [pytest.mark.landings, pytest.mark.timeout(900)]
 
@@ -36,10 +35,10 @@ LIMITS = [
     {"scope": scope, "max": most, "window": "10m"} for scope, most in (("workload", 8), ("node", 16), ("cluster", 800))
 ]
 CHANGES = {
-    "preset": "recommended-v2",
+    "enforce": ["*"],
     "steering": {"gates": False},
     "signals": {"source": "none"},
-    "eviction": {"mode": "enforce", "surge": {"withoutProbe": True}},
+    "eviction": {"surge": {"withoutProbe": True}},
     # The cluster is new, and its pools would share the limit for one cluster.
     "plan": {"eviction": {"minPodAge": "0s", "limits": LIMITS}},
 }

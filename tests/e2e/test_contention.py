@@ -1,8 +1,8 @@
 """The whole chain on real signals: the kernel's pressure, a real node_exporter, a real Prometheus, the shipped preset.
 
-One node's pods are groups of processes on this machine. What an operator must set is set: where Prometheus is, and
-`enforce`. Step and windows are a third of those of the preset kubelet-psi, `descheduleAfter` is 10 s instead of 3 min
-(three evaluations instead of thirteen) and `minPodAge` 0 s instead of 5 min. Everything else is the preset.
+One node's pods are groups of processes on this machine. Step and windows are a third of the preset's,
+`descheduleAfter` is 10 s instead of 3 min (three evaluations instead of thirteen) and `minPodAge` 0 s instead of 5 min.
+The stand-in for the kubelet reports no memory, so that resource is left out.
 """
 
 import functools
@@ -22,7 +22,7 @@ from controlplane.programs.prometheus import PrometheusProcess, node_exporter, n
 from controlplane.waiting import wait_until
 from tests.e2e.contention import Demand, Kubelet, NoGroupsError, hierarchy
 from tests.e2e.scenes import Scene, node_of
-from tests.e2e.services import Extender, Services, preset
+from tests.e2e.services import Extender, Services, with_short_windows
 
 CPUS = os.cpu_count() or 1
 # Twice as many spinning processes as CPUs saturate any machine; a fifth of a CPU is little on the smallest.
@@ -109,15 +109,12 @@ def site(scene: Scene, services: Services) -> Iterator[Site]:
 
 def fast_preset(url: str) -> str:
     """Return the preset with what an operator sets, and with times for a test."""
-    text = preset(
-        "kubelet-psi",
-        signals={"prometheus": {"url": url}, "step": "5s", "staleAfter": "20s"},
+    return with_short_windows(
+        signals={"prometheus": {"url": url}, "step": "5s", "staleAfter": "20s", "resources": {"memory": None}},
+        rules={"memory": None},
         buoyancy={"descheduleAfter": "10s"},
-        eviction={"mode": "enforce", "minPodAge": "0s"},
+        eviction={"minPodAge": "0s"},
     )
-    for usual, fast in (("[1m]", "[20s]"), ("rateWindow: 1m", "rateWindow: 20s"), (":15s]", ":5s]")):
-        text = text.replace(usual, fast)
-    return text
 
 
 def one_a_node(app: str) -> dict[str, Any]:

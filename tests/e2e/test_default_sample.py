@@ -26,7 +26,6 @@ from tests.nodes.guide import readme_yaml
 
 pytestmark = pytest.mark.alone
 OTHERS = 298  # with them, the first two samples lack the last node
-STEERING = {"reserveDestination": True, "sampleNodes": True}
 FENCED_RIGHT = {"bayplan-extender-nominate", "bayplan-reach", "bayplan-reach-extender-nominate"}
 LEAVING = {"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}
 NOMINATIONS = "bayplan_extender_nominations_total"
@@ -41,7 +40,7 @@ def right_to_nominate(scene: Scene) -> Iterator[None]:
         right = {"verb": "patch", "resource": "pods", "subresource": "status", "namespace": scene.namespace}
         return bool(is_allowed(scene.plane, "bayplan-extender", **right))
 
-    values = {"preset": "recommended-v2", "layout": "control-plane-host", "enforce": [scene.namespace]}
+    values = {"layout": "control-plane-host", "enforce": [scene.namespace]}
     chart = render(**values, extender={"nominate": True})
     manifests = yaml.safe_dump_all(raw for (_, _, name), raw in chart.items() if name in FENCED_RIGHT)
     scene.plane.kubectl("apply", "-f", "-", given=manifests)
@@ -65,7 +64,7 @@ def start_cluster(placing: Placing, *, scheduler_flags: Sequence[str] = ()) -> t
     scene = placing.scene
     (full,) = scene.nodes(1)
     fill(placing, full, "victim", "low")
-    policy = placing.policy() | {"steering": STEERING, "enforce": [scene.namespace]}
+    policy = placing.policy() | {"enforce": [scene.namespace]}
     extender = placing.extend(placing.services.extender(policy, on=placing.host(), kubeconfig=placing.rights()))
     placing.schedule(readme_configuration(extender), flags=scheduler_flags)
     scene.nodes(OTHERS)
@@ -118,7 +117,7 @@ def test_without_the_right_a_replacement_finds_its_node_in_a_later_sample(placin
 def test_planned_pod_reaches_a_node_that_its_first_sample_lacks(plans: Planning) -> None:
     """Every other node would take the moved pod, but is about to be removed, so the plan wants the last one."""
     scene = plans.scene
-    policy = plans.policy(eviction={"minReadyReplicas": 0}) | {"steering": STEERING, "enforce": [scene.namespace]}
+    policy = plans.policy(eviction={"minReadyReplicas": 0}) | {"enforce": [scene.namespace]}
     policy["eviction"]["maxUnusableNodes"] = "100%"
     plans.rules = plans.floor(0)
     extender = plans.launch_extender(policy)

@@ -38,6 +38,7 @@ CONFIG_MAPS = f"/api/v1/namespaces/{OWN}/configmaps"
 ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
 WEB = "/api/v1/namespaces/default/pods"
 COMPONENT = "app.kubernetes.io/component"
+CRON_JOB_NOTE = "A CronJob leaves out"
 OURS = objects.PodShape(scheduler="bayplan-scheduler")
 
 
@@ -54,6 +55,11 @@ def reading(metric):
     return {"resources": {"cpu": {"node": metric, "age": f"time() - timestamp({metric})", **of_pods}}}
 
 
+def pods_of(scheduler):
+    """Return the scope that has just the workload of one scheduler."""
+    return {"schedulerNames": [scheduler], "podSelector": {"matchLabels": {"app": f"of-{scheduler}"}}}
+
+
 class DoctorCluster:
     """A control plane on which layouts are installed, faults planted and the doctor run."""
 
@@ -62,8 +68,8 @@ class DoctorCluster:
 
     def policy(self, **changes):
         signals = {"prometheus": {"url": self.prometheus.url}, **reading("busy")}
-        healthy = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": signals}
-        return yaml.safe_dump(merged(healthy | {"eviction": {"mode": "enforce"}}, changes))
+        healthy = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "enforce": ["*"], "signals": signals}
+        return yaml.safe_dump(merged(healthy | {"scope": pods_of("bayplan-scheduler")}, changes))
 
     def account(self, name):
         return self.plane.kubeconfig(name, self.plane.service_account_token(OWN, name))
@@ -90,7 +96,8 @@ class DoctorCluster:
         self.api.delete(PODS, gracePeriodSeconds="0")
 
     def apply_chart(self, **values):
-        rendered = render(extender={"replicas": 1}, scheduler={"tag": self.api.get("/version")["gitVersion"]}, **values)
+        values |= {"layout": "base", "descheduler": {"kind": "CronJob"}, "extender": {"replicas": 1}}
+        rendered = render(scheduler={"tag": self.api.get("/version")["gitVersion"]}, **values)
         self.plane.kubectl("apply", "-f", "-", given=yaml.safe_dump_all(rendered.values()))
 
     def doctor(self, *options):
@@ -98,7 +105,9 @@ class DoctorCluster:
         return CliRunner().invoke(main, arguments, catch_exceptions=False)
 
     def findings(self, *options):
-        return json.loads(self.doctor("-o", "json", *options).stdout)["findings"]
+        """Return all findings but the note that every installation with a CronJob gets."""
+        found = json.loads(self.doctor("-o", "json", *options).stdout)["findings"]
+        return [one for one in found if not one["seen"].startswith(CRON_JOB_NOTE)]
 
     def errors(self, check):
         """Return what one check has seen and advises, as one text."""
@@ -196,7 +205,9 @@ class TestBase:
 
         result = base.doctor("-o", "wide")
 
-        assert result.stdout.startswith("No problems found.\nschedulers: "), result.stdout
+        assert result.stdout.startswith("No problems found.\n"), result.stdout
+        assert CRON_JOB_NOTE in result.stdout
+        assert "\nschedulers: " in result.stdout
         assert "\nok: installation, crds, " in result.stdout
         assert result.exit_code == 0
 
@@ -224,7 +235,7 @@ class TestBase:
     def test_eviction_right_is_needed_only_to_enforce_and_only_in_scope(self, base):
         with base.without_right("bayplan-descheduler", "pods/eviction"):
             assert "create pods/eviction cluster-wide" in base.errors("rights")
-            with base.with_policy(eviction={"mode": "observe"}):
+            with base.with_policy(enforce=[]):
                 assert not base.errors("rights")
             with base.with_policy(scope={"namespaces": {"include": ["default"]}}):
                 found = base.errors("rights")
@@ -281,7 +292,7 @@ class TestBase:
         assert f"set `{right}`" in found["fix"]
 
     def test_pods_in_scope_of_another_scheduler(self, base):
-        with base.with_policy(scope={"schedulerNames": ["default-scheduler"]}):
+        with base.with_policy(scope=pods_of("default-scheduler")):
             assert "and 2 more), but only bayplan-scheduler calls the extender" in base.errors("scope")
 
     @pytest.mark.parametrize(
@@ -344,13 +355,13 @@ class TestBase:
     @pytest.mark.parametrize(
         ("change", "reason"),
         [
-            ({"scope": {"namespaces": {"include": ["typo"]}}}, "6 by scope"),
+            ({"scope": {"podSelector": {"matchLabels": {"app": "typo"}}}}, "6 by scope"),
             ({"eviction": {"limits": [{"scope": "cluster", "max": 0, "window": "10m"}]}}, "3 by limits"),
         ],
     )
     def test_nobody_could_ever_be_evicted(self, base, change, reason):
         with base.with_policy(**change):
-            assert f"0 of 8 pods could ever be evicted; first reasons:\n{reason}" in base.errors("eviction")
+            assert f"0 of 6 pods could ever be evicted; first reasons:\n{reason}" in base.errors("eviction")
 
     def test_failing_cron_job(self, base):
         job = f"/apis/batch/v1/namespaces/{OWN}/jobs/failing"
@@ -363,10 +374,10 @@ class TestBase:
         base.api.delete(job, propagationPolicy="Background")
 
         assert result.exit_code == 9
-        assert "exited with 7 (Prometheus or metrics-server cannot be read)\n     BackoffLimitExceeded" in result.stdout
+        assert "exited with 7 (Prometheus cannot be read)\n     BackoffLimitExceeded" in result.stdout
 
     def test_loop_in_place_of_the_cron_job(self, base):
-        loop = manifests.find("overlays/descheduler-deployment", "Deployment", "bayplan-descheduler")
+        loop = manifests.find(manifests.LOOP, "Deployment", "bayplan-descheduler")
         base.api.create(objects.collection(loop, OWN), loop)
         isolated.start_pods(base.plane, f"{COMPONENT}=descheduler,!job-name", 2)
 
@@ -378,16 +389,16 @@ class TestBase:
 
     # The faults from here on leave traces in the extenders.
 
-    def test_sampling_of_nodes_matters_to_plans_above_100_nodes(self, base):
-        sampling = base.with_scheduler("percentageOfNodesToScore: 100", "percentageOfNodesToScore: 30")
+    def test_a_sample_of_unusual_size_matters_to_plans_above_100_nodes(self, base):
+        sampling = base.with_scheduler("percentageOfNodesToScore: 100", "percentageOfNodesToScore: 99")
         with sampling, base.with_policy(plan={"trigger": "periodic"}):
             small = base.errors("scheduler")
-            base.plane.add_nodes(99, prefix="more", shape=objects.NodeShape(labels={"more": "yes"}))
+            base.plane.add_nodes(101, prefix="more", shape=objects.NodeShape(labels={"more": "yes"}))
             large = base.errors("scheduler")
         base.api.delete("/api/v1/nodes", labelSelector="more")
 
         assert not small
-        assert "percentageOfNodesToScore is 30: bayplan-scheduler stops at 100 of 101 nodes" in large
+        assert "percentageOfNodesToScore is 99: bayplan-scheduler stops at 101 of 103 nodes" in large
 
     def test_whole_nodes_from_a_scheduler_that_runs_another_configuration(self, base):
         base.plane.start_scheduler("whole", configs.with_extender(base.extenders[0].url, nodeCacheCapable=False))
@@ -426,7 +437,7 @@ class TestBase:
 
 def test_service_layout_needs_the_schedulers_file(cluster):
     given = f"--scheduler-config={DEPLOY}/overlays/service/scheduler-configuration.yaml"
-    with cluster.installed("overlays/service", "extender", 2, scope={"schedulerNames": ["default-scheduler"]}):
+    with cluster.installed("overlays/service", "extender", 2, scope=pods_of("default-scheduler")):
         without, healthy = cluster.doctor(), cluster.findings(given)
         with cluster.without_right("bayplan-extender", "pods"):
             lacking = cluster.errors("rights")
@@ -441,7 +452,7 @@ def test_extender_on_a_hosts_loopback_is_reached_through_its_kubelet_or_unchecke
     layout = "overlays/control-plane-host"
     given = f"--scheduler-config={DEPLOY}/{layout}/scheduler-configuration.yaml"
     isolated.add_address(POD_IP)
-    with cluster.installed(layout, "extender", 1, scope={"schedulerNames": ["default-scheduler"]}):
+    with cluster.installed(layout, "extender", 1, scope=pods_of("default-scheduler")):
         away = cluster.findings(given)
         with serving(Kubelet) as port:
             kubelet = {"kubeletEndpoint": {"Port": port}}
@@ -459,11 +470,11 @@ def test_chart_is_healthy_with_only_the_rights_of_its_options(cluster):
     for kind in ("clusterrolebindings", "namespaces/default/rolebindings", f"namespaces/{OWN}/rolebindings"):
         # What other tests have granted would hide a missing right.
         cluster.api.delete(f"/apis/rbac.authorization.k8s.io/v1/{kind}", labelSelector="!kubernetes.io/bootstrapping")
-    scope = {"namespaces": {"include": ["default"]}, "podSelector": {"matchLabels": {"app": "of-bayplan-scheduler"}}}
-    plan = {"trigger": "periodic", "mode": "enforce", "nominate": True}
+    scope = {"namespaces": {"include": ["default"]}}
+    plan = {"trigger": "periodic", "nominate": True}
     more = {"scope": scope, "plan": plan, "eviction": {"scalableOwners": OWNERS}}
 
-    with cluster.installed("chart", "scheduler", 1, scope=scope, eviction={"mode": "observe"}):
+    with cluster.installed("chart", "scheduler", 1, scope=scope, enforce=[]):
         healthy = cluster.findings()
         with cluster.with_policy(**more):
             edited = cluster.errors("rights")

@@ -14,7 +14,6 @@ from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, drain_rights
 from tests.e2e.interrupted import INTERRUPTED
 from tests.e2e.placing import granted
-from tests.e2e.services import preset
 from tests.e2e.stopping import stopped
 
 EVERY = bool(os.environ.get("E2E_EVERY_WRITE"))
@@ -74,7 +73,7 @@ FAULTS = {
 def test_a_drain_goes_on_when_the_webhook_fails_during_a_hold(plane, case, leader, fault):
     before = case.add("plain").add("guarded", minAvailable=1).add_spare().wait_at_rest(2)
     # Only the fault can end these holds in time.
-    policy = preset("standalone", eviction={"mode": "enforce", "readyFor": "4m"}, drains={"enabled": True})
+    policy = drain_policy(ready_for="4m")
     options = ["--certificate-lifetime=60"] * (fault == "expired")
 
     with leader(policy), serving(plane, policy, options=options) as webhook, ThreadPoolExecutor() as pool:

@@ -73,6 +73,7 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
     (new,) = case.wait_at_rest(1)
     wait_until(lambda: "Drained" in str(plane.kubectl("-n", namespace, "describe", "deployment", "web")), "the Event")
 
+    policy = plane.run.write("own-policy.yaml", drain_policy())
     for role in ("view", "admin"):
         plane.kubectl("-n", namespace, "create", "serviceaccount", role)
         binding = f"--clusterrole={role}", f"--serviceaccount={namespace}:{role}"
@@ -85,7 +86,7 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
             assert "the mode is not known" in text
             assert text.count("is forbidden") == 1  # the policy
         assert "the pods cannot be listed" in explain("pod", "default/web", user, code=5)
-        assert "mode is not known" in explain("pod", f"{namespace}/{new}", user, "--policy=standalone")
+        assert "mode is not known" in explain("pod", f"{namespace}/{new}", user, f"--policy={policy}")
 
 
 def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case):

@@ -33,7 +33,7 @@ NODE_INFO = {"containerRuntimeVersion": "containerd://2.0.0"}
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
-preset: recommended
+preset: recommended-v2
 eviction: {minPodAge: 0s}
 plan: {eviction: {minPodAge: 0s}}
 """

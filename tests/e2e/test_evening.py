@@ -24,9 +24,10 @@ def test_a_returned_node_gets_its_share_without_a_gap(scene, placing, pod_observ
     nodes, shape = scene.nodes(3), replace(placing.shape(), annotations=starts_after(1))
     policy = {
         "preset": "recommended-v2",
+        "enforce": [scene.namespace],
         "scope": {"namespaces": {"include": [scene.namespace], "exclude": []}, "enrolment": False},
         "signals": {"prometheus": {"url": placing.prometheus.url, "timeout": "20s"}, "step": "2s"},
-        "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "4s"},
+        "eviction": {"minPodAge": "0s", "readyFor": "4s"},
     }
     for node in nodes:
         placing.figures.node(node, NodeUse(cpus=1, cpu=0.05 if node == nodes[1] else 0.3))

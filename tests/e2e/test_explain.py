@@ -19,12 +19,12 @@ from controlplane.exporter import Exporter
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
-from policies.model.loading import load
+from policies.model.loading import load_preset
+from policies.model.presets import preset_names
 from sources.signals.prometheus.narrowing import narrow
 from sources.signals.queries import all_queries
 from tests.e2e.isolated import POD_IP, Kubelet, Relay, own_network, serving
 from tests.e2e.placing import patient_configuration, resource
-from tests.e2e.services import preset
 from tests.e2e.serving_pods import add_pod
 
 
@@ -150,13 +150,13 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
 
     # With the changes made, the descheduler does what was predicted.
     api.delete(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets/web")
-    placing.services.once(policy | {"eviction": {"minPodAge": "0s", "minReadyReplicas": 2, "mode": "enforce"}})
+    placing.services.once(policy | {"eviction": {"minPodAge": "0s", "minReadyReplicas": 2}})
     assert f"{pod} from {hot}: evicted" in text("eviction", answer["placement"]["uid"])
     seen = read_status(binaries, "-owide")
     assert f"{hot} cpu 120%" in seen
     assert "Moves under way: 1" in seen
     assert f"{pod} {hot} -> {cool} buoyancy" in seen
 
-    for name in ("kubelet-psi", "cadvisor-resctrl-perf", "paper", "cautious"):
-        for query in all_queries(load(preset(name), file=name).policy).values():
+    for name in preset_names():
+        for query in all_queries(load_preset(name).policy).values():
             assert not placing.prometheus.query(narrow(query, ("instance", "pod"), "nothing"))

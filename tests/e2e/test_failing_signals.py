@@ -131,15 +131,17 @@ def policy(url: str, namespace: str, *, extra: Mapping[str, Any] | None = None, 
         {
             "apiVersion": "bayplan.dev/v1alpha1",
             "kind": "Policy",
+            "enforce": ["*"],
             "scope": {"namespaces": {"include": [namespace]}, "schedulerNames": [SCHEDULER]},
             "signals": {
                 "prometheus": {"url": url, "timeout": "20s"},
                 "step": "1s",
+                "calmStep": "0s",
                 "staleAfter": "10s",
                 "resources": {"cpu": CPU, **(extra or {})},
             },
             "buoyancy": {"descheduleAfter": "3s"},
-            "eviction": {"mode": "enforce", "paused": True} | fast | eviction,
+            "eviction": {"paused": True} | fast | eviction,
         },
         sort_keys=False,
     )

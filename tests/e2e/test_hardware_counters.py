@@ -1,7 +1,8 @@
-"""The preset cadvisor-resctrl-perf on replayed expositions: nothing here was measured on hardware.
+"""The recipe hardware-counters.yaml on replayed expositions: nothing here was measured on hardware.
 
-`expositions/README.md` has what each node and pod does a second; the scores below follow from it and from the preset's
-anchors (bandwidth 0 to 80 GB/s, misses 0.1 to 0.6). Of the preset only Prometheus' address is set.
+`expositions/README.md` has what each node and pod does a second; the scores below follow from it and from the recipe's
+anchors (bandwidth 0 to 80 GB/s, misses 0.1 to 0.6). The expositions have no series of memory and IO, so the policy
+leaves those out of the shipped preset.
 """
 
 from collections.abc import Iterator
@@ -9,6 +10,7 @@ from contextlib import closing
 from dataclasses import dataclass
 
 import pytest
+import yaml
 
 from controlplane import objects
 from controlplane.cluster import ControlPlane
@@ -16,9 +18,11 @@ from controlplane.exporter import Exporter
 from controlplane.objects import NodeShape, PodShape
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
+from simulator.kube.objects import merged
 from tests.e2e.replaying import Replay
 from tests.e2e.scenes import Scene, is_ready
-from tests.e2e.services import Services, installed, preset
+from tests.e2e.services import Services, installed, on_preset
+from tests.manifests import DEPLOY
 
 pytestmark = pytest.mark.together
 LETTERS = "abcdef"
@@ -32,16 +36,16 @@ PODS = {
     "web": "d",
     "cron": "e",
 }
-# CPU, bandwidth and cache misses of each node.
+# CPU, bandwidth and cache misses of each node. Pressure counts only where the CPU's usage is high.
 NODES: dict[str, dict[str, float | None]] = {
     "a": {"cpu": 1.2, "memory-bandwidth": 0.2, "llc": 0.1},
-    "b": {"cpu": 0.42, "memory-bandwidth": 1.05, "llc": 0.2},
-    "c": {"cpu": 0.5, "memory-bandwidth": 0.5, "llc": 1.1},
-    "d": {"cpu": 0.3, "memory-bandwidth": 0.1, "llc": 0.2},
-    "e": {"cpu": 0.1, "memory-bandwidth": 0.05, "llc": 0.04},
-    "f": {"cpu": 0.2, "memory-bandwidth": None, "llc": None},
+    "b": {"cpu": 0.4, "memory-bandwidth": 1.05, "llc": 0.2},
+    "c": {"cpu": 0.46, "memory-bandwidth": 0.5, "llc": 1.1},
+    "d": {"cpu": 0.25, "memory-bandwidth": 0.1, "llc": 0.2},
+    "e": {"cpu": 0.08, "memory-bandwidth": 0.05, "llc": 0.04},
+    "f": {"cpu": 0.18, "memory-bandwidth": None, "llc": None},
 }
-# Half of the six names may be refused. The last node is known in part only: neutral is the calm nodes' lower median.
+# Half of the six names may be refused. The others are not at risk, so they have the same score.
 ANSWERS = {
     "a": ("refused", "cpu"),
     "b": ("refused", "memory-bandwidth"),
@@ -50,15 +54,15 @@ ANSWERS = {
     "e": ("feasible", "cpu"),
     "f": ("feasible", "cpu"),
 }
-SCORES = {"d": 3, "e": 4, "f": 3}
+SCORES = {"d": 4, "e": 4, "f": 4}
 # What the pods of the three nodes without headroom take: CPU, bandwidth, cache misses; ...
 TAKES = {
-    "grinder-0": {"cpu": 0.75, "memory-bandwidth": 0.175, "llc": 0.1},
-    "sitter-0": {"cpu": 0.225, "memory-bandwidth": 0.0625, "llc": 0.1},
-    "streamer-0": {"cpu": 0.26, "memory-bandwidth": 1.0, "llc": 0.2},
-    "writer-0": {"cpu": 0.13, "memory-bandwidth": 0.3, "llc": 0.2},
-    "shuffler-0": {"cpu": 0.325, "memory-bandwidth": 0.425, "llc": 1.2},
-    "scanner-0": {"cpu": 0.16, "memory-bandwidth": 0.2, "llc": 0.8},
+    "grinder-0": {"cpu": 0.6, "memory-bandwidth": 0.175, "llc": 0.1},
+    "sitter-0": {"cpu": 0.15, "memory-bandwidth": 0.0625, "llc": 0.1},
+    "streamer-0": {"cpu": 0.25, "memory-bandwidth": 1.0, "llc": 0.2},
+    "writer-0": {"cpu": 0.125, "memory-bandwidth": 0.3, "llc": 0.2},
+    "shuffler-0": {"cpu": 0.3, "memory-bandwidth": 0.425, "llc": 1.2},
+    "scanner-0": {"cpu": 0.15, "memory-bandwidth": 0.2, "llc": 0.8},
 }
 # ... and the order in which they would go.
 ORDER = {"a": ["grinder-0", "sitter-0"], "b": ["streamer-0", "writer-0"], "c": ["shuffler-0", "scanner-0"]}
@@ -105,8 +109,15 @@ def played(scene: Scene) -> Iterator[Played]:
         scrapes = [scrape(job, exporter.address, path=f"/metrics/{job}") for job in jobs]
         with PrometheusProcess(plane.run, scrapes, interval="5s", name="prometheus-replay") as prometheus:
             wait_until(lambda: all(prometheus.value(query) == all_ for query, all_ in TOLD.items()), "the recording")
-            policy = preset("cadvisor-resctrl-perf", signals={"prometheus": {"url": prometheus.url}})
-            yield Played(scene, services, nodes, policy)
+            yield Played(scene, services, nodes, with_recipe(prometheus.url))
+
+
+def with_recipe(url: str) -> str:
+    """Return the shipped preset with the recipe's settings."""
+    recipe = yaml.safe_load((DEPLOY / "recipes/hardware-counters.yaml").read_text())["policy"]
+    policy = merged(recipe, on_preset(signals={"prometheus": {"url": url}}))
+    policy["signals"]["resources"] |= {"memory": None, "io": None}
+    return yaml.safe_dump(policy | {"rules": {"memory": None}})
 
 
 def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) -> None:

@@ -74,6 +74,7 @@ def count_requests(scene, series, pod, buckets):
 def policy(scene, prometheus):
     return {
         "preset": "recommended-v2",
+        "enforce": [scene.namespace],
         "scope": {
             "namespaces": {"include": [scene.namespace], "exclude": []},
             "schedulerNames": ["default-scheduler"],
@@ -81,7 +82,7 @@ def policy(scene, prometheus):
         },
         "signals": {"prometheus": {"url": prometheus.url, "timeout": "20s"}, "step": "3s"},
         "steering": {"requireExtender": False},
-        "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "1s", "surge": {"withoutProbe": True}},
+        "eviction": {"minPodAge": "0s", "readyFor": "1s", "surge": {"withoutProbe": True}},
     }
 
 

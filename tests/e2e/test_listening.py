@@ -114,7 +114,7 @@ def test_extender_behind_a_service_is_called_in_both_families():
     Path("/proc/sys/net/ipv6/bindv6only").write_text("1")
     unverified = ssl._create_unverified_context()  # noqa: S323  # the certificate names no IPv6 address
     with RunSandbox() as run:
-        policy = run.write("policy.yaml", "preset: recommended\nsignals: {prometheus: {url: 'http://[::1]:1'}}")
+        policy = run.write("policy.yaml", "preset: recommended-v2\nsignals: {prometheus: {url: 'http://[::1]:1'}}")
         arguments = [
             *(BAYPLAN, "extender", "run", "--host=0.0.0.0", f"--kubeconfig={run.write('config', KUBECONFIG)}"),
             *(f"--policy={policy}", f"--tls-certificate={TLS}/server.pem", f"--tls-key={TLS}/server-key.pem"),

@@ -22,6 +22,7 @@ from extender.service import ExtenderService
 from launching.browser import chromium
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from policies.scope import workload_of
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ConsolidationReport, StayingNode
@@ -130,7 +131,7 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
 
 
 def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
-    policy = load_preset("recommended").policy
+    policy = load_preset(DEFAULT_PRESET).policy
     memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
     measured = {"idle": {"cpu": 0.065, "memory": 0.04}, "full": {"cpu": 0.2, "memory": 1.02}, "edge": {"cpu": 0.9}}
     standings = {name: replace(make_standing(name, 0.5), scores=scores) for name, scores in measured.items()}
@@ -151,7 +152,7 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
 
 
 def test_use_and_pressure_are_two_figures(page, monkeypatch):
-    memory = ReplicaState.under(CompiledPolicy.of(load_preset("recommended").policy, digest="a", own_namespace="ours"))
+    memory = ReplicaState.under(CompiledPolicy.of(load_preset(DEFAULT_PRESET).policy, digest="a", own_namespace="ours"))
     hot = replace(make_standing("hot", -0.11), scores={"cpu": 1.108}, pressure={"cpu": 0.184})
     memory.cache.nodes["hot"] = make_node("hot")
     monkeypatch.setattr(memory.scores, "standing", lambda _: hot)
@@ -489,8 +490,8 @@ def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
 
 
 def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
-    site = SteeredSite().overload().start(eviction={"mode": "observe"})
-    service = start_page(site, eviction={"mode": "observe"})
+    site = SteeredSite().overload().start(enforce=[])
+    service = start_page(site, enforce=[])
 
     with closing(site.cluster), served(service.admin) as url:
         page.goto(url)

@@ -69,7 +69,7 @@ class Person:
 
 def test_a_person_looks_at_plans_and_ends_one(plans: Planning, tmp_path: Path) -> None:
     stage = doubling.set_up(plans)
-    observing = stage.policy | {"eviction": stage.policy["eviction"] | {"mode": "observe"}}
+    observing = stage.policy | {"enforce": []}
     observer = plans.plan_for(observing)
     person = Person(plans, observing)
     observed = str(plans.wait_end()["metadata"]["name"])
@@ -99,9 +99,9 @@ def test_a_person_looks_at_plans_and_ends_one(plans: Planning, tmp_path: Path) -
 
 def writes(plans: Planning, person: str) -> list[AuditedRequest]:
     """Return what a person has written; fail where Bayplan wrote anything but its own objects, events and evictions."""
-    requests = [*plans.scene.plane.audit.requests()]
+    # A review is a question, and stores nothing.
+    requests = [one for one in plans.scene.plane.audit.requests() if one.resource != "selfsubjectaccessreviews"]
     ours = [one for one in requests if one.user in plans.rules.users and one.subresource != "eviction"]
     assert ours
-    elsewhere = {"events", "selfsubjectaccessreviews"}  # a review is a question, and stores nothing
-    assert [one for one in ours if one.namespace != OWN and one.resource not in elsewhere] == []
+    assert [one for one in ours if one.namespace != OWN and one.resource != "events"] == []
     return [one for one in requests if one.user == person]

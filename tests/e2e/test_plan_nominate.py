@@ -22,6 +22,8 @@ from tests.e2e.stopping import wait_stopped
 pytestmark = pytest.mark.alone
 # kube-scheduler never stops at fewer than a hundred.
 OTHERS = 110
+# In percent. The extender recognises only the usual sizes of a sample, which test_default_sample.py has.
+SAMPLE = 95
 LEAVING = {"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}
 
 
@@ -77,7 +79,7 @@ def set_up(plans: Planning, *, nominate: bool, moment: str = "") -> tuple[Extend
     plans.lay_out(Lot(name="moved", cpu="250m", nodes=[full]))
     # One worker filters the nodes in the order in which they became known, so the target is last. Several would race.
     # Each sample begins where the last ended, and a pod that fits nowhere goes round once, back to the first node.
-    plans.placing.schedule(patient_configuration(extender.url) | {"percentageOfNodesToScore": 0, "parallelism": 1})
+    plans.placing.schedule(patient_configuration(extender.url) | {"percentageOfNodesToScore": SAMPLE, "parallelism": 1})
     (target,) = plans.scene.nodes(1, small("300m"))
     extender.program.wait_ready()
     descheduler.program.wait_ready()

@@ -48,11 +48,12 @@ def _policy(plans: Planning) -> dict[str, Any]:
     signals = {
         "prometheus": {"url": plans.placing.prometheus.url, "timeout": "20s"},
         "step": "1s",
+        "calmStep": "0s",
         "staleAfter": "3m",  # outlasts the test: a relief is dropped if the solver takes longer than this to start
         "resources": {"cpu": CPU},
     }
     wide = [{"scope": "cluster", "max": 50, "window": "10m"}]
-    eviction = {"mode": "enforce", "minPodAge": "0s", "readyFor": "1s", "minReadyReplicas": 0, "limits": wide}
+    eviction = {"minPodAge": "0s", "readyFor": "1s", "minReadyReplicas": 0, "limits": wide}
     return plans.policy(eviction={"minReadyReplicas": 0}, trigger="off", relief=True) | {
         "signals": signals,
         "buoyancy": {"descheduleAfter": "3s"},

@@ -69,8 +69,7 @@ def test_the_fence_admits_only_keepers(services):
             return refusal({"spec": _job("", keeper, image)["spec"]})
 
         digest = f"sha256:{'1' * 64}"
-        values = {"layout": "webhook", "preset": "recommended-v2", "policy": {"plan": {"keeper": True}}}
-        pinned = render(image={"digests": {"keeper": digest}}, **values).values()
+        pinned = render(image={"digests": {"keeper": digest}}, policy={"plan": {"keeper": True}}).values()
         fence = ("ValidatingAdmissionPolicy", "bayplan-plan-keeper")
         (spec,) = (one["spec"] for one in pinned if (one["kind"], one["metadata"]["name"]) == fence)
         plane.kubectl("patch", *fence, "--type=merge", "-p", json.dumps({"spec": spec}))

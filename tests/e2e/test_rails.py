@@ -29,7 +29,7 @@ def policy(placing):
         "scope": {"namespaces": {"include": [placing.scene.namespace]}, "schedulerNames": ["default-scheduler"]},
         "steering": {"requireExtender": False},
         "slos": [objective],
-        "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "1s"},
+        "eviction": {"minPodAge": "0s", "readyFor": "1s"},
     }
 
 

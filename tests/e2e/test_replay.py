@@ -37,7 +37,7 @@ def set_up(placing):
         placing.figures.figures.gauge("pod_cpu", cores, {"namespace": scene.namespace, "pod": name})
     cpu = resource("cpu", additive=True, pod="pod_cpu", podAge="time() - timestamp(pod_cpu)", podPer="allocatable")
     policy = placing.policy(signals={"resources": {"cpu": cpu}}, descheduleAfter="2s")
-    policy |= {"scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"minPodAge": "0s"}}
+    policy |= {"enforce": [], "scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"minPodAge": "0s"}}
     return policy, f"{scene.namespace}/{names[0]}", hot, cool
 
 

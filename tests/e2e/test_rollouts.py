@@ -1,4 +1,4 @@
-"""Surges of Argo Rollouts under their real controller, the extended fence and the preset `standalone`."""
+"""Surges of Argo Rollouts under their real controller and the extended fence. A taint asks for each move."""
 
 import json
 from contextlib import ExitStack

@@ -10,10 +10,10 @@ pytestmark = pytest.mark.alone
 
 
 def test_replacement_reaches_a_node_outside_the_sample_and_preempts_nothing(placing: Placing) -> None:
-    scene, steering = placing.scene, {"reserveDestination": True, "sampleNodes": True}
+    scene = placing.scene
     (full,) = scene.nodes(1)
     fill(placing, full, "victim", "low")
-    extender = placing.extend(placing.services.extender(placing.policy() | {"steering": steering}, on=placing.host()))
+    extender = placing.extend(placing.services.extender(placing.policy(), on=placing.host()))
     # One worker examines the nodes in the order in which they became known: `full` first, and the checked one last.
     placing.schedule(patient_configuration(extender.url) | {"percentageOfNodesToScore": 1, "parallelism": 1})
     # Any event retries the pod at once with the next sample. Until the nomination, each must lack its node too.

@@ -4,7 +4,7 @@ from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORTS
 from tests.e2e.scenes import Scene, is_ready, node_of
-from tests.e2e.services import installed
+from tests.e2e.services import installed, without_load
 
 TAINT = {"key": "example.com/reserved", "effect": "NoSchedule"}
 APART = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}
@@ -20,12 +20,11 @@ def test_one_run_moves_a_pod_off_a_tainted_node_and_removes_a_failed_pod(scene: 
     names = [pod["metadata"]["name"] for pod in (misplaced, failed)]
     scene.api.patch(f"/api/v1/nodes/{node_of(misplaced)}", {"spec": {"taints": [TAINT]}})
     scene.api.patch(f"/api/v1/namespaces/{scene.namespace}/pods/{names[1]}/status", {"status": {"phase": "Failed"}})
-    policy = {
-        "preset": "standalone",
-        "scope": {"namespaces": {"include": [scene.namespace]}},
-        "rules": {"failedPods": {"olderThan": "0s"}},
-        "eviction": {"mode": "enforce", "minPodAge": "0s"},
-    }
+    policy = without_load(
+        scope={"namespaces": {"include": [scene.namespace]}},
+        rules={"failedPods": {"olderThan": "0s"}},
+        eviction={"minPodAge": "0s", "surge": {"enabled": False}},  # a surge takes more than one run
+    )
 
     def web_has_left() -> bool:
         nodes = [node_of(pod) for pod in scene.pods("web") if is_ready(pod)]

@@ -63,7 +63,7 @@ def test_replacement_lands_on_its_reserved_destination(placing: Placing) -> None
     source, idle, reserved = placing.scene.nodes(3)
     for node, cpu in ((source, 0.0), (idle, 0.4), (reserved, 0.8)):
         placing.measure(node, cpu=cpu)
-    extender = placing.start(placing.policy() | {"steering": {"reserveDestination": True}}, measured=3)
+    extender = placing.start(placing.policy(), measured=3)
     (victim,) = placing.scene.deployment("web", 1, placing.shape())
     uid = victim["metadata"]["uid"]
     controller = WorkloadRef("ReplicaSet", placing.scene.namespace, victim["metadata"]["ownerReferences"][0]["name"])

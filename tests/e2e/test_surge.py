@@ -77,7 +77,7 @@ def test_without_the_right_to_patch_nothing_is_written(stage, plane, case):
 
 
 def test_observing_writes_nothing_to_the_pod(stage, plane, case):
-    with component(plane, "surge"), stage.descheduler(plane, mode="observe"):
+    with component(plane, "surge"), stage.descheduler(plane, enforce=()):
         case.wait(case.records, "the record")
 
     assert (case.records()[0]["status"]["surge"]["phase"], case.writes()) == ("Observed", [])

@@ -1,6 +1,6 @@
 """Surges whose outcome a real controller decides: the ReplicaSet, the HorizontalPodAutoscaler, admission and a drain.
 
-The descheduler runs alone, under the preset `standalone`, and a taint asks for each move. As on OpenShift, changing a
+The descheduler runs alone, without metrics, and a taint asks for each move. As on OpenShift, changing a
 pod's owners takes the right to delete it.
 """
 
@@ -124,7 +124,7 @@ def test_observing_says_that_admission_would_refuse_the_surge(stage):
     with stage.case(plane) as case, component(plane, "surge"):
         taint(case.deploy())
 
-        printed = Services(plane).once(policy(mode="observe"), kubeconfig=granted(plane, "descheduler"))
+        printed = Services(plane).once(policy() | {"enforce": []}, kubeconfig=granted(plane, "descheduler"))
 
         assert "cannot set an ownerRef" in printed["decisions"][0]["message"]
         assert (case.records(), case.writes()) == ([], [])

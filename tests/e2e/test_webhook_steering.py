@@ -94,7 +94,7 @@ class Case(SteeredScene):
 
 @pytest.fixture(scope="module")
 def policy(prometheus):
-    return steering_policy(prometheus, gates=True, drains={"enabled": True})
+    return steering_policy(prometheus, gates=True)
 
 
 @pytest.fixture(scope="module")
@@ -136,13 +136,13 @@ def test_consolidation_empties_a_node(case, prometheus):
     assert (case.landing(), case.phases()) == (case.calm, ["Done"])
 
 
-def test_a_pending_pod_gets_room_under_recommended_v2(case, prometheus):
+def test_a_pending_pod_gets_room(case, prometheus):
     case.lay_out(requested=3).request(case.busy, 7.5)
     case.measure_pod(case.old, 0.1)
     case.deploy("large", cpu="7500m")
     plan = {"eviction": {"minPodAge": "0s"}}
 
-    with case.descheduler(steering_policy(prometheus, gates=True, preset="recommended-v2", plan=plan)):
+    with case.descheduler(steering_policy(prometheus, gates=True, plan=plan)):
         (large,) = case.scene.wait_ready("large", 1, timeout=90)
 
     assert (node_of(large), case.landing(), case.phases()) == (case.source, case.calm, ["Done"])
@@ -153,7 +153,7 @@ def test_a_keeper_holds_the_room_against_a_rival_and_then_opens_the_node(case, p
     case.measure_pod(case.old, 0.1)
     case.deploy("large", cpu="7500m")
     changes = {"plan": {"keeper": True, "eviction": {"minPodAge": "0s"}}, "eviction": {"readyFor": "4s"}}
-    policy = steering_policy(prometheus, gates=True, preset="recommended-v2", **changes)
+    policy = steering_policy(prometheus, gates=True, **changes)
 
     with component(case.scene.plane, "plan-keeper"), case.descheduler(policy):
         case.wait(case.phases, "a surge")

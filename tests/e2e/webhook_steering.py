@@ -3,11 +3,13 @@
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+import yaml
+
 from controlplane import objects
 from controlplane.exporter import SyntheticSeries
 from controlplane.objects import PodShape
 from controlplane.observer import Observer
-from launching.webhook import STEERING, Webhook, opt_in, serving, steering_installed
+from launching.webhook import STEERING, Webhook, serving, steering_installed
 from policies.values.steering import STEERED_TO
 from simulator.kube.objects import merged
 from tests.e2e.components import component
@@ -15,23 +17,25 @@ from tests.e2e.placing import granted, resource, use_of
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services, installed
 from tests.e2e.surging import name_of
-from tests.scenarios.steering.site import SHIPPED
+from tests.manifests import DEPLOY
 
+SHIPPED = yaml.safe_load((DEPLOY / "overlays/recommended-v2/policy.yaml").read_text())
 _PODS = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
 _CPU = resource("cpu", **_PODS) | dict.fromkeys(("pressure", "gate", "workload", "history"))
 
 
 def steering_policy(prometheus, *, gates, **changes):
-    """Return the layout's policy, enforcing, with short times and with gauges of CPU use as its only signals."""
+    """Return the layout's policy, acting everywhere, with short times. Gauges of CPU use are its only signals."""
     quick = {
+        "enforce": ["*"],
         "steering": {"gates": gates},
-        "signals": {"prometheus": {"url": prometheus.url}, "step": "2s", "staleAfter": "30s"},
+        "signals": {"prometheus": {"url": prometheus.url}, "step": "2s", "calmStep": "0s", "staleAfter": "30s"},
         "buoyancy": {"descheduleAfter": "2s"},
-        "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "1s"},
+        "eviction": {"minPodAge": "0s", "readyFor": "1s"},
     }
     policy = merged(merged(SHIPPED, quick), changes)
     policy["signals"]["resources"] = {"cpu": _CPU, "memory": None, "io": None}
-    return policy | {"rules": {"memory": None}}
+    return policy | {"rules": {"memory": None, "evenOut": {"enabled": False}}}
 
 
 @contextmanager
@@ -61,7 +65,7 @@ def is_changed(pod):
 
 @dataclass
 class SteeredScene:
-    """A scene whose namespace has opted in."""
+    """A scene for whose pods the webhook is called."""
 
     scene: Scene
     watch: Observer
@@ -69,7 +73,6 @@ class SteeredScene:
     figures: SyntheticSeries
 
     def __post_init__(self):
-        opt_in(self.scene.plane, self.scene.namespace)
         self.webhook.wait_answering(self.scene.namespace)
 
     def deploy(self, app, replicas=1, *, cpu="100m", **spec):

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import requests
 
-from policies.model.presets import preset_text
+from policies.model.presets import DEFAULT_PRESET, preset_text
 
 FOLDER = Path(__file__).parents[2] / "build" / "kernels"
 _SPAN = "2m"
@@ -14,7 +14,7 @@ _APART = 30  # seconds between two summaries
 
 
 def record(shop, story, node):
-    """Save the series of a node that `recommended` names, and two of its kubelet's summaries."""
+    """Save the series of a node that the shipped preset names, and two of its kubelet's summaries."""
     api, address = shop.plane.admin, shop.cluster.nodes[node].address
     with requests.Session() as session:
         session.trust_env = False
@@ -28,7 +28,7 @@ def record(shop, story, node):
         summaries.append(summary())
         selector = f'{{instance=~"{address}:.*"}}[{_SPAN}]'
         found = session.get(f"{shop.prometheus.url}/api/v1/query", params={"query": selector}).json()["data"]["result"]
-    series = [one for one in found if f"{one['metric']['__name__']}{{" in preset_text("recommended")]
+    series = [one for one in found if f"{one['metric']['__name__']}{{" in preset_text(DEFAULT_PRESET)]
     status = api.get(f"/api/v1/nodes/{node}")["status"]
     sizes = {key: status[key] for key in ("capacity", "allocatable")}
     FOLDER.mkdir(parents=True, exist_ok=True)

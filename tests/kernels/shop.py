@@ -20,7 +20,7 @@ from controlplane.waiting import wait_until
 from launching import cluster_objects
 from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
 from launching.services import BAYPLAN, DIRECT, Launch, ServiceProcess, as_in_pod
-from launching.webhook import drains_installed, opt_in, serving
+from launching.webhook import drains_installed, serving
 from tests.e2e.placing import SCHEDULER, granted, patient_configuration
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
 from tests.nodes.workloads import answers, workload
@@ -104,14 +104,14 @@ class Shop:
 
     @contextmanager
     def bayplan(self):
-        """Run the services. The policy adds only where the signals are, and that it enforces."""
+        """Run the services. The policy adds only where the signals are, and where it acts."""
         plane = self.plane
         authorities = plane.run.write("kubelets.crt", "".join(one.certificate.read_text() for one in self._nodes()))
         signals = {
             "prometheus": {"prometheus": {"url": self.prometheus.url}},
             "kubelet": {"source": "kubelet", "kubelet": {"caFile": str(authorities)}},
         }[self.source]
-        policy = {"preset": "recommended-v2", "signals": signals, "eviction": {"mode": "enforce"}}
+        policy = {"preset": "recommended-v2", "signals": signals, "enforce": [self.scene.namespace]}
         self.policy_file.write_text(yaml.safe_dump(policy))
         self._grant_rights()
         with ExitStack() as stack:
@@ -121,7 +121,6 @@ class Shop:
             token = plane.service_account_token(OWN, SCHEDULER)
             plane.start_scheduler(SCHEDULER, patient_configuration(self.extender.url), token=token)
             stack.enter_context(self._service("descheduler", policy))
-            opt_in(plane, self.scene.namespace)
             wait(self._enrols, "the namespace to be enrolled")
             yield
 

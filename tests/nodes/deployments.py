@@ -17,7 +17,7 @@ import yaml
 from controlplane import objects
 from controlplane.waiting import wait_until
 from sources.kube.decode.fields import unix_seconds
-from tests import older_commands, upgrade_page
+from tests import upgrade_page
 from tests.e2e.scenes import is_ready, node_of
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -26,7 +26,11 @@ from tests.nodes.workloads import workload
 
 wait = functools.partial(wait_until, timeout=300, interval=1)
 _HTTP_TIMEOUT = 0.5
-_DEFAULT_PODS = "/api/v1/namespaces/default/pods"
+_PROBED = "default"  # the extender advises the pods of this namespace, so it is always in `enforce`
+_DEFAULT_PODS = f"/api/v1/namespaces/{_PROBED}/pods"
+_HELM = "helm upgrade --install bayplan deploy/chart -n bayplan-system --create-namespace -f values.yaml"
+# The workloads of these tests are piled up on purpose.
+_POLICY = {"rules": {"evenOut": {"enabled": False}}}
 
 
 class ProbePlacement(NamedTuple):
@@ -38,34 +42,31 @@ class ProbePlacement(NamedTuple):
 
 
 class GuidedInstallation:
-    """One layout, installed with Kustomize and `components`, or with Helm and the further values `helm`."""
+    """One layout, installed with Kustomize, or with Helm and the further values `helm`."""
 
-    def __init__(self, cluster, folder, layout, *, components=(), helm=None):
+    def __init__(self, cluster, folder, layout, *, helm=None):
         self.cluster = cluster
         self.api = cluster.plane.admin
         self.checkout = guide.Checkout(folder, cluster.plane)
         self.run = self.checkout.run
         self.layout = layout
         self.base = layout == "base"
-        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section(guide.OLDER_OVERLAYS))[1]
+        self.path = f"deploy/overlays/{layout}"  # has the files for the control-plane host
         self.scheduler = "bayplan-scheduler" if self.base else "default-scheduler"
         self.doctor = "bayplan doctor"
         if not self.base:
             self.doctor += f" --scheduler-config {self.path}/scheduler-configuration.yaml"
         self.host_files = cluster.nodes[HOST].root / "etc/kubernetes/bayplan"
-        self._components = components if self.base else (*components, "surge")
         self._helm = helm
 
     def install(self):
         """Write the policy, apply it, and configure the control-plane host."""
-        self.run(older_commands.COPY_POLICY)
-        if not self.base:
-            self.checkout.set_policy(scope={"schedulerNames": [self.scheduler], "enrolment": False})
-        self.run("bayplan policy check policy.yaml --live")
-        overlay = guide.overlay().replace("deploy/overlays/recommended", self.path)
-        (self.checkout.folder / "kustomization.yaml").write_text(overlay)
-        for line in (f"- deploy/components/{name}" for name in self._components or ()):
-            self.checkout.edit("kustomization.yaml", f"# {line}", line)
+        if self._helm is None:
+            self._write_overlay()
+        else:
+            values = {"image": {"registry": guide.REGISTRY}, "layout": self.layout} | self._helm
+            (self.checkout.folder / "values.yaml").write_text(yaml.safe_dump(values))
+        self.configure(**_POLICY)
         if self.layout == "service":
             self.run(*(one for one in guide.commands(guide.OWN_SCHEDULER) if "kubeadm" not in one))
         self.apply()
@@ -78,12 +79,25 @@ class GuidedInstallation:
                 shutil.copy(folder / "certificates" / name, self.host_files)
             self._reconfigure(yaml.safe_load((folder / self.path / "kubeadm-scheduler.yaml").read_text())["scheduler"])
 
+    def _write_overlay(self):
+        def for_layout(text):
+            return text.replace("overlays/recommended-v2", f"overlays/recommended-v2-{self.layout}")
+
+        self.run(for_layout(guide.command(guide.KUSTOMIZE, "cp deploy/")))
+        self.run("bayplan policy check policy.yaml --live")
+        (self.checkout.folder / "kustomization.yaml").write_text(for_layout(guide.overlay()))
+
+    def configure(self, *namespaces, **policy):
+        """Write where else Bayplan acts, and further settings of its policy. `apply` brings them in."""
+        enforce = [_PROBED, *namespaces]
+        if self._helm is None:
+            self.checkout.set_policy(enforce=enforce, **policy)
+        else:
+            self.checkout.edit_values(yaml.safe_dump({"enforce": enforce, "policy": policy}))
+
     def apply(self):
         """Install or upgrade."""
-        if self._helm is None:
-            printed = self.run(older_commands.APPLY)
-        else:
-            printed = self.run(f"{older_commands.WITH_POLICY} --set {self._helm}")
+        printed = self.run(guide.command(guide.KUSTOMIZE, "apply -k") if self._helm is None else _HELM)
         assert "Warning" not in printed
 
     def wait_rolled_out(self):
@@ -107,10 +121,9 @@ class GuidedInstallation:
     def upgrade(self):
         """Upgrade to the same images under another tag."""
         if self._helm is None:
-            tag = next(iter(guide.images())).rpartition(":")[2]
-            self.checkout.edit("kustomization.yaml", f"newTag: {tag}", f"newTag: {NEXT_TAG}")
+            self.checkout.edit("kustomization.yaml", ", newName: ", f", newTag: {NEXT_TAG}, newName: ")
         else:
-            self._helm += f",image.tag={NEXT_TAG}"
+            self.checkout.edit_values(yaml.safe_dump({"image": {"tag": NEXT_TAG}}))
         self.apply()
         self.wait_rolled_out()
         assert all(pod["spec"]["containers"][-1]["image"].endswith(NEXT_TAG) for pod in self.extenders())
@@ -118,6 +131,8 @@ class GuidedInstallation:
     def remove(self):
         """Follow the page on removing."""
         self.cluster.plane.wait_established()
+        if self._helm is None:
+            self.run(*upgrade_page.commands(upgrade_page.DRAINS_OFF))
         self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "delete cronjob"))
         if self.base:
             self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "enrolment stop"))

@@ -1,5 +1,6 @@
 """Takes the commands from the installation guide and runs them in a shell, as its reader does."""
 
+import math
 import os
 import re
 import shutil
@@ -20,8 +21,8 @@ from tests.samples import samples_in
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
 OWN_SCHEDULER = "Add the extender to kube-scheduler"
-OLDER_OVERLAYS = "Older overlays"
-PAGES = ("install.md", "setup/layouts.md", "reference/older-settings.md")
+KUSTOMIZE = "Install with Kustomize"
+PAGES = ("install.md", "setup/layouts.md", "setup/platforms.md")
 PROTECT = "tasks/protect-a-service"
 MEND = "tasks/fix-placement"
 RELIEVE = "tasks/rebalance-nodes"
@@ -92,8 +93,13 @@ def images():
 
 
 def overlay():
-    """Return the kustomization for the older overlays."""
-    return _YAML.search(section(OLDER_OVERLAYS))[1]
+    """Return the manual's kustomization, which builds on the overlay recommended-v2."""
+    return _YAML.search(section(KUSTOMIZE))[1]
+
+
+class _ListsOnOneLine(yaml.SafeDumper):
+    def represent_sequence(self, tag, sequence, flow_style=None):  # noqa: ARG002
+        return super().represent_sequence(tag, sequence, flow_style=True)
 
 
 class Checkout:
@@ -147,10 +153,7 @@ class Checkout:
         return self.run(readme_command("helm upgrade"))
 
     def set_policy(self, **sections):
-        """Set fields of policy.yaml. With `enforce`, the overlay loses the component `observing`."""
-        written = self.folder / "kustomization.yaml"
-        if written.exists() and sections.get("eviction", {}).get("mode") == "enforce":
-            written.write_text(re.sub(r"(?m)^- deploy/components/observing.*\n", "", written.read_text()))
+        """Set fields of policy.yaml. Its lists stay on one line, as Kustomize needs them."""
         file = self.folder / "policy.yaml"
-        policy = yaml.safe_load(file.read_text().replace("trigger: off", "trigger: 'off'"))
-        file.write_text(yaml.safe_dump(merged(policy, sections)))
+        policy = merged(yaml.safe_load(file.read_text()), sections)
+        file.write_text(yaml.dump(policy, Dumper=_ListsOnOneLine, width=math.inf))

@@ -10,7 +10,7 @@ from controlplane.waiting import wait_until
 from tests.e2e.placing import SCHEDULER, Placing
 from tests.e2e.planning import planning
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
-from tests.e2e.services import installed, preset
+from tests.e2e.services import installed, with_short_windows
 from tests.nodes.workloads import answers, workload
 
 # cAdvisor reads each cgroup every 10 to 20 s by default, which is too seldom for the windows of `Site.fast_policy`.
@@ -30,15 +30,14 @@ class Site:
         self.prometheus = plans.placing.prometheus
 
     def fast_policy(self, resources=None, **sections):
-        """Return the preset kubelet-psi, enforcing, with shorter times; its queries and thresholds are unchanged."""
+        """Return the shipped preset with shorter times; its queries and thresholds are unchanged."""
         signals = {"prometheus": {"url": self.prometheus.url}, "step": "5s", "staleAfter": "30s"}
         changes = {
             "signals": signals | {"resources": resources or {}},
             "buoyancy": {"descheduleAfter": "15s"},
-            "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "5s"},
+            "eviction": {"minPodAge": "0s", "readyFor": "5s"},
         }
-        text = preset("kubelet-psi", **changes | sections)
-        return text.replace("$rateWindow", "20s").replace("rateWindow: 1m", "rateWindow: 20s").replace(":15s]", ":5s]")
+        return with_short_windows(**changes | sections).replace("$rateWindow", "20s")
 
     def deploy(self, app, nodes, *flags, **settings):
         """Create a Deployment and bind one replica to each of these nodes, before the scheduler is started."""

@@ -1,4 +1,4 @@
-"""Contention between real containers, measured by the kernel and the kubelet, and judged by the shipped presets.
+"""Contention between real containers, measured by the kernel and the kubelet, and judged by the shipped preset.
 
 A node has a fifth of one CPU, on which its pods work at the same moments. So they wait for each other on an idle
 machine, and still get their share on a busy one.
@@ -9,12 +9,10 @@ import time
 import pytest
 
 from controlplane import objects
-from controlplane.nodes import machine
 from controlplane.nodes.namespaced import NamespacedShape
 from controlplane.waiting import never
-from policies.values.formatting import format_resource
 from tests.e2e.placing import SCHEDULER
-from tests.e2e.services import preset
+from tests.e2e.services import only_for_load
 from tests.nodes.sites import FAST_KUBELET, wait, watched
 from tests.nodes.workloads import workload
 
@@ -57,17 +55,14 @@ def test_cpu_contention_is_relieved_by_one_move(start_cluster, record_property):
             record = site.wait_moved(taker)
             after = [site.wait_headroom("search", node, lambda headroom: headroom > 0.2) for node in (HOT, OTHER)]
 
-        assert (record["spec"]["rule"], record["status"]["node"]) == ("buoyancy", OTHER)
+        assert (record["spec"]["rule"], record["status"]["node"]) == ("expectedOverload", OTHER)
         assert site.plans.nodes_of("encoder") == [OTHER] * 3
         assert site.scene.evicted() == [taker]
         record_property("headroom", f"{before} before, {after} after")
 
 
-@pytest.mark.parametrize(("resource", "load"), [("io", "io=0.4"), ("memory", "memory=256")], ids=["io", "memory"])
-def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, resource, load):
-    """The load is one job of that pod, which its replacement does not resume: the nodes share disk and memory."""
-    if resource == "memory" and not machine.enforces_limits():
-        pytest.skip("memory pressure needs enforced limits: cgroup v2 lacks the cpu, memory or pids controller")
+def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property):
+    """The load is one job of that pod, which its replacement does not resume: the nodes share a disk."""
     shape = NamespacedShape(kubelet_flags=FAST_KUBELET)
     with watched(start_cluster(2, shape, scheduler=None), record_property, interval="3s") as site:
         site.deploy("indexer", [HOT, OTHER, OTHER], limits={"memory": "32Mi"})
@@ -75,14 +70,14 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
         site.wait_ready()
         (taker,) = site.names("indexer", HOT)
         # Pressure never exceeds the preset's `full: 1`.
-        policy = site.fast_policy({resource: {"full": 0.02}})
+        policy = site.fast_policy({"io": {"full": 0.02}})
         site.start_extender(policy)
         site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
 
-        site.load("indexer", HOT, load)
+        site.load("indexer", HOT, "io=0.4")
         site.wait_headroom("search", HOT, lambda headroom: headroom < 0)
         assert_refused(site, "search")
-        stalls = f'max(rate(container_pressure_{resource}_waiting_seconds_total{{pod=~"search.*"}}[30s]))'
+        stalls = 'max(rate(container_pressure_io_waiting_seconds_total{pod=~"search.*"}[30s]))'
         wait(lambda: site.prometheus.value(stalls) == 0, "the start of the idle pods to leave their rates")
         site.plans.veto("indexer")
         with site.descheduler(policy):
@@ -94,20 +89,19 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
             site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
 
         event = site.scene.events("Evicted")[0]
-        assert f"{HOT}'s {format_resource(resource)} was overloaded for " in event["message"]
+        assert f"{HOT}'s IO was overloaded for " in event["message"]
         assert record["status"]["node"] == OTHER
         assert site.scene.evicted() == [taker]
         record_property("event", event["message"])
 
 
 @pytest.mark.timeout(30 * 60)
-def test_cautious_preset_sits_out_twenty_minutes_of_bursts(start_cluster, record_property):
+def test_patient_policy_sits_out_twenty_minutes_of_bursts(start_cluster, record_property):
     cluster = start_cluster(2, NamespacedShape(cores=0.2, pinned=True), scheduler=None)
     with watched(cluster, record_property, interval="15s") as site:
         taker = crowd(site, encoders=4)
-        signals = {"prometheus": {"url": site.prometheus.url}}
-        # The shipped `minPodAge` of 30 minutes would protect every pod of this test.
-        policy = preset("cautious", signals=signals, eviction={"mode": "enforce", "minPodAge": "0s"})
+        usual = {"signals": {"prometheus": {"url": site.prometheus.url}}, "eviction": {"minPodAge": "0s"}}
+        policy = only_for_load(**usual, buoyancy={"descheduleAfter": "10m"})
         site.start_extender(policy)
 
         headrooms, until = [], time.monotonic()
@@ -123,6 +117,5 @@ def test_cautious_preset_sits_out_twenty_minutes_of_bursts(start_cluster, record
         assert [headroom < -0.1 for headroom in headrooms] == [False, True] * 3
         assert site.scene.evictions() == []
         # Control: only `descheduleAfter` has kept the pod, not a rail or missing data.
-        impatient = {"buoyancy": {"descheduleAfter": "3m"}, "eviction": {"minPodAge": "0s"}}
-        printed = site.services.once(preset("cautious", signals=signals, **impatient))
+        printed = site.services.once(only_for_load(**usual, enforce=[]))
         assert site.services.record_of(taker), printed

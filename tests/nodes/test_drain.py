@@ -5,7 +5,7 @@ import pytest
 from controlplane import objects
 from tests.e2e.draining import draining
 from tests.e2e.scenes import Scene, node_of
-from tests.e2e.services import preset
+from tests.e2e.services import without_load
 from tests.nodes.sites import wait
 from tests.nodes.workloads import PRE_STOP, answers, steady_requests, workload
 
@@ -37,6 +37,6 @@ def test_ten_drains_fail_no_request(start_cluster, record_property):
         record_property(name, f"{results.count(False)} of {len(results)} requests failed")
         return results.count(False)
 
-    with draining(plane, preset("standalone", eviction={"mode": "enforce"}, drains={"enabled": True}), replicas=2):
+    with draining(plane, without_load(), replicas=2):
         assert count_failures("with Bayplan") == 0
     assert count_failures("without") > 0

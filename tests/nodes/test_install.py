@@ -1,4 +1,4 @@
-"""`recommended` on real nodes with the shipped images, checked as in docs/install.md. A class is one installation.
+"""The shipped images on real nodes, checked as in docs/install.md. A class is one installation.
 
 Unlike in a user's cluster, the images have another base, and the upgrade changes only their tag. NetworkPolicies are
 compared with tracked connections, the nodes' load is made up, DNS is dnsmasq, and kubeadm is 1.34.
@@ -168,9 +168,9 @@ def cut_off(site, node):
 
 
 def enforce_until_moved(site, shop):
-    """Step 7, for a policy without the list `enforce`."""
+    """Step 7."""
     before, extenders = len(shop.evicted()), [one["metadata"]["uid"] for one in site.extenders()]
-    site.checkout.set_policy(eviction={"mode": "enforce"})
+    site.configure(shop.namespace)
     site.apply()
 
     def moved():
@@ -213,28 +213,9 @@ class TestService(TwoReplicas):
         context.load_cert_chain(site.host_files / "client.crt", site.host_files / "client.key")
         assert ask(context) == b"HTTP"
 
-    def test_cron_job_keeps_running_while_a_run_is_stranded_on_a_lost_node(self, site):
-        lost, other = WORKERS
-
-        def runs(node, phase):
-            pods = [pod for pod in site.pods("descheduler") if (node_of(pod), pod["status"]["phase"]) == (node, phase)]
-            return {pod["metadata"]["name"] for pod in pods}
-
-        # The run must be bound before the node is found unreachable.
-        wait(lambda: 105 < time.time() % 120 < 115, "the next run to be near")
-        site.run(f"kubectl cordon {other}")
-        with cut_off(site, lost):
-            try:
-                wait(lambda: runs(lost, "Pending"), "a run on the lost node")
-            finally:
-                site.run(f"kubectl uncordon {other}")
-            earlier = runs(other, "Succeeded")
-
-            wait(lambda: runs(other, "Succeeded") - earlier, "the next run to succeed")
-
 
 class TestControlPlaneHost(EveryInstallation):
-    settings = {"layout": "control-plane-host", "components": ("descheduler-deployment", "page")}
+    settings = {"layout": "control-plane-host"}
 
     def test_page_is_served(self, site):
         assert_page_is_served(site)
@@ -263,22 +244,16 @@ class TestControlPlaneHost(EveryInstallation):
 
 
 class TestBase(TwoReplicas):
-    settings = {"layout": "base"}
+    settings = {"layout": "base", "helm": {"descheduler": {"kind": "CronJob"}}}
 
     @pytest.mark.usefixtures("busy_shop")
     def test_observing_evicts_nobody(self, site, shop):
         wait(lambda: site.custom("evictionrecords") and shop.events("WouldEvict"), "an observed eviction", timeout=600)
 
-        forward = guide.command(guide.OLDER_OVERLAYS, "port-forward")
-        with site.checkout.terminal(forward, http_ok("http://127.0.0.1:9090/-/ready")):
-            site.run(guide.command(guide.OLDER_OVERLAYS, "> desk.yaml"))
-            queue = site.run(guide.command(guide.OLDER_OVERLAYS, "--policy desk.yaml"))
-
         assert "encoder-" in site.run(*guide.commands("6."))
         assert "encoder-" in site.run(f"kubectl -n {NAMESPACE} get evictionrecords -o wide")
         assert "observe" in site.run(REPORT)
         assert "encoder-" in site.run(f"{EVENTS}WouldEvict")
-        assert HOST in queue
         assert shop.evicted() == []
 
     @pytest.mark.usefixtures("busy_shop")
@@ -295,9 +270,28 @@ class TestBase(TwoReplicas):
     def test_cron_job_evicts_once_the_policy_enforces(self, site, shop):
         enforce_until_moved(site, shop)
 
+    def test_cron_job_keeps_running_while_a_run_is_stranded_on_a_lost_node(self, site):
+        lost, other = WORKERS
+
+        def runs(node, phase):
+            pods = [pod for pod in site.pods("descheduler") if (node_of(pod), pod["status"]["phase"]) == (node, phase)]
+            return {pod["metadata"]["name"] for pod in pods}
+
+        # The run must be bound before the node is found unreachable.
+        wait(lambda: 105 < time.time() % 120 < 115, "the next run to be near")
+        site.run(f"kubectl cordon {other}")
+        with cut_off(site, lost):
+            try:
+                wait(lambda: runs(lost, "Pending"), "a run on the lost node")
+            finally:
+                site.run(f"kubectl uncordon {other}")
+            earlier = runs(other, "Succeeded")
+
+            wait(lambda: runs(other, "Succeeded") - earlier, "the next run to succeed")
+
 
 class TestHelm(EveryInstallation):
-    settings = {"layout": "base", "helm": "descheduler.kind=Deployment,page.enabled=true"}
+    settings = {"layout": "base", "helm": {"page": {"enabled": True}}}
 
     def test_page_is_served(self, site):
         assert_page_is_served(site)
@@ -319,10 +313,9 @@ class TestHelm(EveryInstallation):
             site.api.patch(f"{path}/status", {"status": {"capacity": {slot: count}}})
             wait(lambda: site.api.get(path)["status"]["allocatable"].get(slot) == count, "the kubelet to offer slots")
 
-        plan = {"trigger": "stable-queue", "mode": "enforce", "eviction": {"minPodAge": "0s"}}
-        site.checkout.set_policy(eviction={"mode": "enforce"}, plan=plan)
-        site.apply()
         with closing(Scene(site.cluster.plane)) as scene:
+            site.configure(scene.namespace, plan={"trigger": "stable-queue", "eviction": {"minPodAge": "0s"}})
+            site.apply()
             for node in WORKERS:
                 offer(node, "1")
             scene.create(objects.deployment("small", 2, workload(limits={slot: 1}, schedulerName=site.scheduler)))

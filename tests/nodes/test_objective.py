@@ -64,7 +64,8 @@ def test_p99_recovers_after_the_move(start_cluster, record_property, request):
         site.plans.keep("web", healthy=2)
         (sufferer,) = site.names("web", "node-1")
         # With the shipped `descheduleAfter`, the objective acts before the rule for contention does.
-        policy = site.fast_policy(slos=[SLO], buoyancy={})
+        # The rule `objectives` is off, because it may move the neighbours instead.
+        policy = site.fast_policy(slos=[SLO], buoyancy={}, rules={"objectives": {"enabled": False}})
         site.start_extender(policy)
 
         with site.descheduler(policy) as descheduler, ExitStack() as stack:

@@ -34,9 +34,10 @@ def plane(start_cluster):
     cluster.import_program(plane.binaries.path("kube-scheduler"), "registry.invalid/kube-scheduler:built")
     with cluster.prometheus() as prometheus:
         values = {
+            "layout": "base",
             "page": {"enabled": True},
             "scheduler": {"repository": "registry.invalid/kube-scheduler", "tag": "built"},
-            "descheduler": {"kind": "Deployment", "replicas": 1},
+            "descheduler": {"replicas": 1},
             "policy": {"signals": {"prometheus": {"url": from_pods(prometheus.url)}}},
         }
         helm(

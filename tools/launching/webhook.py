@@ -107,19 +107,10 @@ def drains_installed(plane: ControlPlane) -> Iterator[None]:
 
 @contextmanager
 def steering_installed(plane: ControlPlane, *, gates: bool) -> Iterator[None]:
-    """Within the block, the steering webhook has its shipped rights and fences, and `default` has opted in."""
+    """Within the block, the steering webhook has its shipped rights and fences."""
     for_gates = [DEPLOY / f"components/steering-gates/{name}.yaml" for name in ("fence", "rbac") if gates]
     with _applied(plane, STEERING.files("leases-fence", "flow-schema", *_RIGHTS) + for_gates):
-        opt_in(plane, "default")
-        try:
-            yield
-        finally:
-            opt_in(plane, "default", value=None)
-
-
-def opt_in(plane: ControlPlane, namespace: str, *, value: str | None = "true") -> None:
-    """Set or remove the label for which the steering webhook is called."""
-    plane.admin.patch(f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": {"bayplan.dev/enroll": value}}})
+        yield
 
 
 @contextmanager

@@ -9,7 +9,7 @@ from tests.e2e.beside_karpenter.cluster import POOL, SYSTEM_NODE, price_of
 from tests.e2e.components import component
 from tests.e2e.draining import drain_rights
 from tests.e2e.placing import granted, patient_configuration
-from tests.e2e.services import preset
+from tests.e2e.services import on_preset
 
 _LIMITS = [{"scope": "workload", "max": 3, "window": "1m"}, {"scope": "cluster", "max": 60, "window": "1m"}]
 
@@ -18,10 +18,8 @@ def _policy(prometheus, **consolidation):
     """Keep tools/evaluation/results/real-control-plane.md's list of these changes complete."""
     pool = {"matchLabels": {karpenter.POOL_LABEL: POOL}}
     settings = {"nodeSelector": pool, "margin": "0%", "quietFor": "1m", "limits": _LIMITS} | consolidation
-    return preset(
-        "recommended-v2",
-        enforce=["*"],
-        scope={"schedulerNames": ["default-scheduler"], "enrolment": False},
+    return on_preset(
+        scope={"schedulerNames": ["default-scheduler"]},
         signals={"prometheus": {"url": prometheus}},
         eviction={"readyFor": "5s"},
         plan={"consolidation": settings, "eviction": {"minPodAge": "1m"}},
