@@ -8,6 +8,7 @@ from tests.stored.comparing import SUBJECTS, differences, expected
 REPORT_MARKS = [
     pytest.mark.slow,
     pytest.mark.expects_blind("Ready nodes have fresh signals", "this query was not recorded", "429 TooManyRequests"),
+    pytest.mark.expects_blind("was not measured throughout"),  # metrics-server's recording begins without history
 ]
 OLD = {"run": {"exit": 0, "kinds": ["a", "b"]}, "rows": [{"at": 1}]}
 

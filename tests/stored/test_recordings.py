@@ -44,6 +44,7 @@ def test_the_default_preset_misses_no_query_of_an_older_presets_recording(tmp_pa
     assert "not recorded:" not in result.output
 
 
+@pytest.mark.expects_blind("was not measured throughout")  # it begins without history
 def test_a_recording_of_the_preset_metrics_server_gives_the_move_that_its_release_found(monkeypatch):
     monkeypatch.chdir(INPUTS)
     policy = "presets-92ad70f0/metrics-server.yaml"

@@ -127,7 +127,7 @@ def test_an_outage_of_prometheus_costs_one_timeout_a_step_and_leaves_a_gap(file)
 
 def test_metrics_server_is_sampled_while_watching(file):
     api, preset = ApiServer(), load(saved_preset("metrics-server"), file="-").policy
-    usage = {"metadata": {"name": "n1"}, "timestamp": timestamp(NOW), "usage": {"cpu": "1"}}
+    usage = {"metadata": {"name": "n1"}, "timestamp": timestamp(NOW), "usage": {"cpu": "1", "memory": "1Gi"}}
     api.put({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "NodeMetrics"} | usage)
     recording = record(file, cluster(), cluster(), samplers=[MetricsServerSampler(preset, api)])
 

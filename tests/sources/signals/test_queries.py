@@ -31,9 +31,10 @@ def test_selectors_are_cut_out_as_they_stand(query: str, expected: list[str]) ->
 
 
 def test_every_query_of_the_presets_reads_metrics_only() -> None:
+    metrics = ("node_", "container_", "machine_")
     for name in ("recommended-v2", "paper"):
         for query in all_queries(load_preset(name).policy).values():
-            assert all(text.startswith(("node_", "container_")) and text.endswith("}") for text in selectors(query))
+            assert all(text.startswith(metrics) and text.endswith("}") for text in selectors(query))
 
 
 @pytest.fixture

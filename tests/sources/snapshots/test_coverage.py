@@ -148,7 +148,7 @@ def test_explain_judges_neither_room_nor_missing_replicas(bayplan):
     assert (node["consolidation"]["couldGo"], node["drain"]["roomChecked"]) == (None, False)
     assert [one["pod"] for one in node["drain"]["pods"]] == ["default/web-0"]
     assert [(one["destination"], one["rails"]) for one in node["pods"]] == [(None, [])] * 2
-    assert "destinations, podAffinity, topologySpread" in node["missing"]
+    assert any({"destinations", "podAffinity", "topologySpread"} <= {*key.split(", ")} for key in node["missing"])
     assert pending["pending"]["plans"][0].startswith("not judged")
 
 

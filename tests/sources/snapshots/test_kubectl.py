@@ -97,7 +97,7 @@ def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
 
 @pytest.mark.parametrize(
     "command",
-    ["explain node n1 --snapshot", "plan solve", "replay --policy recommended"],
+    ["explain node n1 --snapshot", "plan solve", "replay --policy recommended-v2"],
     ids=lambda one: one.split()[0],
 )
 @pytest.mark.expects_blind("this query was not recorded")

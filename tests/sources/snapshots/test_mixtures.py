@@ -76,11 +76,14 @@ def test_the_pieces_of_one_cluster_are_joined(files, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["assess", "plan solve --no-curve", "explain node n1 --snapshot", "replay"])
-def test_whole_joins_zones_that_look_like_two_clusters(command, tmp_path):
+def test_whole_joins_zones_that_look_like_two_clusters(command, tmp_path, tmp_path_factory):
     with pytest.raises(SnapshotErrors, match="--whole if they are pieces of one"):
         read_folder(tmp_path, [NODES[0], *SPREAD[::2]], [NODES[1], *SPREAD[1::2]])
 
-    result = CliRunner().invoke(main, [*command.split(), str(tmp_path), "--whole", "--policy=recommended-v2", "-ojson"])
+    policy = tmp_path_factory.mktemp("policy") / "policy.yaml"
+    policy.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nsignals: {source: none}\n")
+
+    result = CliRunner().invoke(main, [*command.split(), str(tmp_path), "--whole", f"--policy={policy}", "-ojson"])
 
     assert result.exit_code == 0, result.output
     assert "the files are added up" in result.output

@@ -34,10 +34,10 @@ FALLBACK = 'container!="POD"'
 class Site(PrometheusSource):
     """The series of one test, which a selector keeps apart. `before` sees each query."""
 
-    def __init__(self, url, preset="recommended-v2"):
+    def __init__(self, url, **signals):
         self.name, self.asked, self.before = str(next(SITES)), [], lambda _: None
         settings = {"url": url, "selector": f'site="{self.name}"', "timeout": "14s"}
-        self.policy = policy_with(preset=preset, signals={"prometheus": settings})
+        self.policy = policy_with(signals={"prometheus": settings, **signals})
         self.queries, self._unsent = all_queries(self.policy), []
         super().__init__(self.policy.signals.prometheus)
 
@@ -207,7 +207,7 @@ def test_pods_without_the_label_namespace_count(site):
 
 @pytest.fixture(scope="module")
 def crowd(url):
-    with closing(Site(url, "recommended-v2")) as made:
+    with closing(Site(url, calmStep="0s")) as made:  # so that no fallback is left out
         for number in range(12):
             pods = [f"huge/api-{one}-{number}" for one in "defghijk"] + [f"team-{number}/web-0", f"all/agent-{number}"]
             made.node(number, [*pods, f"huge/api-{'bcdfghjklmnp'[number] * 5}"], up=(0, 300))

@@ -60,8 +60,8 @@ class Source:
         return [query for query, one in of_pods if "=~" not in one]
 
 
-def reader(source, **inventory):
-    return closing(NarrowingReader(POLICY, source, lambda: Inventory(nodes=NODES, **inventory)))
+def reader(source, *, under=POLICY, **inventory):
+    return closing(NarrowingReader(under, source, lambda: Inventory(nodes=NODES, **inventory)))
 
 
 def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
@@ -308,8 +308,11 @@ def test_the_history_of_all_nodes_is_read_only_if_two_reads_keep_disagreeing(val
             return [Series({"node": "n7"}, [span.end], [next(answers)])]
 
     undecided = Undecided(resources={"cpu": frozenset({"n7"})}, slos={})
+    scope = HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)
+    # With a calm step, a survey would come first.
+    every_step = POLICY.model_copy(update={"signals": POLICY.signals.model_copy(update={"calm_step": 0.0})})
 
-    with reader(Changing(), history=HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)) as signals:
+    with reader(Changing(), under=every_step, history=scope) as signals:
         assert signals.history(NOW, span=180).resources["cpu"].node.objects == ("n7",)
 
     assert narrowed == [True] * 4 + [False] * whole

@@ -70,4 +70,4 @@ def test_the_default_presets_node_and_pod_queries_are_narrowed_in_their_selector
     policy = load_preset("recommended-v2").policy
     for name, query in all_queries(policy).items():
         labels = policy.signals.pod_label if ".pod" in name else policy.signals.node_label
-        assert name.endswith(".workload") or "bayplan_keep" not in narrow(query, labels, "x"), name
+        assert name.endswith((".workload", ".history")) or "bayplan_keep" not in narrow(query, labels, "x"), name

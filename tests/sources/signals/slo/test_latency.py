@@ -114,7 +114,7 @@ def test_sensitive_asks_no_prometheus_and_says_what_it_lacks(limit, psi, why):
 
 
 def test_metrics_server_gets_prometheus_beside_it():
-    policy = policy_with(preset="metrics-server", slos=[SLO])
+    policy = policy_with(signals={"source": "metrics-server"}, slos=[SLO])
 
     with closing(open_signals(policy, Inventory, api=ApiServer(ManualClock()))) as reader:
         assert isinstance(reader, CombinedReader)
