@@ -6,7 +6,7 @@ from simulator.cluster import node
 from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED, SpareNode
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.settings import ENFORCE, SURGE
+from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
 IN_POOL = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}
@@ -55,7 +55,7 @@ def test_room_is_freed_while_a_pod_waits_for_another_pool():
         shop.deploy("small", "n1", uses=0.1, requests=3)
         shop.deploy("large", "n2", uses=0.1, requests=4)
         keep = {"keepRoom": [{"requests": {"cpu": 7}}], "room": {"quietFor": "10s"}}
-        shop.install(eviction=SURGE | {"readyFor": "2s"}, plan=ENFORCE | keep)
+        shop.install(eviction=SURGE | {"readyFor": "2s"}, plan=keep)
         shop.deploy("job", None, uses=1, spec=IN_POOL)
 
         shop.run(30)

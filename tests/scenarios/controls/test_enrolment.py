@@ -206,12 +206,13 @@ def test_a_pod_that_gets_bound_meanwhile_is_not_lost(bound_before):
 
 def test_a_protected_namespace_is_not_enrolled():
     with Shop() as shop:
-        shop.install(scope=SCOPE, eviction={"protectedNamespaces": ["shop"]})
+        shop.deploy("api", "n1", uses=0.1)
+        shop.install(scope=SCOPE | {"namespaces": {"include": ["shop"]}}, eviction={"protectedNamespaces": ["shop"]})
         shop.run(20)
         shop.deploy("web", None, uses=0.1)
 
         assert schedulers(shop, "web") == ["default-scheduler"]
-        assert "no namespace eligible for enrolment" in switch(shop)["status"]["message"]
+        assert "no namespace in enforce exists" in switch(shop)["status"]["message"]
 
 
 def test_a_policy_without_enrolment_makes_no_call_for_it():

@@ -197,7 +197,7 @@ def test_seventy_seeds_cover_every_kind_of_scene():
 
     assert len({(scene.nodes, scene.peak) for scene in scenes}) == 3 * 5
     assert len({(scene.constraint, scene.most_allocated, scene.is_calm) for scene in scenes}) == 5 * 2 * 2
-    assert len({(scene.preset, scene.source, scene.is_calm) for scene in scenes}) == 3 * 2
+    assert len({(scene.source, scene.is_calm) for scene in scenes}) == 2 * 2
 
 
 @pytest.mark.slow

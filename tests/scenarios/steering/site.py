@@ -53,6 +53,8 @@ class SteeredSite(Stage):
     def start_webhooks(self, *, roles=None, **changes):
         """Start two replicas."""
         policy = policy_file(policy_text(**changes))
+        with self.server.writing() as writer:
+            writer.store.is_listed = policy.current.policy.acts_in
         roles = roles or [*ROLES, *GATE_ROLES * policy.current.policy.steering.gates]
         rights = rights_of(roles, namespace=OWN, account="bayplan-steering")
         self.cluster.steering = [

@@ -93,7 +93,7 @@ def test_namespace_outside_the_list_stays(site):
 def test_observing_shows_what_listing_the_namespace_would_bring(site):
     (record,) = site.overload().start(enforce=[]).run_until(site.records)
 
-    assert record.reason.startswith("only if placed by the steering webhook: ")
+    assert (record.happened, record.hypothetical, record.destination) == (False, False, "calm")
     assert record.reserved_for is None
 
 

@@ -16,7 +16,6 @@ from tests.simulator.scenarios.trials import run, shipped
     [
         ({"steering": {"by": "extender", "gates": True}}, "only the webhook sets gates"),
         ({"steering": {"reserveDestination": False}}, "needs steering.reserveDestination: true"),
-        ({"plan": {"trigger": "scheduling-failure"}}, "need the extender to reserve room"),
         ({"plan": {"relief": True}}, "need the extender to reserve room"),
         ({"plan": {"violations": True}}, "need the extender to reserve room"),
         ({"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}}, "need the extender to reserve room"),
@@ -49,7 +48,7 @@ def test_pod_that_misses_its_objective_moves_in_a_scenario():
 @pytest.mark.slow
 @pytest.mark.parametrize("enrol_all", [False, True])
 @pytest.mark.parametrize("surges", [False, True])
-def test_replay_steers_as_if_the_namespace_were_labelled(tmp_path, enrol_all, surges):
+def test_replay_steers_only_pods_that_count_as_enrolled(tmp_path, enrol_all, surges):
     recording = recordings.record(tmp_path / "r.jsonl", surging() if surges else recordings.cluster(), past=60)
     steering = {"by": "webhook", "reserveDestination": True}
     policy = recordings.policy(steering=steering, eviction={"surge": {"enabled": surges}})

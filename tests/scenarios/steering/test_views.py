@@ -70,10 +70,10 @@ def hot(observed, monkeypatch):
     ("command", "expected"),
     [
         ("status", "Overloaded nodes: 1 of 3"),
-        ("status -owide", "steering observe steering.by: a replacement gets a preferred node; enrolled now: shop"),
+        ("status -owide", "steering observe steering.by: a replacement gets a preferred node; enrolled now: none"),
         ("assess", "1 node is overloaded now"),
         ("explain node hot", "Bayplan moves no pod to it, but the scheduler may place new ones"),
-        ("explain workload shop/web", "its replacement would prefer the checked node"),
+        ("explain workload shop/web", "would not choose its replacement's node: out of scope: shop is not in enforce"),
         ("plan solve --live --consolidate", "using the load that Bayplan's services measured"),
     ],
 )
@@ -86,16 +86,14 @@ def test_command_needs_and_claims_no_extender(command, expected):
 
 @pytest.mark.slow
 def test_saved_snapshot_is_explained_without_verdicts(hot, tmp_path):
-    (policy := tmp_path / "policy.yaml").write_text(policy_text())
+    (policy := tmp_path / "policy.yaml").write_text(policy_text(plan={"trigger": "off"}))
     run("snapshot", "save", saved := tmp_path / "saved.json")
     pod = f"shop/{hot.pods('web')[0]['metadata']['name']}"
 
     found = json.loads(run("explain", "pod", pod, "--snapshot", saved, "--policy", policy, "-ojson"))
 
     assert (found["placement"], found["steering"]["whyNot"], found["eviction"]["destination"]) == (None, None, "calm")
-    assert "needs other-schedulers in plan.alsoFor" in run(
-        "plan", "solve", saved, "--policy", policy, "--solver=repaired"
-    )
+    assert "needs a plan.trigger other than off" in run("plan", "solve", saved, "--policy", policy, "--solver=repaired")
 
 
 def test_masking_keeps_gkes_scheduler_and_where_a_pod_was_steered():
@@ -114,16 +112,13 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
     explain = "explain", "pod", f"shop/{site.steered()[0]['metadata']['name']}"
 
     assert "Bayplan chose calm for it, and it was scheduled there if Bayplan moved it" in run(*explain)
+    assert "its replacement would prefer the checked node" in run(*explain)
     site.kill_webhooks()
     site.run(10)
     assert "would not choose its replacement's node: no live replica" in run(*explain)
-    site.server.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}})
-    assert "would not choose its replacement's node: out of scope: shop lacks the label" in run(*explain)
-    assert "kept by a namespace without the label" in run("assess")
     gated = {"metadata": {"annotations": {STEERED_TO: "calm"}}, "spec": {"schedulingGates": [{"name": GATE}]}}
     site.server.put(raw_pod("new", node=None, patch=gated))
-    text = run("explain", "pod", "default/new")
-    assert all(words in text for words in ("run `bayplan give-back`", "plan.alsoFor lacks other-schedulers"))
+    assert "run `bayplan give-back`" in run("explain", "pod", "default/new")
 
 
 def test_enrolment_points_to_the_pause(site, monkeypatch):
@@ -139,7 +134,7 @@ def test_policy_check_promises_no_refusals_and_no_enrolment(tmp_path):
 
     text = run("policy", "check", policy)
 
-    assert all(words in text for words in ("none: the webhook places only", "in labelled namespaces", "and a gate"))
+    assert all(words in text for words in ("none: the webhook places only", "in listed namespaces", "and a gate"))
     assert not any(words in text for words in ("enrol", "delete pods"))
 
 
