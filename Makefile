@@ -71,7 +71,6 @@ docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (
 	$(BIN)/python -m bayplan.doctor.crds
 	$(BIN)/python -m bayplan.chart_schema
 	$(BIN)/python -m releasing.pages
-	deploy/refresh-policies
 	deploy/refresh-chart
 
 .PHONY: site
@@ -91,7 +90,7 @@ ifneq ($(SUITE)$(STEP),)
 else ifneq ($(ONLY),)
 	@$(MAKE) --no-print-directory e2e-features
 else
-	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped e2e-older
+	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped
 endif
 
 .PHONY: measure
@@ -210,9 +209,9 @@ coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thr
 
 ##@ make e2e SUITE=NAME, on a real control plane (KUBERNETES=1.32 to 1.37)
 
-AS_SHIPPED := $(addprefix tests/e2e/test_,as_shipped.py assess_commands.py)
+AS_SHIPPED := $(addprefix tests/e2e/test_,as_shipped.py assess_commands.py rollback.py)
 # Fewer garbage collections in the control plane and Prometheus, for twice their memory.
-e2e-features e2e-as-shipped e2e-older e2e-installations: export GOGC = 300
+e2e-features e2e-as-shipped e2e-installations: export GOGC = 300
 
 .PHONY: e2e-features
 e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the tests of each feature, three at a time (WORKERS=3, ONLY=WORD)
@@ -221,20 +220,15 @@ e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane 
 		-k '$(ONLY)' $(ARGS) $(AS_SHIPPED:%=--ignore=%) tests/e2e
 
 .PHONY: e2e-as-shipped
-e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## install as the README says, in the layouts webhook and control-plane-host
+e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## install with the chart's defaults and as the README says, and upgrade from 0.3.0
 	$(PYTEST_RETRYING) -m e2e $(AS_SHIPPED)
 
 INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py readme_walk.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')
 
-.PHONY: e2e-older
-e2e-older: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run one installation that an earlier release taught, chosen by the commit (COMMIT=HASH)
-	E2E_CHOOSE_BY=$$(git rev-parse --verify $(or $(COMMIT),HEAD)) && \
-	export E2E_CHOOSE_BY && $(PYTEST_RETRYING) -m 'e2e and older_installation' $(INSTALLATIONS)
-
 .PHONY: e2e-installations
 e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run every installation on one version (KUBERNETES=1.32, IP_FAMILY=IPv6, ONLY=WORD)
-	$(PYTEST_RETRYING) -m 'e2e or long_installation or older_installation' -k '$(ONLY)' $(INSTALLATIONS)
+	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' $(INSTALLATIONS)
 
 .PHONY: e2e-jobs
 e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/tasks, alone and in turn (16 min); filter with ONLY=WORD

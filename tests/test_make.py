@@ -2,12 +2,9 @@
 
 import re
 import subprocess
-from collections import Counter
 from pathlib import Path
 
 import pytest
-
-from tests.e2e.older_installations import choose
 
 ROOT = Path(__file__).parents[1]
 LISTED = "demo test format docs site test-long e2e measure push release clean help-all"
@@ -71,20 +68,10 @@ def test_a_wrong_name_fails_with_the_choices(arguments, problem):
     assert names_in(result.stderr) == ["bench", "evaluate", "screenshots"]
 
 
-def test_each_older_installation_gets_the_same_share_of_commits():
-    names = ["helm", "kustomize", "webhook"]
-
-    chosen = Counter(choose(names, f"{commit:08x}") for commit in range(300))
-
-    assert chosen == dict.fromkeys(names, 100)
-    assert choose(names, "fead3dfd") == choose(names, "fead3dfd" + "1" * 32)
-
-
-def test_every_long_or_older_installation_is_in_a_file_that_the_nightly_run_takes():
+def test_every_long_installation_is_in_a_file_that_the_nightly_run_takes():
     commands = make("--dry-run", "e2e-installations", "e2e-jobs").stdout
-    marks = re.compile(r"mark\.(long|older)_installation")
 
-    files = [path for path in ROOT.glob("tests/e2e/test_*.py") if marks.search(path.read_text())]
+    files = [path for path in ROOT.glob("tests/e2e/test_*.py") if "mark.long_installation" in path.read_text()]
 
     assert files
     assert [path.name for path in files if f"tests/e2e/{path.name}" not in commands] == []

@@ -1,10 +1,10 @@
-# Runs every installation, of which .ci/run runs four. The release calls this too.
+# Runs every installation, of which .ci/run runs only some. The release calls this too.
 name: installations
 on:
   schedule:
   - cron: "23 2 * * *"
   pull_request:
-    paths: ["deploy/**", "docs/jobs/**", README.md]  # the tests type the commands of these pages
+    paths: ["deploy/**", "docs/tasks/**", README.md]  # the tests type the commands of these pages
   workflow_call:
   workflow_dispatch:
 permissions:

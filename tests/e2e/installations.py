@@ -86,8 +86,7 @@ class Installation:
         yield "container_cpu_usage_seconds_total", "pause", "", 0.0
         for container, share in (("app", 0.8), ("proxy", 0.2)) if self.container_labels else ():
             yield "container_cpu_usage_seconds_total", container, container, cores * share
-        for resource in ("memory", "io"):
-            yield f"container_pressure_{resource}_waiting_seconds_total", "", "", 0.05
+        yield "container_pressure_io_waiting_seconds_total", "", "", 0.05
 
     def _readings(self, cgroup, scrapes):
         """Return when the kubelet read a cgroup, by the time under which Prometheus stores the sample."""

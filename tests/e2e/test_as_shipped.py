@@ -4,6 +4,7 @@
 """
 
 import contextlib
+import json
 import re
 
 import pytest
@@ -11,6 +12,7 @@ import pytest
 from controlplane import objects
 from controlplane.waiting import wait_until
 from extender.page.frames import _NodeRow
+from policies.model.loading import load
 from tests.e2e.hosting import network, steered
 from tests.e2e.hosting.cluster import (
     ALSO_TAINTED,
@@ -23,30 +25,28 @@ from tests.e2e.hosting.cluster import (
     WARM,
     WORKLOADS,
     hosted_cluster,
+    without_piles,
 )
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import HOT, MOVES, carry_out_moves, enforced, observed, pod_of, pod_on
 from tests.e2e.hosting.usage import uses
-from tests.e2e.hosting.ways import WAYS, QuickStart, QuickStartWithExtender, SecondScheduler, Webhook
+from tests.e2e.hosting.ways import (
+    WAYS,
+    ChartDefaults,
+    SecondScheduler,
+    Webhook,
+    WebhookByKustomize,
+)
 from tests.e2e.versions import PRESSURE
-from tests.nodes.guide import Checkout
+from tests.manifests import NAMESPACE
+from tests.nodes.guide import REGISTRY, Checkout, section
+from tests.samples import samples_in
 from tests.upgrade_page import UNINSTALL
 
 # Alone, because kube-scheduler keeps the shipped `httpTimeout`, and `doctor` reports a single late call.
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
 
 RESOURCES = ("cpu", "io", "memory")
-
-
-def without_piles(workloads):
-    """Split each Deployment that runs on a single node into single replicas, or evenOut would spread it too."""
-    found = {}
-    for (namespace, app), (nodes, shape) in workloads.items():
-        if len(nodes) > 1 and len(set(nodes)) == 1:
-            found |= {(namespace, f"{app}{number}"): ([node], shape) for number, node in enumerate(nodes)}
-        else:
-            found[namespace, app] = nodes, shape
-    return found
 
 
 @pytest.fixture(scope="module")
@@ -71,37 +71,42 @@ def test_works_as_shipped(way, subtests):
     leaving = {node: pod_on(cluster, node) for node in (MOVES if way.source else [TAINTED])}
     before = steered.Shop(cluster)
 
-    way.install()
+    notes = way.install()
     installation.wait_ready()
-    if not way.named_scheduler:
-        way.take_shop()
+    way.connect_scheduler()
     with subtests.test("doctor accepts the fresh installation"):
         check_doctor(installation, way)
 
     with installation.descheduling():
         installation.wait(lambda: observed(installation) >= {*leaving.values()}, "the moves to be observed")
+    with subtests.test("the dry run has changed no pod"):
+        before.check_unchanged()
+    if isinstance(way, ChartDefaults):
+        with subtests.test("the chart's defaults are the README's installation"):
+            check_defaults(installation, notes)
     if way.source:
         with subtests.test("every resource is fresh in every process"):
             check_fresh(installation, way)
     if way.source == "kubelet":
         assert cluster.kubelets.callers == {"bayplan-kubelet-stats"}
-    check_new_pod_while_observing(installation, way, subtests)
+    check_new_pod_while_observing(way, subtests)
     with subtests.test("the commands and the page agree"):
         check_agreement(installation, way, leaving)
 
-    refused = enforce(installation, way)
+    with checking_placement(installation, way, subtests):
+        refused = enforce(installation, way)
     carry_out_moves(installation, leaving)
     with subtests.test("only the pods in the way have moved, and only in the shop"):
         check_moves(installation, leaving)
-    if isinstance(way, QuickStartWithExtender):
+    if has_extender(way):
         with subtests.test("now the extender keeps a new pod off the nodes that it would overload"):
-            assert node_of_large_pod(cluster, "protected") in COOL
+            assert node_of_large_pod(way, "protected") in COOL
     with subtests.test(
         "doctor finds nothing, but notes unverified kubelets, an open webhook and what the version lacks"
     ):
         assert check_doctor(installation, way) == expected_notes(way)
     with subtests.test("no log has a warning"):
-        assert [line for line in installation.warnings() if line not in refused] == []
+        assert [line for line in installation.warnings() if line not in refused and "state: paused" not in line] == []
 
     if isinstance(way, Webhook):
         with subtests.test("the cluster's scheduler has moved them without a gap, and no workload was edited"):
@@ -111,28 +116,61 @@ def test_works_as_shipped(way, subtests):
             check_allow_from(installation)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
-    if isinstance(way, QuickStart | QuickStartWithExtender | SecondScheduler):  # it has a loop, whose Lease outlives it
+    if not isinstance(way, WebhookByKustomize):
         way.checkout.run(UNINSTALL)
         assert "not installed" in installation.run("status").output
 
 
-def check_new_pod_while_observing(installation, way, subtests):
+def has_extender(way):
+    return way.source and not isinstance(way, Webhook)
+
+
+def check_defaults(installation, notes):
+    run, get = installation.checkout.run, f"kubectl -n {NAMESPACE} get"
+    loaded = load(installation.policy_text(), file="policy.yaml")
+    account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
+    may_evict = f"kubectl auth can-i create pods --subresource=eviction -n {SHOP} {account}"
+
+    assert json.loads(run(f"helm get values bayplan -n {NAMESPACE} -o json")) == {"image": {"registry": REGISTRY}}
+    assert run(f"{get} deployments,daemonsets,cronjobs -o name").split() == [
+        f"deployment.apps/bayplan-{name}" for name in ("descheduler", "page", "steering", "webhook")
+    ]
+    assert (loaded.preset, loaded.policy.steering.by, loaded.policy.acts) == ("recommended-v2", "webhook", False)
+    assert installation.checkout.attempt(may_evict) == (1, "no\n")
+    assert "NOTES:\nBayplan only observes. To let it act, write `enforce: [NAMESPACE]`" in notes
+    assert "It is installed with the preset recommended-v2, in the layout webhook.\n\n" in notes, "with no reservation"
+    (doctor,) = (one for one in samples_in(section("5.")) if one.command == "bayplan doctor")
+    assert doctor.matches(run(doctor.command))
+
+
+def check_new_pod_while_observing(way, subtests):
     if isinstance(way, Webhook):
         with subtests.test("a pod that is no replacement is not changed"):
             steered.check_left_alone(way.cluster, "new")
-    elif isinstance(way, QuickStartWithExtender):
+    elif has_extender(way):
         with subtests.test("while the shop is only observed, kube-scheduler places its pods alone"):
-            assert node_of_large_pod(way.cluster, "observed") not in COOL
-    elif way.source:
-        with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
-            check_placement(installation)
+            assert node_of_large_pod(way, "observed") not in COOL
+
+
+@contextlib.contextmanager
+def checking_placement(installation, way, subtests):
+    """After a block that enforces, place a pod. Evictions are paused until then, so that the nodes are still hot."""
+    if not isinstance(way, SecondScheduler):
+        yield
+        return
+    installation.checkout.run("bayplan pause")
+    yield
+    with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
+        check_placement(installation)
+    installation.checkout.run("bayplan resume")
 
 
 def enforce(installation, way):
     """Enforce, and return the refusals of events meanwhile: Helm narrows the ClusterRole before it adds the Roles."""
     before = installation.warnings()
     with installation.cluster.kubelets.between_syncs():  # else an eviction can precede its right, and be tried twice
-        way.enforce()
+        printed = way.enforce()
+    assert isinstance(way, WebhookByKustomize) or f"Bayplan acts in {SHOP}, and observes the other" in printed
     installation.wait_for_policy()
     return {line for line in installation.warnings() if re.search(r"cannot \w+ resource \W+events", line)} - {*before}
 
@@ -195,10 +233,10 @@ def check_placement(installation):
     assert pod["spec"]["nodeName"] == WARM  # it has the fewest requests
 
 
-def node_of_large_pod(cluster, name):
+def node_of_large_pod(way, name):
     """Return where a pod goes that would overload any node but the cool ones, which have the most requests."""
-    path = f"/api/v1/namespaces/{SHOP}/pods"
-    cluster.api.create(path, objects.pod(name, objects.PodShape(cpu="5500m", memory="20Gi")))
+    cluster, path = way.cluster, f"/api/v1/namespaces/{SHOP}/pods"
+    cluster.api.create(path, objects.pod(name, objects.PodShape(cpu="5500m", memory="20Gi", scheduler=way.scheduler)))
     node = wait_until(lambda: cluster.api.get(f"{path}/{name}")["spec"].get("nodeName"), f"{name} to be placed")
     cluster.api.delete(f"{path}/{name}", gracePeriodSeconds="0")
     return node

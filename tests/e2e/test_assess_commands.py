@@ -17,7 +17,7 @@ from tests.e2e.hosting import kubelets
 from tests.e2e.hosting.cluster import CPU_HOT, MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import observed, pod_on
-from tests.e2e.hosting.ways import OwnScheduler
+from tests.e2e.hosting.ways import QuickStartWithExtender
 from tests.e2e.printed_commands import printed_commands
 from tests.e2e.versions import ENROLMENT
 from tests.nodes.guide import Checkout, add_kubelet_config
@@ -109,11 +109,12 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
     screen = checkout.run(f"bayplan assess --past 1h{variant.options}")
     checkout.run(*printed_commands(screen))
     installation.wait_ready()
-    if by_hand := "let kube-scheduler call the extender" in screen:
-        OwnScheduler(cluster, checkout).take_shop()
+    way = QuickStartWithExtender(cluster, checkout)
+    if "let kube-scheduler call the extender" in screen:
+        way.connect_scheduler()
     with installation.descheduling():
         installation.wait(lambda: observed(installation) >= causes, "the moves to be observed")
-    code, result = installation.ask("doctor", *(OwnScheduler.doctor_options if by_hand else ()))
+    code, result = installation.ask("doctor", *way.doctor_options)
 
     assert result["idle"] is None
     assert (code, [one for one in result["findings"] if one["severity"] != "note"]) == (0, [])

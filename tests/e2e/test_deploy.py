@@ -29,6 +29,7 @@ from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import never, wait_until
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
+from simulator.kube.objects import merged
 from sources.kube.client import connect
 from sources.kube.custom_resources import decode_record, encode_record, encode_record_status, records_path
 from sources.kube.listing import list_raw
@@ -36,13 +37,13 @@ from tests import manifests
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene
 from tests.e2e.shipped import Layout
-from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
+from tests.manifests import DEPLOY, NAMESPACE
 
 COMPONENTS = {
     "base": {"scheduler": 2},
     "overlays/control-plane-host": {"extender": 1},
     "overlays/service": {"extender": 2},
-    "overlays/descheduler-deployment": {"scheduler": 2, "descheduler": 2},
+    "overlays/webhook": {"steering": 2, "descheduler": 2},
 }
 CONTROL_PLANE_ROLE = {"node-role.kubernetes.io/control-plane": ""}
 MERGE = "application/merge-patch+json"
@@ -70,8 +71,8 @@ def base(cluster: ControlPlane) -> Iterator[Layout]:
 
 @pytest.fixture
 def looping(cluster: ControlPlane) -> Iterator[Layout]:
-    """The layout whose descheduler is a loop."""
-    layout = Layout(cluster, "overlays/descheduler-deployment")
+    """A layout whose descheduler is a loop."""
+    layout = Layout(cluster, "overlays/webhook")
     layout.apply()
     yield layout
     layout.remove()
@@ -106,7 +107,7 @@ def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
         assert [(request.name, request.user, request.code) for request in scene.evictions()] == [(victim, account, 201)]
 
 
-@pytest.mark.parametrize("name", LAYOUTS)
+@pytest.mark.parametrize("name", COMPONENTS)
 def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
     layout = Layout(cluster, name)
 
@@ -114,7 +115,7 @@ def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPla
         layout.apply()
         for component, count in COMPONENTS[name].items():
             layout.wait_running(component, count)
-        if name != "overlays/descheduler-deployment":
+        if "descheduler" not in COMPONENTS[name]:
             cluster.kubectl("-n", NAMESPACE, "create", "job", "--from=cronjob/bayplan-descheduler", "once")
             layout.wait_running("descheduler", 1)
     finally:
@@ -124,7 +125,7 @@ def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPla
         cluster.admin.get(f"/api/v1/namespaces/{NAMESPACE}")
 
 
-@pytest.mark.parametrize("name", LAYOUTS)
+@pytest.mark.parametrize("name", COMPONENTS)
 def test_kubectl_renders_what_the_unit_tests_read(cluster: ControlPlane, name: str) -> None:
     text = cluster.kubectl("kustomize", str(DEPLOY / name))
     shown = list(yaml.safe_load_all(re.sub(r"(bayplan-scheduler-configuration)-[a-z0-9]{10}", r"\1", text)))
@@ -274,7 +275,7 @@ def test_kube_scheduler_reaches_the_extender_over_tls_with_its_own_certificate(
     webhook["urlPrefix"] = re.sub(r"//[\d.:]+/", f"//{address}/", webhook["urlPrefix"])
     webhook["tlsConfig"] = {key: layout.here(value) for key, value in webhook["tlsConfig"].items()}
     configuration["profiles"][0]["schedulerName"] = "over-tls"
-    policy = offline(base.config_map("bayplan-policy", "policy.yaml")).replace("bayplan-scheduler]", "over-tls]")
+    policy = offline(base.config_map("bayplan-policy", "policy.yaml"), scope={"schedulerNames": ["over-tls"]})
 
     with extender.program("extender-tls", pod, policy=policy) as program:
         admin = f"http://127.0.0.1:{extender.port('--admin-port')}"
@@ -312,9 +313,10 @@ def ask_without_certificate(port: int, authority: Path) -> bytes:
         return secure.recv(1)
 
 
-def offline(policy: str) -> str:
+def offline(policy: str, **sections: object) -> str:
     """Return the policy with a Prometheus that nobody is, so that no test waits for a name to be resolved."""
-    return policy.replace("prometheus.monitoring:9090", "127.0.0.1:1")
+    changes = {"signals": {"prometheus": {"url": "http://127.0.0.1:1"}}, **sections}
+    return yaml.safe_dump(merged(yaml.safe_load(policy), changes))
 
 
 LEASES = f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases"

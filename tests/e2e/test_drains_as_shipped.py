@@ -15,13 +15,12 @@ from controlplane.waiting import wait_until
 from policies.values.drains import PROBE_POD
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.holds import holds_path
-from tests import older_commands
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import DRAIN, Checkout, command, section
+from tests.nodes.guide import DRAIN, REGISTRY, Checkout, command, section
 from tests.samples import sections_in, steps_in
 from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, commands
 
@@ -32,8 +31,11 @@ CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigu
 CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
 SECRET = f"/api/v1/namespaces/{NAMESPACE}/secrets/bayplan-webhook-tls"
 WEBHOOKS = "app.kubernetes.io/component=webhook"
-INSTALL = older_commands.DESCHEDULER.replace("install", "upgrade --install") + " --set drains.enabled=true"
-ENFORCE = f"{INSTALL} --set policy.eviction.mode=enforce"
+INSTALL = (
+    f"helm upgrade --install bayplan deploy/chart -n {NAMESPACE} --create-namespace --set image.registry={REGISTRY}"
+    " --set layout=descheduler"
+)
+ENFORCE = f"{INSTALL} --set 'enforce={{{SHOP}}}'"
 
 
 @pytest.fixture(scope="module")
@@ -86,12 +88,10 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
 def test_helm_turns_drains_off_during_a_hold(installation):
     installation.checkout.run(f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1")
     turning_off = steps_in(sections_in(section(DRAIN))["Turn it off"])[0]
-    values = yaml.safe_load(turning_off.text)
-    del values["drains"]["enforce"]  # the chart rejects it here, since this installation has no list `enforce`
-    (installation.checkout.folder / "off.yaml").write_text(yaml.safe_dump(values))
+    (installation.checkout.folder / "off.yaml").write_text(turning_off.text)
 
     with removing_during_hold(installation):
-        installation.checkout.run(ENFORCE.replace("--set drains.enabled=true", "-f off.yaml"))
+        installation.checkout.run(f"{ENFORCE} -f off.yaml")
 
     installation.checkout.run(UNINSTALL)
 
@@ -116,7 +116,9 @@ def test_kustomize_turns_drains_off_during_a_hold(installation):
         "components": [f"deploy/components/{name}" for name in FOR_DRAINS],
     }
     (checkout.folder / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    checkout.edit("deploy/overlays/descheduler/policy.yaml", "mode: observe", "mode: enforce\ndrains: {enabled: true}")
+    policy = "deploy/overlays/descheduler/policy.yaml"
+    checkout.edit(policy, "enforce: []", f"enforce: [{SHOP}]")
+    checkout.edit(policy, "drains:\n  enabled: false", "drains:\n  enabled: true")
     checkout.run("kubectl apply -k .")
     installation.wait_ready()
     with keeping_certificates(installation.api):

@@ -5,11 +5,13 @@ from types import SimpleNamespace
 
 import numpy as np
 import pytest
+import yaml
 
 from bayplan.policy.command import preset_text
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 from policies.model.loading import load
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.resources import Resources
 from policies.values.signals import Undecided
 from sources.signals.past_use import PrometheusUse
@@ -32,6 +34,7 @@ from tests.e2e.installations import (
     VictoriaMetrics,
     backfill,
 )
+from tests.manifests import DEPLOY
 
 pytestmark = pytest.mark.together
 
@@ -44,6 +47,8 @@ INSTALLATIONS = [
     Installation(10, 30),  # kube-prometheus-stack
     Installation(30, 15, honor_timestamps=False),  # kube-prometheus
 ]
+PRESETS = (DEFAULT_PRESET, "paper")
+SHIPPED = preset_text(DEFAULT_PRESET)
 SERVERS = (Direct, Thanos, VictoriaMetrics)
 CORES = {f"default/{name}": cores for name, (_, cores) in PODS.items()}
 INVENTORY = Inventory(nodes={name: make_node(name, addresses=(ip,)) for name, ip in NODES.items()}, pods=CORES)
@@ -66,6 +71,12 @@ def pointed(text, url, installation):
     return policy.model_copy(update={"signals": policy.signals.model_copy(update={"prometheus": prometheus})})
 
 
+def measuring(policy, *names):
+    """Return a policy with only these resources."""
+    resources = {name: policy.signals.resources[name] for name in names}
+    return policy.model_copy(update={"signals": policy.signals.model_copy(update={"resources": resources})})
+
+
 def probed(policy, server=Direct):
     with closing(server(policy.signals.prometheus)) as source:
         return probe_prometheus(policy, source, TARGETS)
@@ -74,10 +85,8 @@ def probed(policy, server=Direct):
 @pytest.mark.parametrize("installation", INSTALLATIONS, ids=str)
 def test_presets_measure_every_pod_within_15_percent_and_every_node(url, installation, record_property):
     ratios = []
-    for preset in ("kubelet-psi", "cautious", "cadvisor-resctrl-perf", "paper"):
-        policy = pointed(preset_text(preset), url, installation)
-        only_cpu = policy.signals.model_copy(update={"resources": {"cpu": policy.signals.resources["cpu"]}})
-        policy = policy.model_copy(update={"signals": only_cpu})
+    for preset in PRESETS:
+        policy = measuring(pointed(preset_text(preset), url, installation), "cpu")
         for server in SERVERS:
             with closing(PrometheusReader(policy, server(policy.signals.prometheus), lambda: INVENTORY)) as reader:
                 pods, nodes = reader.pods("cpu", NOW), reader.history(NOW, span=780).resources["cpu"].node
@@ -89,7 +98,7 @@ def test_presets_measure_every_pod_within_15_percent_and_every_node(url, install
 
 
 @pytest.mark.parametrize("server", SERVERS)
-@pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf", "paper"])
+@pytest.mark.parametrize("preset", PRESETS)
 @pytest.mark.parametrize("spare", [50, 500])
 def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server, spare):
     policy = pointed(preset_text(preset), url, Installation(15, 15, scraped_twice=True))
@@ -116,7 +125,7 @@ def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server, spare
 
 
 def test_scrape_intervals_are_measured_in_a_large_cluster(url):
-    policy = pointed(preset_text("recommended"), url, Installation(60, 60))
+    policy = pointed(SHIPPED, url, Installation(60, 60))
     inventory = Inventory(nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(500)}})
 
     with closing(NarrowingReader(policy, Direct(policy.signals.prometheus), lambda: inventory)) as reader:
@@ -125,31 +134,29 @@ def test_scrape_intervals_are_measured_in_a_large_cluster(url):
     assert (windows["cpu.node"], windows["cpu.pod"]) == (240, 240)
 
 
-@pytest.mark.parametrize("resource", ["memory", "io"])
-def test_pressure_of_pods_is_right_although_samples_are_unevenly_spaced(url, resource):
-    policy = pointed(preset_text("kubelet-psi"), url, Installation(15, 15))
+def test_pressure_of_pods_is_right_although_samples_are_unevenly_spaced(url):
+    policy = pointed(SHIPPED, url, Installation(15, 15))
 
     with closing(PrometheusReader(policy, Direct(policy.signals.prometheus), lambda: INVENTORY)) as reader:
-        assert list(reader.pods(resource, NOW).values[:, 0]) == pytest.approx([0.05] * len(PODS), rel=0.15)
+        assert list(reader.pods("io", NOW).values[:, 0]) == pytest.approx([0.05] * len(PODS), rel=0.15)
 
 
 @pytest.mark.parametrize("server", SERVERS)
 def test_the_live_check_finds_nothing_wrong_with_the_default_preset(url, server):
     for installation in INSTALLATIONS:
-        text = preset_text("kubelet-psi")
+        text = SHIPPED
         if server is VictoriaMetrics and installation.kubelet == 15:  # as docs/is-it-for-you.md#limits advises
             text = text.replace("staleAfter: 60s", "staleAfter: 90s")
-        report = probed(pointed(text, url, installation), server)
+        policy = pointed(text, url, installation)
+        report = probed(policy if installation in WITH_MEMORY else measuring(policy, "cpu", "io"), server)
 
         assert report.errors + report.warnings == [], installation
         assert report.probes[0].interval == pytest.approx(installation.node_exporter, abs=0.1)
 
 
 @pytest.mark.parametrize("installation", WITH_MEMORY, ids=str)
-def test_recommended_measures_the_working_set_of_pods_and_nodes(url, installation):
-    policy = pointed(preset_text("recommended"), url, installation)
-    memory = policy.signals.model_copy(update={"resources": {"memory": policy.signals.resources["memory"]}})
-    policy = policy.model_copy(update={"signals": memory})
+def test_the_default_preset_measures_the_working_set_of_pods_and_nodes(url, installation):
+    policy = measuring(pointed(SHIPPED, url, installation), "memory")
     names = (*NODES, *(f"spare-{at}" for at in range(50)))  # enough for queries to be narrowed
     room = Resources({"memory": 8 * GI})
     inventory = Inventory(
@@ -170,14 +177,16 @@ def test_recommended_measures_the_working_set_of_pods_and_nodes(url, installatio
 
 
 def test_the_live_check_explains_a_fixed_window_on_slow_scrapes(url):
-    report = probed(pointed(preset_text("kubelet-psi").replace("$rateWindow", "1m"), url, Installation(60, 60)))
+    report = probed(pointed(SHIPPED.replace("$rateWindow", "1m"), url, Installation(60, 60)))
 
     assert report.probes[0].trouble == "gave 0 series"
     assert "every 60 s, too rarely for a window of 1m; use 4m" in report.probes[0].warnings[0]
 
 
 def test_the_live_check_names_missing_metrics_and_mixed_clusters(url):
-    errors = "\n".join(probed(pointed(preset_text("cadvisor-resctrl-perf"), url, None)).errors)
+    recipe = yaml.safe_load((DEPLOY / "recipes/hardware-counters.yaml").read_text())["policy"]
+
+    errors = "\n".join(probed(pointed(yaml.safe_dump({"preset": DEFAULT_PRESET} | recipe), url, None)).errors)
 
     assert "gave 0 series: nothing matches container_perf_events_total" in errors
     assert "match the label cluster in signals.prometheus.selector" in errors
@@ -186,7 +195,7 @@ def test_the_live_check_names_missing_metrics_and_mixed_clusters(url):
 @pytest.mark.parametrize("installation", INSTALLATIONS, ids=str)
 def test_assess_finds_every_node_and_pod(url, installation):
     only = f'cluster="{installation}"'
-    with closing(Direct(pointed(preset_text("kubelet-psi"), url, None).signals.prometheus)) as server:
+    with closing(Direct(pointed(SHIPPED, url, None).signals.prometheus)) as server:
         source = SimpleNamespace(
             instant=lambda query, at: server.instant(with_matcher(query, only), at),
             range=lambda query, span: server.range(with_matcher(query, only), span),

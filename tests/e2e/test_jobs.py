@@ -7,11 +7,11 @@ import pytest
 
 from controlplane.waiting import wait_until
 from policies.model.loading import load
-from tests import older_commands, upgrade_page
+from tests import upgrade_page
 from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.hosting.hurrying import Hurry
 from tests.e2e.hosting.installation import Installation
-from tests.e2e.hosting.troubles import TROUBLES, Workload, bring_about, jobs_cluster, place
+from tests.e2e.hosting.troubles import TROUBLES, bring_about, jobs_cluster
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -69,8 +69,8 @@ def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
 
 def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     bring_about(reader.cluster, guide.DRAIN)
-    place(reader.cluster, Workload("cart", (2, 3, 4)))  # `standalone` can evict only from three replicas on
-    reader.checkout.run(older_commands.DESCHEDULER, older_commands.ENFORCE)
+    reader.checkout.run(f"{ASSESS} --layout descheduler", INSTALL)
+    reader.checkout.enforce()
     reader.upgrade()
     wait_until(lambda: "No problems found." in reader.checkout.attempt("bayplan doctor")[1], "a clean doctor")
 
@@ -148,9 +148,8 @@ class Reader:
 
         self._follow(upgrade_page.SECTIONS[upgrade_page.REINSTALL], apply_by=INSTALL)
         before, after = (load(text, file="policy.yaml").policy for text in (policy, self._policy()))
-        differing = {"enforce": True, "eviction": {"mode"}, "signals": {"estimate_pressure"}}  # as the page says
-        assert after.model_dump(exclude=differing) == before.model_dump(exclude=differing)
-        assert after.eviction.mode == "observe"
+        assert after.model_dump(exclude={"enforce"}) == before.model_dump(exclude={"enforce"})
+        assert not after.acts
         assert self._get("pods", "-n", SHOP) == pods
 
     def _apply(self, *commands):
@@ -230,7 +229,7 @@ class Reader:
         return self.cluster.plane.kubectl("get", *what, "-o", "name").split()
 
     def _policy(self):
-        return self.cluster.api.get(f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy")["data"]["policy.yaml"]
+        return self._installation.policy_text()
 
     def _tags(self):
         images = self.cluster.plane.kubectl("-n", NAMESPACE, "get", "cronjobs,deployments", "-o", "jsonpath={..image}")

@@ -20,10 +20,7 @@ LAYOUTS = {
     "webhook": EVERYTHING | {"steering": {"gates": True}},
     **dict.fromkeys(("base", "control-plane-host", "service"), EVERYTHING),
 }
-OVERLAYS = [
-    pytest.param(folder, id=folder.name, marks=[pytest.mark.needs(ENROLMENT)] * (folder.name == "recommended"))
-    for folder in sorted((DEPLOY / "overlays").iterdir())
-]
+OVERLAYS = sorted((DEPLOY / "overlays").iterdir())
 
 
 @pytest.fixture(scope="module")
@@ -52,7 +49,7 @@ def test_chart_is_accepted_with_everything_on(server, layout):
     check_accepted(server, "\n---\n".join(one["manifest"] for one in (release, *release["hooks"])))
 
 
-@pytest.mark.parametrize("folder", OVERLAYS)
+@pytest.mark.parametrize("folder", OVERLAYS, ids=lambda folder: folder.name)
 def test_overlay_is_accepted(server, folder):
     objects = by_identity(server.kubectl("kustomize", str(folder))).values()
 
@@ -61,12 +58,12 @@ def test_overlay_is_accepted(server, folder):
 
 @pytest.mark.parametrize("enrolment", [{}, ON], ids=["by the preset", "asked for"])
 def test_chart_leaves_out_what_the_version_lacks_and_says_so(server, enrolment):
-    release = planned(server, kubelets="verified", enrolment=enrolment)
+    release = planned(server, layout="base", kubelets="verified", enrolment=enrolment)
 
     objects, notes = by_identity(release["manifest"]), release["info"]["notes"]
     policy = load(objects["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]["policy.yaml"], file="policy.yaml").policy
     assert any("enrolment" in name for *_, name in objects) == policy.scope.enrolment == ENROLMENT.present
     assert ("Enrolment is left out" in notes) != ENROLMENT.present
-    assert ("Bayplan goes by use" in notes) == policy.signals.estimate_pressure != PRESSURE.present
+    assert ("Bayplan goes by use" in notes) != PRESSURE.present
     image = pod_spec(objects["Deployment", NAMESPACE, "bayplan-scheduler"])["containers"][0]["image"]
     assert server.admin.get("/version")["gitVersion"].startswith(image.rpartition(":")[2])

@@ -6,19 +6,20 @@ import pytest
 
 from controlplane import objects
 from policies.values.steering import GATE, STEERED_TO
-from tests import older_commands
 from tests.e2e.hosting.cluster import CPU_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.moves import carry_out_moves, pod_on
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import Checkout
+from tests.manifests import NAMESPACE
+from tests.nodes.guide import REGISTRY, Checkout
 from tests.upgrade_page import UNINSTALL
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-INSTALL = older_commands.WEBHOOK
-SWITCH = older_commands.SWITCH_TO_WEBHOOK
+RELEASE = f"bayplan deploy/chart -n {NAMESPACE}"
+INSTALL = f"helm upgrade --install {RELEASE} --create-namespace --set image.registry={REGISTRY},kubelets=unverified"
+SWITCH = f"helm upgrade {RELEASE} --reuse-values --set layout=webhook"
 GATES_ON = "--set steering.gates=true"
 GATES_OFF = "--set steering.gates=false"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
@@ -47,7 +48,7 @@ def test_hooks_lift_the_gates_of_a_dead_installation(installation):
             installation.checkout.run(change)
 
 
-@pytest.mark.older_installation
+@pytest.mark.long_installation
 @pytest.mark.needs(ENROLMENT)
 def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
     cluster, run = installation.cluster, installation.checkout.run
@@ -61,19 +62,20 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
         cluster.deploy(SHOP, app, 1, objects.PodShape(node_selector={"pool": "none"}))
         wait_for_scheduler(app, "bayplan-scheduler")
 
-    notes = run(older_commands.LABEL, f"{INSTALL} {replicas(1)} --set layout=base")
+    # Enrolment needs the list. The pause keeps the hot node's pod for the layout webhook to move.
+    notes = run(f"{INSTALL} {replicas(1)} --set 'layout=base,enforce={{{SHOP}}},policy.eviction.paused=true'")
     assert "Two schedulers can give away the same room" in notes
     check_enrols("waiting")
     cluster.deploy(SHOP, "running", 1)
     installation.wait(lambda: any(cluster.nodes_of(SHOP, "running")), "the second scheduler to place a pod")
 
-    more = "--set drains.enabled=true,consolidation.enabled=true,policy.plan.consolidation.mode=observe"
+    more = "--set consolidation.enabled=true,policy.plan.consolidation.mode=observe"
     assert "bayplan-scheduler was removed" in run(f"{SWITCH} {GATES_ON} {more}")
     wait_for_scheduler("waiting", "default-scheduler")
     cluster.plane.kubectl("-n", SHOP, "delete", "deployment", "waiting")
     installation.wait_ready()
     before, leaving = Shop(cluster), {CPU_HOT: pod_on(cluster, CPU_HOT)}
-    installation.upgrade(older_commands.ENFORCE)
+    installation.upgrade(f"{SWITCH} --set policy.eviction.paused=false")
     carry_out_moves(installation, leaving)
     before.check_steered("encoder", gated=True)
     assert [one for one in installation.ask("doctor")[1]["findings"] if one["severity"] != "note"] == []

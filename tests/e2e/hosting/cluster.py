@@ -56,6 +56,17 @@ _CLIENT_CA = DEPLOY.parent / "tests/extender/tls/client-ca.pem"
 _NUMBERS = itertools.count(1)
 
 
+def without_piles(workloads):
+    """Split each Deployment that runs on a single node into single replicas, or evenOut would spread it too."""
+    found = {}
+    for (namespace, app), (nodes, shape) in workloads.items():
+        if len(nodes) > 1 and len(set(nodes)) == 1:
+            found |= {(namespace, f"{app}{number}"): ([node], shape) for number, node in enumerate(nodes)}
+        else:
+            found[namespace, app] = nodes, shape
+    return found
+
+
 class HostedCluster:
     """The control plane and its kubelets; `hosted_cluster` makes one."""
 
@@ -120,7 +131,6 @@ class HostedCluster:
         # Wait for the CRDs: a namespace that is deleted at the same time can take a minute to go.
         kubectl("delete", _INSTALLED_KINDS, "--all-namespaces", "--selector=app.kubernetes.io/name=bayplan")
         self.api.delete(f"/api/v1/namespaces/{NAMESPACE}")
-        kubectl("label", "namespace", SHOP, "bayplan.dev/enroll-")
 
     def wait_until_bare(self):
         """Wait until the previous installation's namespace is gone."""

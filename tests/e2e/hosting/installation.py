@@ -96,10 +96,13 @@ class Installation:
         pods = {one.name: one for name in containers for one in self.cluster.kubelets.running(name)}
         return {name: json.loads(pod.get(port, "/readyz")) for name, pod in pods.items()}
 
+    def policy_text(self):
+        """Return the policy that is in the cluster."""
+        return self.api.get(f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy")["data"]["policy.yaml"]
+
     def wait_for_policy(self):
         """Wait until every running replica has read the policy that is in the cluster."""
-        text = self.api.get(f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy")["data"]["policy.yaml"]
-        wanted = load(text, file="policy.yaml").hash
+        wanted = load(self.policy_text(), file="policy.yaml").hash
 
         def is_read():
             try:

@@ -28,8 +28,9 @@ _BACK_DATED = (160, 120, 80, 40)
 class Kubelets:
     """A context manager. `sandboxes` has every pod that was run, also those that have ended.
 
-    `grace_seconds` overrides the pods' own grace periods, so that cleaning up takes no time. `releases` has the folder
-    of an image's tag. While `slow_starts` is set, new pods other than Bayplan's do not start.
+    `grace_seconds` overrides the pods' own grace periods, so that cleaning up takes no time. Pods with a container
+    that `killed` names get none. `releases` has the folder of an image's tag. While `slow_starts` is set, new pods
+    other than Bayplan's do not start.
     """
 
     def __init__(self, plane, usage, *, hosts):
@@ -37,6 +38,7 @@ class Kubelets:
         self.sandboxes = []
         self.callers = set()  # the accounts whose tokens have read statistics
         self.grace_seconds = None
+        self.killed = set()
         self.releases = {}
         self.slow_starts = False
         self._syncs_volumes = True
@@ -155,7 +157,7 @@ class Kubelets:
                 if ready and not ending.wait(0.5) and self._syncs_volumes:
                     sandbox.sync_volumes(api)
         finally:
-            sandbox.stop(self.grace_seconds)
+            sandbox.stop(0 if self.killed & sandbox.programs.keys() else self.grace_seconds)
 
 
 @contextlib.contextmanager

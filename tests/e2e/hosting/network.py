@@ -15,6 +15,7 @@ IPV6 = {"IPv4": False, "IPv6": True}[os.environ.get("IP_FAMILY") or "IPv4"]
 GATEWAY = "fd00:77::1" if IPV6 else node.GATEWAY
 SERVICES = "fd00:96::/112" if IPV6 else "10.96.0.0/16"
 API_SERVICE = ("fd00:96::1" if IPV6 else "10.96.0.1", 443)
+FREE_SERVICE = "fd00:96::99" if IPV6 else "10.96.0.99"  # in the lower range, from which none is assigned
 NO_ADDRESS = "fd00:88::1" if IPV6 else "10.88.0.1"  # no route leads there
 ON_BRIDGE = "/64 nodad" if IPV6 else "/24"  # follows an address in `ip address add`
 

@@ -16,6 +16,10 @@ class Shop:
         self._cluster = cluster
         self._listed = cluster.api.get(PODS)
 
+    def check_unchanged(self):
+        """Check that no pod has since been created, changed or deleted."""
+        assert self._cluster.api.items(PODS) == self._listed["items"]
+
     def check_steered(self, app, *, gated):
         """Check that a single replica has since moved to its checked node, and that one pod was Ready throughout."""
         api, version = self._cluster.api, self._listed["metadata"]["resourceVersion"]

@@ -1,6 +1,4 @@
-"""The ways to install Bayplan: the README's, and those that earlier releases taught.
-
-In the latter, the page is switched on besides. A new layout is one more class here.
+"""The ways in which the manual installs Bayplan, all with the shipped preset. A new layout is one more class here.
 
 Each container runs with its own command, volumes and ServiceAccount. Each installation must make exactly the right
 moves, and `doctor` must find nothing. No wait is shortened; instead, pods and samples are back-dated. Only the README's
@@ -14,202 +12,155 @@ enforced. AKS Automatic, Fargate, OpenShift and Talos are only imitated.
 import pytest
 import yaml
 
-from tests import older_commands
+from tests.e2e.hosting import network
+from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import DEPLOY
 from tests.nodes import guide
 
-_PAGE = " --set page.enabled=true"
-_BY_NAME = None if ENROLMENT.present else "bayplan-scheduler"
+ASSESS, INSTALL, UPGRADE = guide.quick_start()
+AWAIT_ROLLOUT = guide.command("5.", "rollout status")
+
+
+def write_values(checkout, *settings):
+    """Write a values.yaml that has only the registry and these pieces of YAML."""
+    (checkout.folder / "values.yaml").write_text(f"image: {{registry: {guide.REGISTRY}}}\n")
+    for text in settings:
+        checkout.edit_values(text)
 
 
 class Way:
     """One way in. `source` is that of its signals, or None if it measures nothing and has no extender."""
 
     source = "prometheus"
-    marks = (pytest.mark.older_installation,)
+    settings = ()  # what values.yaml has besides the registry
+    marks = (pytest.mark.long_installation,)
     doctor_options = ()
-    holds_drains = False
-    named_scheduler = None  # what the shop's workloads must ask for, where no label can enrol them
+    holds_drains = True
+    scheduler = "default-scheduler"  # which places the shop's pods once Bayplan acts there
+    named_scheduler = None  # what the shop's workloads must ask for, where they cannot be enrolled
 
     def __init__(self, cluster, checkout):
         self.cluster, self.checkout = cluster, checkout
 
     def install(self):
-        """Install Bayplan, observing."""
-        self.checkout.run(older_commands.COPY_POLICY)
-        self._apply()
+        """Install Bayplan as a dry run, and return what was printed."""
+        write_values(self.checkout, *self.settings)
+        return self.checkout.run(INSTALL)
 
-    def take_shop(self):
-        """Give Bayplan the placement of the shop's pods, once its own pods are Ready."""
-        self.checkout.run(older_commands.LABEL)
-
-    def enforce(self):
-        """Let it act in the shop."""
-        self.checkout.set_policy(eviction={"mode": "enforce"}, scope={"namespaces": {"include": ["shop"]}})
-        self._apply()
-
-    def _apply(self):
-        self.checkout.run(older_commands.WITH_POLICY + _PAGE)
-
-
-class SecondScheduler(Way):
-    """`recommended` in the layout `base`, with load from the kubelets."""
-
-    source = "kubelet"
-    named_scheduler = _BY_NAME
-
-    def install(self):
-        self.checkout.run(older_commands.SECOND_SCHEDULER + _PAGE)
+    def connect_scheduler(self):
+        """Let kube-scheduler call the extender if the layout needs that, once Bayplan's pods are Ready."""
 
     def enforce(self):
-        self.checkout.run(older_commands.ENFORCE)
+        """Let it act in the shop, and return what was printed."""
+        return self.checkout.enforce()
 
-
-class MetricsServer(SecondScheduler):
-    """The same switches under `recommended-v2`, with load from metrics-server."""
-
-    source = "metrics-server"
-    holds_drains = True
-
-    def install(self):
-        flags = "--set preset=recommended-v2 --set policy.signals.source=metrics-server"
-        self.checkout.run(older_commands.SECOND_SCHEDULER.replace("--set kubelets=unverified", flags))
-
-
-class PrometheusByHelm(Way):
-    """`recommended` from a policy file, as `Way` installs it."""
-
-    named_scheduler = _BY_NAME
-
-
-class PrometheusByKustomize(Way):
-    """The same with the overlay of docs/reference/older-settings.md."""
-
-    named_scheduler = _BY_NAME
-
-    def install(self):
-        self.checkout.run(older_commands.COPY_POLICY)
-        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
-        self.checkout.edit("kustomization.yaml", "v1.37.2", self.cluster.api.get("/version")["gitVersion"])
-        if not ENROLMENT.present:
-            self.checkout.edit("kustomization.yaml", "overlays/recommended", "overlays/without-enrolment")
-            self.checkout.set_policy(scope={"enrolment": False})
-        for line in ("- deploy/components/surge-extended", "- deploy/components/page"):
-            self.checkout.edit("kustomization.yaml", f"\n# {line}", f"\n{line}")
-        self._apply()
-
-    def _apply(self):
-        self.checkout.run(older_commands.APPLY)
-
-
-class DeschedulerAlone(Way):
-    """One CronJob with the preset `standalone`."""
-
-    source = None
-
-    def install(self):
-        self.checkout.run(older_commands.DESCHEDULER)
-
-    def take_shop(self):
-        pass
-
-    def enforce(self):
-        self.checkout.run(older_commands.ENFORCE)
-
-
-class OwnScheduler(Way):
-    """The cluster's own kube-scheduler calls an extender on its host."""
-
-    _CONFIGURATION = DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml"
-    doctor_options = (f"--scheduler-config={_CONFIGURATION}",)
-
-    def install(self):
-        self.checkout.run(older_commands.COPY_POLICY)
-        self.checkout.set_policy(scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
-        self._apply()
-
-    def take_shop(self):
-        self.cluster.start_scheduler(self._CONFIGURATION)
-
-    def _apply(self):
-        self.checkout.run(older_commands.WITH_POLICY.replace("=base", "=control-plane-host") + _PAGE)
+    def _configure_scheduler(self, text):
+        configuration = self.checkout.folder / "scheduler.yaml"
+        configuration.write_text(text)
+        self.cluster.start_scheduler(configuration)
+        self.doctor_options = (f"--scheduler-config={configuration}",)
 
 
 class Webhook(Way):
-    """The cluster's scheduler is left as it is, and a webhook steers replacements."""
+    """The ways that leave the cluster's scheduler as it is. A webhook steers replacements."""
+
+
+class ChartDefaults(Webhook):
+    """Helm with only the registry. Prometheus has the preset's address, in the cluster's own network namespace."""
+
+    marks = ()
+
+
+class QuickStart(Webhook):
+    """The README's three commands. Here, `assess` chooses the layout `webhook` and the kubelets.
+
+    CI runs this one on the oldest Kubernetes.
+    """
 
     source = "kubelet"
 
     def install(self):
-        self.checkout.run(older_commands.WEBHOOK + _PAGE, guide.command("5.", "rollout status"))
-
-    def enforce(self):
-        self.checkout.run(older_commands.ENFORCE)
+        guide.add_kubelet_config(self.cluster.plane)
+        return self.checkout.run(ASSESS, INSTALL, AWAIT_ROLLOUT)
 
 
-class QuickStart(Webhook):
-    """The README's three commands. Here, `assess` chooses the layout `webhook` and the kubelets."""
-
-    marks = ()
-    holds_drains = True
+class WebhookByKustomize(Webhook):
+    """The manual's kustomization."""
 
     def install(self):
-        guide.add_kubelet_config(self.cluster.plane)
-        self.checkout.run(*guide.quick_start()[:2], guide.command("5.", "rollout status"))
-
-    def take_shop(self):
-        pass
+        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
+        return self.checkout.run(guide.command(guide.KUSTOMIZE, "cp deploy/overlays/"), "kubectl apply -k .")
 
     def enforce(self):
-        self.checkout.enforce()
+        self.checkout.set_policy(enforce=[SHOP])
+        return self.checkout.run("kubectl apply -k .")
 
 
 class QuickStartWithExtender(Way):
     """The README's three commands where kube-scheduler is a static pod, and its lines for that scheduler."""
 
     marks = ()
-    holds_drains = True
-    enforce = QuickStart.enforce
 
     def install(self):
         self.cluster.add_mirror_pod_of_scheduler()
-        self.checkout.run(*guide.quick_start()[:2])
+        printed = self.checkout.run(ASSESS, INSTALL)
         assert yaml.safe_load(self.checkout.run("cat values.yaml"))["layout"] == "control-plane-host"
+        return printed
 
-    def take_shop(self):
-        configuration = self.checkout.folder / "scheduler.yaml"
-        configuration.write_text(guide.readme_yaml("KubeSchedulerConfiguration"))
-        self.cluster.start_scheduler(configuration)
-        self.doctor_options = (f"--scheduler-config={configuration}",)
+    def connect_scheduler(self):
+        self._configure_scheduler(guide.readme_yaml("KubeSchedulerConfiguration"))
 
 
-class WebhookByKustomize(Webhook):
-    """The older overlay, with the changes that its page names for this layout."""
+class ExtenderAsService(Way):
+    """The layout `service`, with the manual's certificates. No kube-proxy runs, so kube-scheduler calls one replica."""
 
-    source = "prometheus"
-    enforce = Way.enforce
+    _CONFIGURATION = DEPLOY / "overlays/service/scheduler-configuration.yaml"
+    settings = ("layout: service", f"extender: {{clusterIP: '{network.FREE_SERVICE}'}}")
 
     def install(self):
-        self.checkout.run("cp deploy/overlays/webhook/policy.yaml policy.yaml")
-        components = "".join(f"- deploy/components/{name}\n" for name in ("surge-extended", "page", "page-deployment"))
-        overlay = guide.overlay().replace("overlays/recommended", "overlays/webhook")
-        (self.checkout.folder / "kustomization.yaml").write_text(overlay + components)
-        self._apply()
+        steps = ("make-certificates", "namespace.yaml", "create secret")
+        self.checkout.run(*(guide.command(guide.OWN_SCHEDULER, words) for words in steps))
+        return super().install()
 
-    def _apply(self):
-        self.checkout.run(older_commands.APPLY)
+    def connect_scheduler(self):
+        text = self._CONFIGURATION.read_text()
+        text = text.replace("/etc/kubernetes/bayplan/", f"{self.checkout.folder}/certificates/")
+        replica, *_ = self.cluster.kubelets.running("extender")
+        self._configure_scheduler(text.replace("10.96.99.99:8443", network.with_port(replica.address, 8443)))
+
+
+class SecondScheduler(Way):
+    """The layout `base`, with load from the kubelets."""
+
+    source = "kubelet"
+    settings = ("layout: base", "kubelets: unverified")
+    scheduler = "bayplan-scheduler"
+    named_scheduler = None if ENROLMENT.present else scheduler
+
+
+class MetricsServer(SecondScheduler):
+    """The same, with load from metrics-server."""
+
+    source = "metrics-server"
+    settings = ("layout: base", "policy: {signals: {source: metrics-server}}")
+
+
+class DeschedulerAlone(Way):
+    """The layout `descheduler`, as the README's CronJob."""
+
+    source = None
+    settings = ("layout: descheduler", guide.readme_yaml("kind: CronJob"))
+    holds_drains = False
 
 
 WAYS = (
+    ChartDefaults,
     QuickStart,
+    WebhookByKustomize,
     QuickStartWithExtender,
+    ExtenderAsService,
     SecondScheduler,
     MetricsServer,
-    PrometheusByHelm,
-    PrometheusByKustomize,
     DeschedulerAlone,
-    OwnScheduler,
-    Webhook,
-    WebhookByKustomize,
 )
