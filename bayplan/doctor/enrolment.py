@@ -90,12 +90,11 @@ def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
 def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str:
     """Return the instruction for enrolling the namespaces of these pods."""
     policy = installation.policy
-    unlisted = sorted({pod.namespace for pod in pods} - set(opted_in_namespaces(installation.cluster(), policy)))
-    if not unlisted:
-        return "fix enrolment first: see the check `scope`"
-    if not installation.policy.scope.enrolment:
-        return f"turn enrolment on (docs/setup/layouts.md#a-second-scheduler), then: {opt_in_step(unlisted)}"
-    return opt_in_step(unlisted)
+    unlisted = sorted({pod.namespace for pod in pods if not policy.acts_in(pod.namespace)})
+    if policy.scope.enrolment:
+        return opt_in_step(unlisted) if unlisted else "fix enrolment first: see the check `scope`"
+    turn_on = "turn enrolment on (docs/setup/layouts.md#a-second-scheduler)"
+    return f"{turn_on}, then {opt_in_step(unlisted)}" if unlisted else turn_on
 
 
 def opt_in_step(namespaces: Sequence[str]) -> str:

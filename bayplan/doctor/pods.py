@@ -132,7 +132,9 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     context = preview_context(cluster, policy, observing=not policy.enforce, own_namespace=installation.namespace)
     # The question is whether a pod could ever move, so workers are taken to be idle.
     context = context.with_recent_cpu(dict.fromkeys(cluster.pods, RecentCpu(peak=0.0)))
-    pods = [pod for pod in _live(installation) if pod.node and (not policy.enforce or policy.acts_in(pod.namespace))]
+    pods = [pod for pod in _live(installation) if pod.node]
+    if policy.observes_others:
+        pods = [pod for pod in pods if policy.acts_in(pod.namespace)]
     # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
@@ -167,7 +169,8 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
     tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]
     if not tried:
-        return "run a workload in a namespace that `enforce` names"
+        where = "`enforce` names" if installation.policy.observes_others else "`scope.namespaces` covers"
+        return f"run a workload in a namespace that {where}"
     refusals = [(pod, list(dict.fromkeys(refusal.rail for refusal in lasting_refusals(pod, context)))) for pod in tried]
 
     def difficulty(refused: tuple[Pod, list[str]]) -> tuple[int, bool, int]:
