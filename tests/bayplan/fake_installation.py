@@ -9,16 +9,24 @@ from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
 from controlplane.objects import collection
 from policies.model.loading import load
+from policies.model.removed import describe_removed_preset
 from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
+from sources.kube.surge.fence import REACH
 from sources.loopback import REMARKS_WITHHELD
 from tests.builders import NOW
 from tests.manifests import NAMESPACE, rendered
 from tests.raw import raw_lease, raw_node, raw_object, raw_pod, raw_workload
 
-PLANS = {"eviction": {"mode": "enforce"}, "plan": {"trigger": "periodic", "mode": "enforce"}}
+ACTING = {"enforce": ["*"]}
+PLANS = ACTING | {"plan": {"trigger": "periodic"}}
+REPAIRS = {"signals": {"source": "none"}, "rules": {"nodeTaints": {}, "failedPods": {"olderThan": "1d"}}}
+REFUSED = [  # policies that Bayplan 0.3.0 accepted, each with its remedy
+    ("preset: cadvisor-resctrl-perf", describe_removed_preset("cadvisor-resctrl-perf")),
+    ("preset: recommended-v2\neviction: {mode: enforce}", "list in `enforce` the namespaces whose pods may move"),
+]
 NONE_ALLOWED = {"limits": [{"scope": "cluster", "max": 0, "window": "1m"}]}
 FRESH = 'bayplan_extender_signal_nodes{resource="cpu",state="fresh"} 1\n'
 
@@ -27,13 +35,14 @@ class FakeInstallation:
     """A layout with one extender, a node and a workload, served as a `KubeApi`."""
 
     def __init__(self, layout="base", **policy):
-        observes = policy.get("eviction", {}).get("mode") != "enforce"
-        self.objects = copy.deepcopy(rendered(layout, "protected-namespaces", *["observing"] * observes))
+        self.objects = copy.deepcopy(rendered(layout, "protected-namespaces"))
         for raw in self.objects:
             raw["metadata"] |= {"uid": raw["metadata"]["name"], "creationTimestamp": rfc3339(NOW - 3600)}
         text = yaml.safe_dump({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", **policy})
         self.named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = text
-        digest = load(text, file="").hash
+        loaded = load(text, file="")
+        digest = loaded.hash
+        self.fence_as(loaded.policy)
         self.readyz, self.metrics, self.forbidden = {"policyHash": digest}, FRESH, set()
         self.run = {"at": rfc3339(NOW), "policyHash": digest}
         self.pod = raw_pod("e", namespace=NAMESPACE, labels={"app.kubernetes.io/component": "scheduler"})
@@ -47,6 +56,16 @@ class FakeInstallation:
     def named(self, kind, name):
         """Return an object, to be changed in place."""
         return next(raw for raw in self.objects if (raw["kind"], raw["metadata"]["name"]) == (kind, name))
+
+    def fence(self, **expressions):
+        """Set variables of the admission policy `bayplan-reach`."""
+        for variable in self.named("ValidatingAdmissionPolicy", REACH)["spec"]["variables"]:
+            variable["expression"] = expressions.get(variable["name"], variable["expression"])
+
+    def fence_as(self, policy):
+        """Give the admission policy `bayplan-reach` the lists of a policy, as the chart does."""
+        narrowed = "*" in policy.enforce and policy.scope.namespaces.include
+        self.fence(enforced=json.dumps(narrowed or policy.enforce), drained=json.dumps(policy.drains.enforce))
 
     def request(self, method, path, *, body=None, **_):
         """Answer a GET or a review."""

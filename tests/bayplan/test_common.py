@@ -294,7 +294,7 @@ def test_libraries_that_tell_of_every_request_are_held_back(stream: io.StringIO)
 NUMBERS: Final = (signal.SIGTERM, signal.SIGINT)
 
 PROGRAM = """
-from bayplan.stopping import stop_on_signals
+from bayplan.interrupts import stop_on_signals
 stop = stop_on_signals()
 print("ready", flush=True)
 stop.wait(20)

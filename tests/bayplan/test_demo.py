@@ -33,7 +33,9 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     assert result.exit_code == Exit.OK, result.output
     assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 8
     assert "FALSE" not in result.output
-    assert re.search(r"the preset recommended-v2, except for .*; enforce: \[shop\]\n", result.output)
+    assert re.search(
+        r"the preset recommended-v2, except for enforce: \[shop\]; scope.schedulerNames[^;\n]*\n", result.output
+    )
     assert "signals.resources" not in result.output
     assert "is dropped" not in caplog.text + result.output
     assert file.read_text().startswith("<svg")

@@ -18,7 +18,7 @@ from tests.descheduler.site import policy as enforcing
 from tests.raw import raw_dump, raw_node, raw_workload
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
-from tests.sources.kubelet.fake import ESTIMATING, POLICY, SHORT_POLICY, Cgroup, FakeKubelet, FakeKubelets
+from tests.sources.kubelet.fake import POLICY, SHORT_POLICY, Cgroup, FakeKubelet, FakeKubelets
 from tests.stored.running import Cluster
 
 
@@ -27,7 +27,7 @@ def patched(text):
 
 
 def test_short_policy_measures_what_recommended_measures():
-    recommended = load_preset("recommended").policy
+    recommended = load_preset("recommended-v2").policy
 
     for name, signal in recommended.signals.resources.items():
         queries = {*signal.queries()}
@@ -58,14 +58,14 @@ def test_what_the_kubelet_cannot_measure_is_rejected(text, message):
 
 
 def test_history_survives_the_switch_to_enforce():
-    assert keeps_reader(POLICY, patched("eviction: {mode: enforce}"))
+    assert keeps_reader(POLICY, patched("enforce: [shop]"))
     assert not keeps_reader(POLICY, patched("signals: {kubelet: {insecureSkipVerify: true}}"))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("psi", [True, False])
 def test_loop_is_blind_until_it_has_history_and_then_relieves_the_hot_node(psi):
-    site = Site(policy=enforcing().model_copy(update={"signals": ESTIMATING.signals, "slos": ()}))
+    site = Site(policy=enforcing().model_copy(update={"signals": POLICY.signals, "slos": ()}))
     site.add("web", "n1", "rest", "rest")
     hot = FakeKubelet("n1", {"web-0": Cgroup(cores=1.5)}, system=2.3, machine=Cgroup(waits=0.3))
     rest = FakeKubelet("rest", {"web-1": Cgroup(cores=1.5), "web-2": Cgroup(cores=1.5)})
@@ -94,12 +94,11 @@ def test_loop_is_blind_until_it_has_history_and_then_relieves_the_hot_node(psi):
 @pytest.mark.parametrize(
     ("command", "code", "said"),
     [
-        ("descheduler run --once --policy", Exit.NO_SIGNALS, "the descheduler must run as a Deployment"),
+        ("descheduler run --once --policy", Exit.OK, "leaves out what needs a living process: moves for load"),
         ("policy check --live", Exit.NO_SIGNALS, "the kubelets are read only from a pod"),
         ("record FILE --policy", Exit.USAGE, "the kubelets cannot be recorded"),
     ],
 )
-@pytest.mark.expects_blind("the kubelet keeps no history")
 def test_command_says_why_it_has_no_signals(tmp_path, command, code, said):
     file = tmp_path / "policy.yaml"
     file.write_text(SHORT_POLICY)
@@ -110,14 +109,13 @@ def test_command_says_why_it_has_no_signals(tmp_path, command, code, said):
     assert (result.exit_code, said in " ".join(result.output.split())) == (code, True), result.output
 
 
-@pytest.mark.parametrize(("most", "source", "value"), [(2, "kubelet", "kubelets:"), (1, "none", "layout: descheduler")])
-def test_assess_recommends_the_kubelets_up_to_their_limit(tmp_path, monkeypatch, most, source, value):
+@pytest.mark.parametrize(("most", "value"), [(2, "kubelets:"), (1, "layout: descheduler")])
+def test_assess_recommends_the_kubelets_up_to_their_limit(tmp_path, monkeypatch, most, value):
     monkeypatch.setattr(layout, "MAX_NODES", most)
-    saved, written = tmp_path / "saved.json", tmp_path / "policy.yaml"
+    saved = tmp_path / "saved.json"
     objects = [raw_node("n1"), raw_node("n2"), *raw_workload("web", nodes=("n1", "n2"))]
     saved.write_text(json.dumps(raw_dump(objects)))
 
-    result = CliRunner().invoke(main, ["assess", str(saved), "-ojson", "--write-policy", str(written)])
+    result = CliRunner().invoke(main, ["assess", str(saved), "-ojson"])
 
     assert value in json.loads(result.stdout)["values"]
-    assert load(written.read_text(), file="p").policy.signals.source == source

@@ -1,4 +1,4 @@
-"""The commands under the preset `standalone`: they work, and miss neither an extender nor Prometheus."""
+"""The commands under a policy without signals: they work, and miss neither an extender nor Prometheus."""
 
 import json
 import re
@@ -15,7 +15,9 @@ from tests.bayplan.fake_installation import FakeInstallation
 from tests.descheduler.cycle.stuck_pods import add, alone, crash, fail
 
 POLICY = """
-preset: standalone
+apiVersion: bayplan.dev/v1alpha1
+kind: Policy
+signals: {source: none}
 rules:
   tooManyRestarts: {threshold: 5}
   failedPods: {olderThan: 1m}

@@ -54,7 +54,7 @@ def test_a_policy_that_makes_no_plans_gets_a_warning(file):
 
     result = trace("run", file, "--policy", policy)
 
-    assert "no plan will place a pod without a plan.trigger; enforce in" in result.stderr
+    assert "no plan will place a pod without a plan.trigger; a namespace in enforce" in result.stderr
     assert "usage 39.83% 39.83%" in " ".join(result.stdout.split())
 
 

@@ -17,10 +17,11 @@ from tests.stored import running
 
 OWN = "bayplan-system"
 QUICK_START = """
-preset: recommended
+preset: recommended-v2
+enforce: ["*"]
 signals: {source: kubelet}
 scope: {schedulerNames: [default-scheduler, bayplan-scheduler]}
-eviction: {mode: enforce, minReadyReplicas: 1}
+eviction: {minReadyReplicas: 1}
 plan: {timeLimit: 1s}
 """
 LOADS = {"n1": 1.38, "n2": 0.2, "n3": 0.1}

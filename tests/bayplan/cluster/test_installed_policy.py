@@ -8,9 +8,11 @@ import pytest
 
 from bayplan.exits import Exit
 from policies.model.loading import load, load_preset
+from policies.model.removed import describe_removed_preset
 from policies.values.evictions import RecordState
 from sources.kube.custom_resources import encode_record
 from sources.prometheus.client import PrometheusSource
+from sources.prometheus.responses import SourceUnreachable
 from sources.snapshots.reading import read_snapshot
 from tests.bayplan.cluster.quick_start import LOADS, OWN, PROPOSAL, QUICK_START, answer, bayplan, standing
 from tests.builders import NOW
@@ -19,6 +21,7 @@ from tests.raw import raw_dump, raw_node, raw_object, raw_workload
 from tests.sources.http_fake import Reply
 from tests.stored import running
 
+UNMEASURED = "preset: recommended-v2\nsignals: {source: none}\n"
 ANNOUNCED = "using the installed policy (ConfigMap bayplan-system/bayplan-policy"
 
 
@@ -61,7 +64,7 @@ def test_the_installed_prometheus_is_asked_through_the_api_server_without_local_
 
 
 def test_an_installed_policy_starts_no_program_here(site):
-    site.install("preset: standalone\nplan: {solver: command, command: [touch, started], timeLimit: 1s}")
+    site.install(f"{UNMEASURED}plan: {{solver: command, command: [touch, started], timeLimit: 1s}}")
 
     assert "plan.command is run only" in bayplan("plan solve --live --solver command", Exit.USAGE).stderr
     assert not Path("started").exists()
@@ -70,17 +73,21 @@ def test_an_installed_policy_starts_no_program_here(site):
 @pytest.mark.parametrize(
     ("reply", "said"),
     [
-        (Reply(status=404), f"using the built-in defaults, because no policy is installed in {OWN}\n"),
-        (Reply(status=403), "warning: using the built-in defaults, because an installed policy cannot be read"),
-        (Reply(body={"data": {"policy.yaml": "preset: no"}}), "warning: using the built-in defaults, because the inst"),
+        (Reply(status=404), f"using the preset recommended-v2, because no policy is installed in {OWN}\n"),
+        (Reply(status=403), "warning: using the preset recommended-v2, because an installed policy cannot be read"),
+        (
+            Reply(body={"data": {"policy.yaml": "preset: no"}}),
+            "warning: using the preset recommended-v2, because the inst",
+        ),
     ],
 )
-def test_without_a_usable_installed_policy_the_defaults_serve(site, reply, said):
-    site.answers["configmaps"] = reply
+def test_without_a_usable_installed_policy_the_default_preset_serves(site, reply, said):
+    site.answers["configmaps/bayplan-policy"] = reply
 
     warned = bayplan("snapshot save saved.json").stderr
 
     assert warned.startswith(said)
+    assert not [path for path in site.paths if "/services/" in path]  # the preset's Prometheus is not looked for
 
 
 @pytest.mark.slow
@@ -98,7 +105,7 @@ def test_an_installation_in_another_namespace_is_named(site, line):
 @pytest.mark.parametrize(
     ("line", "reply"),
     [
-        ("assess --policy cautious", None),
+        ("assess --policy paper", None),
         ("assess", Reply(status=403)),
         ("assess", Reply(body={"data": {"policy.yaml": "preset: no"}})),
     ],
@@ -112,7 +119,7 @@ def test_assess_never_advises_installing_over_an_installation(site, line, reply)
 
 @pytest.mark.slow
 def test_values_for_an_installation_come_with_an_upgrade_and_a_warning(site):
-    site.install("preset: standalone")
+    site.install(UNMEASURED)
 
     result = bayplan("assess --write-values values.yaml --registry r.example")
 
@@ -122,7 +129,7 @@ def test_values_for_an_installation_come_with_an_upgrade_and_a_warning(site):
 
 @pytest.mark.usefixtures("site")
 def test_assess_warns_if_it_proposes_another_policy_than_it_judged_by():
-    assert "is for the preset cautious, but --write-values writes" in bayplan("assess --policy cautious").stderr
+    assert "is for the preset paper, but --write-values writes" in bayplan("assess --policy paper").stderr
 
 
 def test_assess_looks_for_an_installation_silently_and_by_reading_alone(site):
@@ -134,38 +141,51 @@ def test_assess_looks_for_an_installation_silently_and_by_reading_alone(site):
 
 def test_an_installed_policy_that_measures_nothing_names_no_local_file_either(site):
     url = load(Path("policy.yaml").read_text(), file="p").policy.signals.prometheus.url
-    settings = {"url": url, "bearerTokenFile": "token", "caFile": "ca"}
+    settings = {"url": url, "bearerTokenFile": "/no/such/token", "caFile": "/no/such/ca"}
     site.install(
         json.dumps({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"prometheus": settings}})
     )
 
     with mock.patch("sources.signals.factory.PrometheusSource", wraps=PrometheusSource) as source:
-        bayplan("snapshot save saved.json")
+        assert ANNOUNCED in bayplan("snapshot save saved.json").stderr
 
     (used,) = source.call_args.args
     assert (used.bearer_token_file, used.ca_file) == (None, None)
 
 
-@pytest.mark.usefixtures("site")
 @pytest.mark.parametrize(
     "line",
     [
         "plan solve snapshot-119573ae.json --consolidate --time-limit 1s --policy",
         "snapshot save saved.json --policy",
         "explain node n1 -o wide --policy",
-        "assess --policy",
+        "assess -o json --policy",
         "policy check",
-        "descheduler run --once --policy",
+        pytest.param("descheduler run --once --policy", marks=pytest.mark.expects_blind("no route")),
     ],
 )
-def test_a_presets_name_serves_as_a_policy(line):
-    printed = bayplan(f"{line} standalone").stdout
+@pytest.mark.usefixtures("site")
+def test_a_presets_name_serves_as_a_policy(line, monkeypatch):
+    def refuse(*_, **__):
+        raise SourceUnreachable("no route")
 
-    assert line.startswith(("plan", "snapshot", "descheduler")) or load_preset("standalone").hash in printed
+    for method in ("instant", "range"):  # each preset names a Prometheus that is not this test's
+        monkeypatch.setattr(PrometheusSource, method, refuse)
+
+    result = running.run(f"{line} paper")
+
+    assert result.exit_code == (Exit.NO_SIGNALS if line.startswith("descheduler") else Exit.OK), result.output
+    assert line.startswith(("plan", "snapshot", "descheduler")) or load_preset("paper").hash in result.stdout
+
+
+@pytest.mark.parametrize("line", ["explain node n1", "descheduler run --once"])
+@pytest.mark.usefixtures("site")
+def test_a_removed_preset_is_answered_with_its_remedy(line):
+    assert describe_removed_preset("cautious") in bayplan(f"{line} --policy cautious", Exit.USAGE).stderr
 
 
 def test_a_mistyped_preset_is_answered_with_the_presets():
-    assert "recommended-v2, standalone" in running.run("plan solve --policy recomended").stderr
+    assert "paper, recommended-v2" in running.run("plan solve --policy recomended").stderr
 
 
 @pytest.mark.slow

@@ -25,7 +25,7 @@ from tests.bayplan.controls.closed_nodes import FINE, autoscaler, closed, node_p
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.status.installation import REPORT, status
 from tests.builders import NOW
-from tests.manifests import rendered
+from tests.manifests import LOOP, rendered
 from tests.raw import raw_object
 from tests.scenarios.consolidation.handover import POLICY, SpareNode, rights_with
 
@@ -138,8 +138,8 @@ def test_status_says_why_no_node_could_go(api):  # the fixture
 class Consolidating(FakeInstallation):
     """An installation with the component, but for some kinds of its objects."""
 
-    def __init__(self, *, mode="enforce", layout="overlays/descheduler-deployment", without=(), node=None, more=()):
-        super().__init__(layout, eviction={"mode": "enforce"}, plan={"consolidation": {"mode": mode}})
+    def __init__(self, *, mode="enforce", layout=LOOP, without=(), node=None, more=()):
+        super().__init__(layout, enforce=["*"], plan={"consolidation": {"mode": mode}})
         self.objects += [*(raw for raw in rendered("components/consolidation") if raw["kind"] not in without), *more]
         pool = {"metadata": {"labels": {"karpenter.sh/nodepool": "general"}}}
         self.named("Node", "n1").update(merged(self.named("Node", "n1"), merged(pool, node or {})))

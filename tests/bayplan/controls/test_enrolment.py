@@ -6,7 +6,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.controls import enrolment as command
 from bayplan.doctor.installation import InstallationReader
-from policies.values.enrolment import ENROLL, ENROLLED, NOT_LABELLED
+from policies.values.enrolment import ENROLLED, NONE_LISTED
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
 from sources.snapshots.masking import mask
@@ -15,7 +15,7 @@ from tests.bayplan.explain.commands import explain
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered
-from tests.raw import raw_lease, raw_object, raw_workload
+from tests.raw import raw_lease, raw_namespace, raw_object, raw_workload
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
 from tests.stored.running import Cluster
@@ -27,22 +27,16 @@ SWITCH = raw_object("bayplan.dev/v1alpha1", "Enrolment", "enrolment", namespace=
 
 
 class Enrolled(FakeInstallation):
-    """An installation in which enrolment works, with pods of the default scheduler in a labelled namespace."""
+    """An installation in which enrolment works, with pods of the default scheduler in a listed namespace."""
 
-    def __init__(self, **scope):
-        super().__init__(scope={"enrolment": True} | scope, eviction={"mode": "enforce"})
+    def __init__(self):
+        super().__init__(scope={"enrolment": True}, enforce=["default"])
         self.objects = [raw for raw in self.objects if not raw["metadata"]["name"].startswith("web")]
         self.objects += raw_workload(nodes=["n1"] * 3, scheduler_name="default-scheduler")
         del self.named("ReplicaSet", "web-rs")["spec"]["template"]["spec"]["schedulerName"]
         lease = raw_lease("bayplan-scheduler", namespace=NAMESPACE, renewTime=rfc3339(NOW), leaseDurationSeconds=15)
         self.objects = [lease, *self.objects, *rendered("components/enrolment"), merged(SWITCH, {})]
-        self.label("default", "true")
-
-    def label(self, name, value):
-        """Add a namespace with this value of the label."""
-        self.objects.append(
-            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": {ENROLL: value}}}
-        )
+        self.objects.append(raw_namespace("default"))
 
     def drop(self, kind):
         """Remove all objects of a kind."""
@@ -62,14 +56,12 @@ def test_doctor_finds_nothing_where_enrolment_works():
     ("fault", "expected"),
     [
         (lambda it: it.drop("MutatingAdmissionPolicyBinding"), "fix: set `enrolment.enabled=true` with Helm"),
-        (lambda it: it.label("kube-system", "true"), "fix: kubectl label namespace kube-system bayplan.dev/enroll-"),
-        (lambda it: it.label("shop", "yes"), "expected true, got 'yes'"),
         (lambda it: it.drop("Lease"), "bayplan-scheduler does not renew its Lease"),
-        (lambda it: it.drop("Enrolment"), "note [scope] default has the label bayplan.dev/enroll, but the desch"),
-        (lambda it: it.named("Enrolment", "enrolment").update(status={"message": NOT_LABELLED}), "note [scope]"),
+        (lambda it: it.drop("Enrolment"), "note [scope] default is in enforce, but the desch"),
+        (lambda it: it.named("Enrolment", "enrolment").update(status={"message": NONE_LISTED}), "note [scope]"),
         (lambda it: it.named("Enrolment", "enrolment").update(status={"message": "no effect"}), "error [scope]"),
         (lambda it: it.named("Enrolment", "enrolment").update(spec={"stopped": True}), "fix: bayplan enrolment start"),
-        (lambda it: it.drop("Namespace"), "fix: kubectl label namespace default bayplan.dev/enroll=true"),
+        (lambda it: it.drop("Namespace"), "enforce: the namespace default does not exist"),
         (lambda it: it.drop("ClusterRoleBinding"), "delete pods"),
     ],
 )
@@ -78,11 +70,6 @@ def test_doctor_says_what_keeps_enrolment_from_working(fault, expected):
     fault(installation)
 
     assert expected in installation.report("scope", "eviction", "rights")
-
-
-def test_doctor_finds_a_label_that_the_policy_ignores():
-    assert "fix: set `scope.enrolment: true`" in Enrolled(enrolment=False).report("scope")
-    assert "add `default` to `scope.namespaces.include`" in Enrolled(namespaces={"include": ["shop"]}).report("scope")
 
 
 def test_doctor_says_what_to_do_without_the_api(monkeypatch):
@@ -101,7 +88,7 @@ def test_a_masked_snapshot_keeps_enrolment_for_explain(tmp_path, monkeypatch):
     cluster = make_cluster([make_node()], [pod], enrolled=frozenset({"shop"}))
     masked = mask(Snapshot(cluster=cluster), salt="s")
     write_snapshot(masked, tmp_path / "saved")
-    (tmp_path / "policy").write_text("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, scope: {enrolment: true}}")
+    (tmp_path / "policy").write_text("{preset: recommended-v2, enforce: ['*']}")
     (name,) = map(str, masked.cluster.pods.values())
 
     text = explain("pod", name, f"--snapshot={tmp_path / 'saved'}", f"--policy={tmp_path / 'policy'}")

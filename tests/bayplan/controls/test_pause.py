@@ -11,6 +11,8 @@ from bayplan.cli import main
 from bayplan.exits import Exit
 from simulator.kube.faults import Before, Fail
 from simulator.kube.objects import Failure, merged, timestamp
+from tests.bayplan.fake_installation import REFUSED
+from tests.raw import raw_object
 from tests.sources.http_fake import Reply, serve
 from tests.sources.kube.connections import kubeconfig
 from tests.stored.running import INPUTS, Cluster
@@ -24,6 +26,7 @@ def cluster(tmp_path):
     with serve(Cluster()) as cluster:
         config, policy = str(kubeconfig(tmp_path, cluster.url)), tmp_path / "policy.yaml"
         text = (INPUTS / "policy.yaml").read_text().replace("http://127.0.0.1:PORT", cluster.url)
+        text = text.replace("eviction: {mode: observe}", "enforce: []")
 
         def once(old="", new=""):
             policy.write_text(text.replace(old, new))
@@ -252,11 +255,25 @@ def test_a_missing_right_is_an_error(cluster, command, method):
 def test_a_run_with_a_rejected_policy_keeps_its_exit_code_and_says_so_in_the_report(cluster):
     cluster.once()
 
-    result = cluster.once("mode: observe", "pasued: true")
+    result = cluster.once("enforce: []", "eviction: {pasued: true}")
 
     assert (result.exit_code, report(cluster)["state"]) == (Exit.BAD_POLICY, "policy-rejected")
     assert "pasued" in report(cluster)["cause"]
     assert cluster.server.find("leases", "bayplan-descheduler", OWN)["spec"]["holderIdentity"] == ""
+
+
+@pytest.mark.parametrize("text", [text for text, _ in REFUSED])
+def test_the_emergency_commands_work_under_a_policy_that_is_refused(cluster, text):
+    install(cluster, OWN)
+    cluster.once()
+    cluster.server.put(raw_object("v1", "ConfigMap", "bayplan-policy", namespace=OWN, data={"policy.yaml": text}))
+
+    paused, given_back, resumed = (cluster.bayplan(command) for command in ("pause", "give-back", "resume"))
+
+    assert (paused.exit_code, given_back.exit_code, resumed.exit_code) == (0, 0, 0)
+    assert "are paused" in paused.stdout
+    assert "No pod is detached" in given_back.stdout
+    assert "may resume" in resumed.stdout
 
 
 def without_crds(cluster):
@@ -285,7 +302,7 @@ def test_without_the_crds_an_observing_run_decides_and_plans_and_writes_nothing(
 def test_without_the_crds_an_enforcing_run_says_what_is_missing(cluster):
     without_crds(cluster)
 
-    result = cluster.once("mode: observe", "mode: enforce")
+    result = cluster.once("enforce: []", 'enforce: ["*"]')
 
     assert (result.exit_code, writes(cluster)) == (Exit.UNREACHABLE, [])
     assert "the CRD evictionrecords.bayplan.dev is not installed" in result.stderr

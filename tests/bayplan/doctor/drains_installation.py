@@ -1,7 +1,7 @@
 """An installation with the component `drains`, for `doctor` to examine."""
 
 from sources.kube.api import ACCESS_PATH, ApiResponse, NotFound, TooManyRequests
-from tests.bayplan.fake_installation import FakeInstallation
+from tests.bayplan.fake_installation import ACTING, REPAIRS, FakeInstallation
 from tests.manifests import FOR_DRAINS, NAMESPACE, rendered
 from tests.raw import raw_namespace, raw_pod
 
@@ -16,7 +16,7 @@ class Draining(FakeInstallation):
     """The descheduler alone with drains, `without` one component, or one object by kind and name."""
 
     def __init__(self, *, without=None, more=(), reply=None, evicts_in=("default", "shop"), entry=(), **policy):
-        usual = {"preset": "standalone", "eviction": {"mode": "enforce"}, "drains": {"enabled": True}}
+        usual = REPAIRS | ACTING | {"drains": {"enabled": True}}
         super().__init__("overlays/descheduler", **usual | policy)
         self.reply, self.evicts_in, self.probed = reply or answer("evictions are held"), evicts_in, []
         self.pod["metadata"]["labels"] = {}

@@ -12,16 +12,15 @@ from bayplan.doctor.command import CHECKS, diagnose, doctor
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, error, unchecked, warning
 from bayplan.doctor.installation import InstallationReader, InstalledContainer
 from bayplan.doctor.sampling import nodes_searched
-from bayplan.policy.command import preset_text
 from policies.buoyancy.saturation import Measured
 from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
-from tests import manifests
-from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
+from tests.bayplan.fake_installation import ACTING, FRESH, NONE_ALLOWED, PLANS, REFUSED, REPAIRS, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
+from tests.manifests import DEPLOY, LAYOUTS, LOOP, NAMESPACE
 from tests.raw import owner_reference, raw_lease, raw_object, raw_pod
 
+LEFT_OUT = "A CronJob leaves out what needs a living process"
 NOT_IN_A_POOL = {"key": "pool", "operator": "DoesNotExist"}
 
 
@@ -56,10 +55,10 @@ def without_extender(**policy):
 
 
 def test_descheduler_alone_is_a_healthy_installation_unless_its_policy_needs_the_extender():
-    alone = InstallationReader(without_extender(preset="standalone"), NAMESPACE, get_page=None)
+    alone = InstallationReader(without_extender(**REPAIRS), NAMESPACE, get_page=None)
 
-    assert diagnose(alone).findings == []
-    assert "runs the extender" in without_extender(preset="cautious").report("installation")
+    assert [one.seen.partition(":")[0] for _, one in diagnose(alone).findings] == [LEFT_OUT]
+    assert "runs the extender" in without_extender(preset="recommended-v2").report("installation")
 
 
 def test_crd_outlines_are_current():
@@ -92,7 +91,7 @@ def test_shipped_roles_have_every_right_that_is_asked_for(layout):
 
 def test_options_ask_for_their_own_rights():
     owner = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet", "resource": "clonesets"}
-    policy = {"eviction": {"mode": "enforce", "scalableOwners": [owner]}, "plan": PLANS["plan"] | {"nominate": True}}
+    policy = ACTING | {"eviction": {"scalableOwners": [owner]}, "plan": PLANS["plan"] | {"nominate": True}}
 
     report = FakeInstallation("overlays/service", **policy).report("rights")
 
@@ -134,13 +133,24 @@ def test_missing_object_is_named(kind, name, check, seen):
 
 
 @pytest.mark.parametrize(
-    ("layout", "begins"), [("base", "1. error"), ("overlays/descheduler-deployment", "No problems")]
+    ("layout", "begins"),
+    [("base", f"1. note [policy] {LEFT_OUT}: moves for load"), (LOOP, "No problems")],
 )
 def test_metrics_server_needs_the_loop(layout, begins):
-    fake = FakeInstallation(layout)
-    fake.named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = preset_text("metrics-server")
+    fake = FakeInstallation(layout, preset="recommended-v2", signals={"source": "metrics-server"})
 
     assert fake.report("policy").startswith(begins)
+
+
+@pytest.mark.parametrize(("text", "remedy"), REFUSED)
+def test_removed_preset_or_value_is_named_with_its_remedy(text, remedy):
+    fake = FakeInstallation()
+    fake.named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = text
+
+    report = fake.report(*CHECKS)
+
+    assert report.startswith("1. error [policy] configmap/bayplan-policy/policy.yaml:")
+    assert remedy in report
 
 
 def test_invalid_policy_leaves_its_dependants_unchecked():
@@ -254,14 +264,14 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
     [
         ({"eviction": {"minPodAge": "2h"}}, "eviction", "No problems found."),
         ({"scope": {"schedulerNames": ["x"]}}, "eviction", "note [eviction] only pods of other schedulers"),
-        ({"scope": {"schedulerNames": ["x"]}, "eviction": {"mode": "enforce"}}, "eviction", "error [eviction] 0 of 4"),
+        ({"scope": {"schedulerNames": ["x"]}, **ACTING}, "eviction", "error [eviction] 0 of 4"),
         ({"eviction": {"paused": True}}, "eviction", "note [eviction] evictions are paused"),
         ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
         (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 4 pods could ever be evicted"),
         ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `plan.maxGrace`"),
         ({"scope": {"excludeNodes": [{"matchExpressions": [NOT_IN_A_POOL]}]}}, "eviction", "narrow `scope.exclu"),
         (
-            {"scope": {"schedulerNames": ["x"], "namespaces": {"include": ["default"]}}},
+            {"scope": {"schedulerNames": ["x"]}, "enforce": ["default"]},
             "scope",
             "another scheduler places",
         ),
@@ -284,7 +294,7 @@ def test_workers_count_as_immovable_only_if_they_are_never_seen_idle(requests, s
 
 
 def test_pod_that_no_scheduler_tries():
-    fake = FakeInstallation()
+    fake = FakeInstallation(**ACTING)
     fake.objects += [raw_pod("old", node=None), raw_pod("new", node=None, created_at=NOW)]
 
     assert "no scheduler has tried to place default/old for over 60 s" in fake.report("scope")
@@ -296,9 +306,7 @@ def test_extender_that_has_had_no_call_is_a_note():
 
 def test_accepting_unverified_kubelets_is_a_note_and_a_mistake_beside_it_a_warning():
     signals = {"source": "kubelet", "kubelet": {"insecureSkipVerify": True}}
-    fake = FakeInstallation(preset="recommended", signals=signals, eviction={"minReadyReplicas": 0})
-    fake.named("CronJob", "bayplan-descheduler")["metadata"]["namespace"] = "elsewhere"  # the kubelets need the loop
-    fake.objects.append(manifests.find("overlays/descheduler-deployment", "Deployment", "bayplan-descheduler"))
+    fake = FakeInstallation(LOOP, preset="recommended-v2", signals=signals, eviction={"minReadyReplicas": 0})
 
     first, second = fake.report("policy").split("\n\n")[:2]
 
@@ -313,7 +321,7 @@ def test_accepting_unverified_kubelets_is_a_note_and_a_mistake_beside_it_a_warni
     [(10, "1. note [signals] e has just started"), (600, "1. error [signals] e has no fresh value of cpu, memory, io")],
 )
 def test_extender_may_lack_signals_only_just_after_its_start(ready_for, begins):
-    fake = FakeInstallation(preset="recommended", signals={"source": "kubelet"})
+    fake = FakeInstallation(preset="recommended-v2", signals={"source": "kubelet"})
     fake.readyz["remarks"], fake.metrics = [*Measured().remarks(["cpu", "memory", "io"])], FRESH.replace("1", "0")
     fake.readyz["awaitsSignals"] = True
     (ready,) = (one for one in fake.pod["status"]["conditions"] if one["type"] == "Ready")

@@ -36,7 +36,7 @@ def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more
     ("without", "expected"),
     [
         ("drains", "error [drains] drains.enabled is true, but no workload"),
-        ("descheduler-deployment", "a single run starts no replacements for drains"),
+        ("descheduler-deployment", "error [drains] the webhook for drains is installed, but a CronJob starts no"),
         ("surge-extended", "error [drains] drains need the extended admission policy"),
         (CONFIGURATION, "error [drains] the ValidatingWebhookConfiguration bayplan-drains is missing"),
         (("CustomResourceDefinition", "evictionholds.bayplan.dev"), "apply -f deploy/components/drains/crd.yaml"),
@@ -61,7 +61,7 @@ def test_missing_part_is_named(without, expected):
         ({"entry": {"namespaceSelector": {}}}, "asked about protected namespaces: bayplan-system"),
         ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out served namespaces: default"),
         ({"evicts_in": ()}, "note [drains] whether the API server calls the webhook was not tested"),
-        ({"reply": answer("eviction.mode is observe")}, "note [drains] the webhook answers, but"),
+        ({"reply": answer("enforce is empty")}, "note [drains] the webhook answers, but"),
         ({"reply": answer("pods could not be read: 403")}, "error [drains] the webhook answers, but"),
         ({"reply": TooManyRequests(429, message="busy")}, "unchecked [drains] something else refused"),
         ({"reply": Forbidden(403, message="another webhook")}, "unchecked [drains] something else refused"),
@@ -119,7 +119,7 @@ def test_karpenter_that_ignores_the_veto_is_reported(version, warns):
 
 @pytest.mark.parametrize("enabled", [False, True])
 def test_policy_that_only_serves_drains_need_not_evict(enabled):
-    policy = {"signals": {"source": "none"}, "eviction": {"mode": "enforce"}, "scope": {"schedulerNames": ["other"]}}
+    policy = {"signals": {"source": "none"}, "enforce": ["*"], "scope": {"schedulerNames": ["other"]}}
     installation = FakeInstallation("overlays/descheduler", drains={"enabled": enabled}, **policy)
 
     assert ("could ever be evicted" in installation.report("eviction")) != enabled
@@ -193,7 +193,8 @@ def test_a_named_protected_namespace_must_reach_the_webhook():
 )
 def test_webhook_must_see_a_protected_namespace_only_if_it_is_named(named, seen, expected):
     patches = documents(DEPLOY / "components/recommended-v2/kustomization.yaml")[0]["patches"]
-    spared, condition = (step["value"] for step in yaml.safe_load(patches[-1]["patch"]))
+    (patch,) = (one["patch"] for one in patches if one["target"]["name"] == CONFIGURATION[1])
+    spared, condition = (step["value"] for step in yaml.safe_load(patch))
     condition["expression"] = condition["expression"].replace("' '", f"'[{seen}]'")
     installation = Draining(enforce=["shop"], drains={"enabled": True, "enforce": named})
     (entry,) = installation.named(*CONFIGURATION)["webhooks"]

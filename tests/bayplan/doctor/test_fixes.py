@@ -15,11 +15,11 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.sampling import check_sampling
 from policies.model.loading import load
 from simulator.kube.objects import merged
-from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
+from tests.bayplan.fake_installation import ACTING, FRESH, NONE_ALLOWED, PLANS, FakeInstallation
 from tests.manifests import DEPLOY, NAMESPACE, documents, identity, rendered
 from tests.raw import raw_node, raw_pdb, raw_workload
 
-ENFORCE = {"eviction": {"mode": "enforce"}}
+RESERVING = {"plan": {"violations": True}, "rules": {"podAntiAffinity": {}}}
 EXPECTED = r".* signals.resources: empty.*|.* that the kube-scheduler needs:(\n.*)*"
 QUICK_CALL = "".join(f'bayplan_extender_request_seconds_bucket{{verb="filter",le="{le}"}} 1\n' for le in (0.01, "+Inf"))
 
@@ -34,11 +34,16 @@ class Operator(FakeInstallation):
         if layout != "base":
             self.pod["metadata"]["labels"]["app.kubernetes.io/component"] = "extender"
 
-    def findings(self, *skip):
-        """Return the findings, except that the fake has no signals and lacks kube-scheduler's built-in roles."""
+    def findings(self, *skip, single_runs=False):
+        """Return the findings, except that the fake has no signals and lacks kube-scheduler's built-in roles.
+
+        The note on what the CronJob leaves out counts only with `single_runs`.
+        """
         site = InstallationReader(self, NAMESPACE, get_page=self._page, scheduler_config=self.config)
-        found = diagnose(site, skip=skip).findings
-        return [one for _, one in found if not re.fullmatch(EXPECTED, one.seen) and "no action" not in one.fix]
+        found = [
+            one for _, one in diagnose(site, skip=skip).findings if single_runs or "CronJob leaves" not in one.seen
+        ]
+        return [one for one in found if not re.fullmatch(EXPECTED, one.seen) and "no action" not in one.fix]
 
     def follow(self, fix, *, alternative=False):
         """Carry out the steps of a fix, or those of its alternative."""
@@ -55,7 +60,9 @@ class Operator(FakeInstallation):
         for key in reversed(path.split(".")):
             change = {key: change}
         data["policy.yaml"] = yaml.safe_dump(merged(yaml.safe_load(data["policy.yaml"]), change))
-        self.readyz["policyHash"] = self.run["policyHash"] = load(data["policy.yaml"], file="").hash
+        loaded = load(data["policy.yaml"], file="")
+        self.readyz["policyHash"] = self.run["policyHash"] = loaded.hash
+        self.fence_as(loaded.policy)
 
     def patch_pods(self, change, first="default/"):
         """Change the pods in the namespace of a pod, and their templates."""
@@ -105,8 +112,8 @@ STEPS = {
     r"correct these lines": lambda _: None,  # another finding must say how
     r"run more replicas$": lambda it: it.scale(3),
     r"add labels that match": lambda it: it.patch_pods({"metadata": {"labels": {"tier": "web"}}}),
-    r"run a workload with `schedulerName: (\S+)`": lambda it, name: it.objects.extend(
-        raw_workload("new", nodes=["n1"] * 3, namespace="shop", scheduler_name=name)
+    r"run a workload in a namespace that `scope.namespaces` covers": lambda it: it.objects.extend(
+        raw_workload("new", nodes=["n1"] * 3, namespace="shop")
     ),
     r"lower `(\S+minReadyReplicas)`": lambda it, path: it.set_policy(path, "1"),
     r"lower `(\S+minPodAge)`": lambda it, path: it.set_policy(path, "10m"),
@@ -151,31 +158,31 @@ SCOPES = {
 @pytest.mark.parametrize("scope", SCOPES)
 @pytest.mark.parametrize(("layout", "extended"), [("base", OURS), ("overlays/service", STOCK)])
 def test_fixes_for_scope_agree_with_each_other(layout, extended, scope):
-    for names, used, mode in itertools.product(([OURS], [STOCK], [STOCK, OURS]), (OURS, STOCK), ("observe", "enforce")):
+    for names, used, enforce in itertools.product(([OURS], [STOCK], [STOCK, OURS]), (OURS, STOCK), ([], ["*"])):
         if names == [extended] == [used] and scope in {"all", "covered"}:
             continue  # healthy
-        operator = Operator(layout, scope=SCOPES[scope] | {"schedulerNames": names}, eviction={"mode": mode})
+        operator = Operator(layout, scope=SCOPES[scope] | {"schedulerNames": names}, enforce=enforce)
         operator.patch_pods({"spec": {"schedulerName": used}})
 
         assert_one_round_mends(operator, *set(CHECKS) - {"policy", "scope", "eviction"})
 
 
-def test_scope_is_never_widened_to_a_scheduler_without_the_extender():
-    operator = Operator(**ENFORCE)
+@pytest.mark.parametrize(("enforce", "then"), [(["*"], ""), ([], ", then add default to `enforce`")])
+def test_scope_is_never_widened_to_a_scheduler_without_the_extender(enforce, then):
+    operator = Operator(enforce=enforce)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
 
-    (finding,) = operator.findings()
+    (finding,) = operator.findings("scope")
 
-    assert finding.fix == (
+    assert finding.fix.removeprefix("before you enforce, ") == (
         "set `schedulerName: bayplan-scheduler` in the pod templates of default/web-0; "
-        "or turn enrolment on (docs/setup/layouts.md#a-second-scheduler), "
-        "then: kubectl label namespace default bayplan.dev/enroll=true"
+        f"or turn enrolment on (docs/setup/layouts.md#a-second-scheduler){then}"
     )
 
 
 @pytest.mark.slow
 def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
-    operator = Operator(**PLANS)
+    operator = Operator(**ACTING, **RESERVING)
     operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
 
     assert "may take the capacity that a plan reserves" in operator.report("scope")
@@ -183,16 +190,16 @@ def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("mode", "severity"), [("observe", "note"), ("enforce", "warning")])
-def test_reserved_room_is_at_risk_only_while_enforcing(mode, severity):
-    operator = Operator(**PLANS | {"eviction": {"mode": mode}})
+@pytest.mark.parametrize(("enforce", "severity"), [([], "note"), (["*"], "warning")])
+def test_reserved_room_is_at_risk_only_while_enforcing(enforce, severity):
+    operator = Operator(enforce=enforce, **RESERVING)
     operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
 
     assert [one.severity for one in operator.findings() if "may take the capacity" in one.seen] == [severity]
 
 
 def test_unknown_scheduler_configuration_gives_both_ways():
-    operator = Operator("overlays/service", **ENFORCE)
+    operator = Operator("overlays/service", **ACTING)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
 
     assert "fix: if default-scheduler calls the extender, set `scope.schedulerNames" in operator.report("eviction")
@@ -239,9 +246,9 @@ def test_fixes_of_the_scheduler_configuration(key, value):
 @pytest.mark.slow
 @pytest.mark.parametrize("alternative", [False, True])
 def test_both_fixes_for_sampled_nodes(alternative):
-    operator = Operator(**PLANS)
-    operator.objects += [raw_node(f"more-{number}") for number in range(100)]
-    operator.set_scheduler("percentageOfNodesToScore", "10")
+    operator = Operator(**PLANS, steering={"reserveDestination": False})  # so that only plans need their nodes
+    operator.objects += [raw_node(f"more-{number}") for number in range(120)]
+    operator.set_scheduler("percentageOfNodesToScore", "95")
 
     assert_one_round_mends(operator, "clocks", "size", alternative=alternative)
 
@@ -250,9 +257,8 @@ def test_both_fixes_for_sampled_nodes(alternative):
 @pytest.mark.parametrize(
     ("percentage", "mode", "harm"), [("1", "off", ""), ("95", "off", "may miss"), ("1", "enforce", "consolidation")]
 )
-def test_sample_nodes_covers_only_samples_of_100_without_consolidation(percentage, mode, harm):
-    steering = {"sampleNodes": True, "reserveDestination": True}
-    operator = Operator(steering=steering, eviction={"mode": "enforce"}, plan={"consolidation": {"mode": mode}})
+def test_extender_copes_with_only_samples_of_100_without_consolidation(percentage, mode, harm):
+    operator = Operator(**ACTING, plan={"consolidation": {"mode": mode}})
     operator.objects += [raw_node(f"more-{number}") for number in range(120)]
     operator.set_scheduler("percentageOfNodesToScore", percentage)
 
@@ -283,7 +289,10 @@ def test_fixes_of_objects(fault):
     assert_one_round_mends(operator)
 
 
-def test_fix_for_a_source_that_needs_the_loop():
-    signals = {"source": "metrics-server", "resources": {"cpu": {"podPer": "allocatable", "additive": True}}}
+def test_fix_for_what_single_runs_leave_out():
+    operator = Operator()
+    assert "note [policy] A CronJob leaves out" in operator.report("policy")
 
-    assert_one_round_mends(Operator(signals=signals), "signals")
+    operator.follow(next(one.fix for one in operator.findings(single_runs=True) if "A CronJob leaves" in one.seen))
+
+    assert operator.findings(single_runs=True) == []

@@ -13,9 +13,9 @@ from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.kube.report.prometheus_usage import RUN_USAGE
 from sources.prometheus.usage import METER, QueryUsage
-from tests.bayplan.fake_installation import FakeInstallation
+from tests.bayplan.fake_installation import REPAIRS, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
+from tests.manifests import DEPLOY, LAYOUTS, LOOP, NAMESPACE
 from tests.raw import raw_node, raw_object, raw_pod
 
 COUNTS = {"seconds": 1800, "queries": 300, "series": 3000, "samples": 60_000, "uncounted": 0}
@@ -26,13 +26,13 @@ def load_of(fake):
 
 
 def counting(layout="base", **counts):
-    fake = FakeInstallation(layout, preset="recommended")
+    fake = FakeInstallation(layout, preset="recommended-v2")
     fake.readyz["prometheus"] = COUNTS | counts
     return fake
 
 
 def test_the_replicas_of_extender_and_loop_are_added_up():
-    fake, pod = counting("overlays/descheduler-deployment"), raw_pod("d", namespace=NAMESPACE)
+    fake, pod = counting(LOOP), raw_pod("d", namespace=NAMESPACE)
     pod["spec"]["containers"][0] |= {"name": "descheduler", "ports": [{"name": "admin", "containerPort": 1}]}
     fake.objects.append(pod)
 
@@ -83,7 +83,7 @@ def test_what_is_uncertain_is_said_and_what_is_unknown_is_not_zero(counts, sampl
 
 
 def test_nothing_is_said_without_prometheus():
-    assert load_of(FakeInstallation(preset="standalone")) is None
+    assert load_of(FakeInstallation(**REPAIRS)) is None
 
 
 def sized(monkeypatch, column, layout="base"):

@@ -12,7 +12,7 @@ STATS, TOKENS = "bayplan-kubelet-stats", "bayplan-kubelet-tokens"
 
 @pytest.fixture
 def fake():
-    made = FakeInstallation("overlays/service", preset="recommended", signals={"source": "kubelet"})
+    made = FakeInstallation("overlays/service", preset="recommended-v2", signals={"source": "kubelet"})
     made.objects += copy.deepcopy(documents(DEPLOY / "components/kubelet-stats/rbac.yaml"))
     return made
 
@@ -26,7 +26,7 @@ def test_shipped_component_passes(fake):
     [
         ({"ServiceAccount": STATS}, "error", "does not exist"),
         ({"ClusterRoleBinding": STATS}, "error", "may not get nodes/stats"),
-        ({"RoleBinding": TOKENS}, "warning", "earlier ones send their API token"),
+        ({"RoleBinding": TOKENS}, "error", "may not create serviceaccounts/token"),
         ({"RoleBinding": TOKENS, "ClusterRoleBinding": STATS}, "error", "may not create serviceaccounts/token"),
     ],
 )

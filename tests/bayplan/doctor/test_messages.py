@@ -9,10 +9,8 @@ from bayplan.doctor.findings import DoctorResult, error, warning
 from bayplan.doctor.repeats import say_once
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
-from tests.bayplan.doctor.webhook_installation import Steered
-from tests.bayplan.fake_installation import FRESH, PLANS, FakeInstallation
+from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
-from tests.raw import raw_namespace
 
 CAUSE = "the server gave 503: try again much later"
 
@@ -21,7 +19,7 @@ def test_a_prometheus_that_nobody_reaches_is_named_once():
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         url = f"http://127.0.0.1:{closed.getsockname()[1]}"
-        fake = FakeInstallation(preset="recommended", signals={"prometheus": {"url": url}})
+        fake = FakeInstallation(preset="recommended-v2", signals={"prometheus": {"url": url}})
         lost = f"Prometheus at {url} cannot be reached: Connection refused"
         queries = [f"{resource}.{kind}" for resource in ("cpu", "memory", "io") for kind in ("node", "pressure")]
         fake.readyz["remarks"], fake.metrics = [f"{query}: {lost}" for query in queries], FRESH.replace("1", "0")
@@ -70,7 +68,7 @@ def with_old_policy(fake, *, changed, field="f:data"):
     ("changed", "field", "passes"), [(30, "f:data", True), (130, "f:data", False), (30, "f:metadata", False)]
 )
 def test_a_policy_has_two_minutes_to_arrive(changed, field, passes):
-    fake = FakeInstallation(preset="recommended", signals={"source": "kubelet"})
+    fake = FakeInstallation(preset="recommended-v2", signals={"source": "kubelet"})
     fake.named("DeschedulerReport", "descheduler")["status"]["state"] = "no-right-to-evict"
 
     report = with_old_policy(fake, changed=changed, field=field).report("extender", "signals", "descheduler")
@@ -88,21 +86,10 @@ def test_a_cron_job_has_until_its_next_run():
 
 
 def test_plans_in_some_namespaces_are_a_choice():
-    report = FakeInstallation(**PLANS, scope={"namespaces": {"include": ["shop"]}}).report("policy")
+    plan = {"violations": True}
+
+    report = FakeInstallation(plan=plan, rules={"nodeTaints": {}}, scope={"namespaces": {"include": ["shop"]}}).report(
+        "policy"
+    )
 
     assert "may take reserved capacity" in report.partition("note [policy]")[2]
-
-
-@pytest.mark.parametrize(("mode", "severity"), [("observe", "note"), ("enforce", "warning")])
-@pytest.mark.parametrize("layout", ["base", "webhook"])
-def test_repairs_without_an_enrolled_namespace_are_no_error(layout, mode, severity):
-    policy = {"preset": "recommended-v2", "eviction": {"mode": mode, "minPodAge": "0s"}}
-    fake = Steered(objects=[raw_namespace("default")], **policy)
-    if layout == "base":
-        others = [raw for raw in fake.objects if raw["metadata"].get("namespace") == "default"]
-        fake = FakeInstallation(signals={"source": "kubelet"}, **policy)
-        fake.objects = [*(raw for raw in fake.objects if raw["metadata"].get("namespace") != "default"), *others]
-
-    (found,) = (one for one in fake.report("eviction").split("\n\n") if "kubectl label namespace default" in one)
-
-    assert f" {severity} [eviction]" in found

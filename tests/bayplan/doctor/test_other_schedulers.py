@@ -39,7 +39,7 @@ def test_pods_that_a_kubelet_failed_for_lack_of_room_are_counted(layout, races):
     ],
 )
 def test_a_scheduler_that_is_chosen_at_admission_defeats_enrolment(scheduler, template, who):
-    fake = FakeInstallation(preset="recommended")
+    fake = FakeInstallation(preset="recommended-v2")
     fake.objects += workload("shop", scheduler)
     for part, fields in template.items():
         fake.named("ReplicaSet", "shop-rs")["spec"]["template"][part] |= fields

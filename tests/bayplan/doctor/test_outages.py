@@ -13,12 +13,12 @@ from tests.bayplan.doctor.drains_installation import Draining
 from tests.bayplan.doctor.webhook_installation import Steered
 from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import DEPLOY, LOOP, NAMESPACE
 from tests.raw import raw_object, raw_pod
 from tests.samples import samples_in
 
 LOST = "Prometheus cannot be reached: Connection refused"
-ENFORCE = {"eviction": {"mode": "enforce", "minPodAge": "0s", "surge": {"enabled": False}}}
+ENFORCE = {"enforce": ["*"], "eviction": {"minPodAge": "0s", "surge": {"enabled": False}}}
 
 
 def examine(fake, skip=()):
@@ -51,7 +51,7 @@ def without_prometheus(monkeypatch):
 
     def install(**policy):
         signals = {"prometheus": {"url": "http://prometheus.monitoring.svc:9090"}}
-        fake = FakeInstallation(preset="recommended", signals=signals, **policy)
+        fake = FakeInstallation(preset="recommended-v2", signals=signals, **policy)
         spec = {"selector": {"app": "prometheus"}, "ports": [{"port": 9090}]}
         fake.objects.append(raw_object("v1", "Service", "prometheus", namespace="monitoring", spec=spec))
         fake.readyz |= {"remarks": [f"cpu.node: {LOST}"], "remarkCauses": ["signals"]}
@@ -107,7 +107,7 @@ def test_repairs_are_said_to_go_on_only_if_the_state_can_hide_no_stop(without_pr
 
 
 def test_nothing_is_said_to_go_on_while_bayplan_observes_or_is_paused(without_prometheus):
-    paused = without_prometheus(eviction={"mode": "enforce", "paused": True})
+    paused = without_prometheus(enforce=["*"], eviction={"paused": True})
     paused.named("DeschedulerReport", "descheduler")["status"]["state"] = "acting"  # it has not seen the pause yet
 
     assert "pod. Bayplan only observes, so this stops no move.\n" in printed(without_prometheus())
@@ -132,11 +132,11 @@ def test_prometheus_that_only_this_machine_cannot_reach_is_no_outage():
         closed.bind(("127.0.0.1", 0))
         signals = {"prometheus": {"url": f"http://127.0.0.1:{closed.getsockname()[1]}"}}
 
-        assert examine(FakeInstallation(preset="recommended", signals=signals)).outages == []
+        assert examine(FakeInstallation(preset="recommended-v2", signals=signals)).outages == []
 
 
 def test_metrics_server_without_a_pod():
-    fake = FakeInstallation("overlays/descheduler-deployment", preset="metrics-server", **ENFORCE)
+    fake = FakeInstallation(LOOP, preset="recommended-v2", signals={"source": "metrics-server"}, **ENFORCE)
     unavailable = {"type": "Available", "status": "False", "reason": "MissingEndpoints", "message": "no addresses"}
     status = {"conditions": [unavailable]}
     name = "v1beta1.metrics.k8s.io"
@@ -200,14 +200,16 @@ def test_webhook_for_new_pods_without_a_pod():
 
 
 def test_missing_crds_are_named_together_with_one_fix():
-    fake = FakeInstallation(preset="recommended", signals={"source": "kubelet"}, **ENFORCE)
+    fake = FakeInstallation(preset="recommended-v2", signals={"source": "kubelet"}, **ENFORCE)
     for resource in ("evictionrecords", "planslots"):
         fake.objects.remove(fake.named("CustomResourceDefinition", f"{resource}.bayplan.dev"))
     fake.run["troubles"] = {"list/evictionrecords": "not found"}
 
     text = printed(fake)
 
-    assert text.startswith("Some of Bayplan's CRDs are missing. Moves for load and placement fixes have stopped.\n")
+    assert text.startswith(
+        "Some of Bayplan's CRDs are missing. Moves for load, placement fixes and plans have stopped.\n"
+    )
     assert text.count("kubectl apply -f deploy/common/crds") == 1
     assert "last run reported" not in text
 
@@ -238,7 +240,7 @@ def test_healthy_installation_takes_a_few_lines():
 @pytest.mark.parametrize(("prometheus", "shown"), [({}, False), ({"cloudAuth": "aws"}, True)])
 def test_the_estimate_for_a_month_is_shown_only_if_it_is_billed(prometheus, shown):
     url = {"url": "https://aps-workspaces.eu-west-1.amazonaws.com/workspaces/invented"}
-    fake = FakeInstallation(preset="recommended", signals={"prometheus": url | prometheus})
+    fake = FakeInstallation(preset="recommended-v2", signals={"prometheus": url | prometheus})
     fake.readyz["prometheus"] = {"seconds": 1800, "queries": 300, "series": 3000, "samples": 60_000, "uncounted": 0}
 
     load = QueryLoad.of(InstallationReader(fake, NAMESPACE, get_page=fake._page))

@@ -11,25 +11,24 @@ from tests.raw import raw_namespace, raw_workload
 
 
 @pytest.mark.parametrize(
-    ("mode", "variables", "expected"),
+    ("enforce", "variables", "expected"),
     [
         (
-            "enforce",
+            ["*"],
             {"observing": "true"},
-            "error [eviction] eviction.mode is enforce, but the admission policy bayplan-reach",
+            "error [eviction] the policy lists namespaces, but the admission policy bayplan-reach",
         ),
-        ("observe", {"observing": "false"}, "add deploy/components/observing\n\nNo problems found."),
-        ("enforce", {"protected": "[]"}, "note [eviction] the policy protects kube-system, monitoring, but"),
-        ("enforce", {"protected": "['shop']"}, "error [eviction] the policy moves pods in shop, but"),
-        ("enforce", {"protected": "[] + []"}, "unchecked [eviction] the admission policy bayplan-reach: expected"),
+        ([], {"enforced": '["*"]'}, "admits more than the policy asks for in all namespaces that no list names"),
+        (["*"], {"protected": "[]"}, "note [eviction] the policy protects kube-system, monitoring, but"),
+        (["*"], {"protected": "['shop']"}, "error [eviction] the policy moves pods in shop, but"),
+        (["*"], {"protected": "[] + []"}, "unchecked [eviction] the admission policy bayplan-reach: expected"),
     ],
 )
-def test_disagreement(mode, variables, expected):
-    fake = FakeInstallation(eviction={"mode": mode})
+def test_disagreement(enforce, variables, expected):
+    fake = FakeInstallation(enforce=enforce)
     assert REACH not in fake.report("eviction")
 
-    for one in fake.named("ValidatingAdmissionPolicy", REACH)["spec"]["variables"]:
-        one["expression"] = variables.get(one["name"], one["expression"])
+    fake.fence(**variables)
 
     assert expected in fake.report("eviction")
 
@@ -53,7 +52,7 @@ def test_binding_that_does_not_deny(binding, expected):
 
 
 def test_fence_is_found_under_a_prefix():
-    fake = FakeInstallation(eviction={"mode": "enforce"})
+    fake = FakeInstallation(enforce=["*"])
     fence, binding = (fake.named(f"ValidatingAdmissionPolicy{kind}", REACH) for kind in ("", "Binding"))
     fence["metadata"]["name"] = binding["metadata"]["name"] = binding["spec"]["policyName"] = f"a-{REACH}"
     fence["spec"]["variables"][0]["expression"] = "true"
@@ -86,9 +85,7 @@ def test_lists_are_compared(enforce, fence, expected):
     fake = FakeInstallation(enforce=enforce, drains={"enabled": True, "enforce": ["kube-system"]})
     fake.objects += map(raw_namespace, ("shop", "blog", "default", "kube-system"))
     fake.objects += raw_workload(namespace="shop", nodes=["n1"] * 3)
-    variables = {"observing": "false", "enforced": '["shop"]', "drained": '["kube-system"]'} | fence
-    for one in fake.named("ValidatingAdmissionPolicy", REACH)["spec"]["variables"]:
-        one["expression"] = variables.get(one["name"], one["expression"])
+    fake.fence(**{"enforced": '["shop"]'} | fence)
 
     assert expected in fake.report("eviction")
 

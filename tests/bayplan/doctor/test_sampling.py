@@ -15,8 +15,8 @@ pytestmark = pytest.mark.slow
 SCOPE = {"schedulerNames": ["default-scheduler"], "enrolment": False}
 
 
-def installation(*, nodes=300, has_right=False, enforce=("shop",), preset="recommended-v2", **policy):
-    fake = FakeInstallation("overlays/control-plane-host", preset=preset, scope=SCOPE, enforce=[*enforce], **policy)
+def installation(*, nodes=300, has_right=False, enforce=("shop",)):
+    fake = FakeInstallation("overlays/control-plane-host", preset="recommended-v2", scope=SCOPE, enforce=[*enforce])
     fake.objects += [raw_node(f"more-{number}") for number in range(nodes - 1)]
     fake.objects.append(raw_object("v1", "Namespace", "shop"))
     if has_right:
@@ -57,12 +57,6 @@ def test_scheduler_that_weighs_every_node_needs_no_right(findings):
 
 def test_right_does_not_help_with_a_sample_of_another_size(findings):
     (finding,) = findings(installation(has_right=True), more_lines="percentageOfNodesToScore: 70")
-
-    assert "set `percentageOfNodesToScore: 100`" in finding.fix
-
-
-def test_right_does_not_help_a_policy_that_allows_no_samples(findings):
-    (finding,) = findings(installation(has_right=True, steering={"sampleNodes": False}))
 
     assert "set `percentageOfNodesToScore: 100`" in finding.fix
 

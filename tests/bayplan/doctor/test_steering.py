@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 
 from bayplan.doctor.command import CHECKS
-from policies.values.enrolment import ENROLL
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.steering import GATE, STEERED_TO
 from simulator.cluster import deployment
@@ -51,10 +50,11 @@ def test_shipped_layout_is_healthy(installation):
     assert report.count("[steering]") == report.count("note [steering] any pod may call") == 1
 
 
-def test_before_any_label_it_asks_only_for_one():
-    report = Steered(objects=[raw_namespace("default")]).report(*CHECKS)
+def test_with_an_empty_list_the_webhook_is_not_tested():
+    report = Steered(enforce=[]).report(*CHECKS)
 
-    assert "before you enforce, kubectl label namespace default bayplan.dev/enroll=true\n\nNo problems" in report
+    assert "note [steering] no namespace is in enforce, so the webhook is neither used nor tested" in report
+    assert "No problems found." in report
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_before_any_label_it_asks_only_for_one():
         ({"steering": {"by": "extender"}}, "steering.by is extender, but the steering webhook is installed"),
         ({"entry": {"failurePolicy": "Fail"}}, "blocks new pods"),
         ({"entry": {"rules": [{"resources": ["events"]}]}}, "is not called for pods"),
-        ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out labelled namespaces: default"),
+        ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out listed namespaces: default"),
         ({"probe": "other"}, "cannot send new pods to their nodes: its configuration has no caBundle"),
         ({"probe": Forbidden(403)}, "note [steering] whether the API server calls the webhook was not tested"),
         ({"objects": workload("ml", "volcano")}, "use volcano (3 pods), which scope.schedulerNames lacks"),
@@ -95,7 +95,7 @@ def test_fault_is_named(installation, expected):
     [(30, "note [steering] the policy has just changed"), (600, "error [steering] the replica with the Lease bayplan")],
 )
 def test_replica_with_an_older_list_is_not_taken_for_a_broken_network(age, expected):
-    fake = Steered(probe="other", enforce=["default"], eviction={"mode": "enforce"})
+    fake = Steered(probe="other")
     fake.named("Lease", "bayplan-steering-a")["metadata"]["annotations"] = {"bayplan.dev/enforce": ""}
     written = {"time": rfc3339(NOW - age), "fieldsV1": {"f:data": {}}}
     fake.named("ConfigMap", "bayplan-policy")["metadata"]["managedFields"] = [written]
@@ -143,7 +143,7 @@ def test_dry_run_finds_a_namespace_that_refuses_what_is_added(refused, steering,
             raise Forbidden(403, message="denied by policy")
         return pod
 
-    fake = Steered(steering=steering, objects=[raw_namespace("empty", {ENROLL: "true"})])
+    fake = Steered(steering=steering, enforce=["default", "empty"], objects=[raw_namespace("empty")])
     fake.admit = admit
 
     assert expected in fake.report("steering")
@@ -156,46 +156,10 @@ def test_reader_is_told_that_no_pod_was_tried():
     assert "was not tested: you may not create pods" in fake.report("steering")
 
 
-@pytest.mark.parametrize(
-    ("name", "expected"),
-    [
-        ("bayplan-steering", "error [steering] the MutatingWebhookConfiguration bayplan-steering still changes"),
-        ("zzzz-policies", "note [steering] zzzz-policies may change pods after"),
-    ],
-)
-def test_configuration_that_keeps_the_webhook_from_being_last_is_named(name, expected):
-    other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": name}})
+def test_configuration_that_keeps_the_webhook_from_being_last_is_named():
+    other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": "zzzz-policies"}})
 
-    assert expected in Steered(objects=[other]).report("steering")
-
-
-@pytest.mark.parametrize(
-    ("metadata", "missed"),
-    [
-        ({"annotations": {"cert-manager.io/inject-ca-from": "a/b"}}, "the annotation cert-manager.io/inject-ca-from"),
-        ({"annotations": {"admissions.enforcer/disabled": "false"}}, "the annotation admissions.enforcer/disabled"),
-        ({"labels": {"team": "platform"}}, "the label team"),
-    ],
-)
-def test_patch_of_the_former_configuration_is_reported(metadata, missed):
-    former = merged(find("overlays/webhook", CONFIGURATION[0], "bayplan-steering"), {"metadata": metadata})
-
-    report = Steered(objects=[former]).report("steering")
-
-    assert f"warning [steering] a patch has no effect: it gives {missed} to" in report
-
-
-def test_what_tools_write_on_each_object_is_no_patch():
-    def tracked(name, annotations):
-        annotations = annotations | {"argocd.argoproj.io/tracking-id": name}
-        return merged(find("overlays/webhook", CONFIGURATION[0], name), {"metadata": {"annotations": annotations}})
-
-    former = tracked("bayplan-steering", {"kubectl.kubernetes.io/last-applied-configuration": "{}"})
-
-    report = Steered(objects=[former, tracked(CONFIGURATION[1], {})]).report("steering")
-
-    assert report == Steered().report("steering")
-    assert "patch" not in report
+    assert "note [steering] zzzz-policies may change pods after" in Steered(objects=[other]).report("steering")
 
 
 def test_administrator_is_not_told_to_get_rights_if_admission_refuses_every_pod():

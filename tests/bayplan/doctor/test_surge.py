@@ -24,8 +24,8 @@ REPORT = {reports_path(NAMESPACE, "descheduler"): {"status": {"lastRun": {"decis
 class Surging(FakeInstallation):
     """An installation with the component, but for some kinds of its objects."""
 
-    def __init__(self, *, enabled=True, mode="enforce", without=(), served=(), **surge):
-        super().__init__(eviction={"mode": mode, "surge": {"enabled": enabled, **surge}})
+    def __init__(self, *, enabled=True, enforce=("*",), without=(), served=(), **surge):
+        super().__init__(enforce=[*enforce], eviction={"surge": {"enabled": enabled, **surge}})
         self.served = dict(served)
         self.objects += [raw for raw in rendered("components/surge") if raw["kind"] not in without]
 
@@ -41,19 +41,19 @@ class Surging(FakeInstallation):
 @pytest.mark.parametrize(
     ("installation", "expected"),
     [
-        ({}, "fix: set `surge.fence=extended` with Helm"),
+        ({}, "fix: upgrade the chart with this policy, or add deploy/components/surge-extended"),
         ({"served": EXTENDED | {CILIUM_PATH: GROUP, OPENSHIFT_PATH: GROUP}}, "No problems found."),
         ({"served": {OPENSHIFT_PATH: GROUP}}, "error [eviction] no pod can surge: OpenShift"),
         (
             {"served": {CILIUM_PATH: GROUP}},
-            "warning [eviction] with `surge.fence=basic`, a surge changes its pod's Cilium",
+            "warning [eviction] with the basic admission policy, a surge changes its pod's Cilium",
         ),
         ({"argoRollouts": True}, "may not list Rollouts, so their pods stay"),
         ({"argoRollouts": True, "served": EXTENDED | {CILIUM_PATH: GROUP}}, "warning [eviction] no Rollout surges"),
         ({"served": REPORT}, "warning [eviction] shop/web cannot surge: a dry run of the patch failed: 403"),
         ({"enabled": False, "without": ["ClusterRoleBinding", "ValidatingAdmissionPolicy"]}, "No problems found."),
         ({"without": ["ClusterRoleBinding"]}, "error [eviction] eviction.surge is on, but single replicas cannot move"),
-        ({"without": ["ClusterRoleBinding"], "mode": "observe"}, "warning [eviction] eviction.surge is on"),
+        ({"without": ["ClusterRoleBinding"], "enforce": []}, "warning [eviction] eviction.surge is on"),
         ({"without": ["ValidatingAdmissionPolicy"]}, "error [eviction] bayplan-descheduler may patch any field"),
         ({"without": ["ValidatingAdmissionPolicyBinding"], "enabled": False}, "is missing or does not deny"),
     ],

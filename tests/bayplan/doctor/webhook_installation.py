@@ -2,7 +2,6 @@
 
 import json
 
-from policies.values.enrolment import ENROLL
 from policies.values.steering import PROBE_ANSWERED
 from simulator.kube.objects import merged
 from sources.kube.api import ApiResponse, NotFound
@@ -17,7 +16,7 @@ from tests.scenarios.steering.page_process import service_pod
 from tests.scenarios.steering.site import SHIPPED
 
 CONFIGURATION = ("MutatingWebhookConfiguration", "zzz-bayplan-steering")
-POLICY = SHIPPED | {"signals": {"source": "kubelet"}}
+POLICY = SHIPPED | {"enforce": ["default"], "signals": {"source": "kubelet"}, "plan": {"trigger": "off"}}
 
 
 class Steered(FakeInstallation):
@@ -32,7 +31,7 @@ class Steered(FakeInstallation):
             *(raw for raw in self.objects if raw is not self.pod),
             *workload(nodes=["n1"] * 3),
             *map(service_pod, ("steering", "descheduler", "page")),
-            raw_namespace("default", {ENROLL: "true"}),
+            raw_namespace("default"),
             raw_lease("bayplan-steering-a", renewTime=rfc3339(NOW)),
             *objects,
         ]

@@ -10,6 +10,7 @@ OWN = "bayplan-system"
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
+enforce: ["*"]
 signals:
   prometheus: {url: "http://prometheus.monitoring:9090"}
   resources: {cpu: {node: a, age: b, pod: c, podAge: d, podPer: allocatable, additive: true}}

@@ -103,6 +103,14 @@ def test_a_node_that_is_left_out_says_why(saved, tmp_path):
     assert "node f1 is left out (Fargate" in explain("pod", "default/web-0", *options)
 
 
+def test_a_snapshot_is_judged_by_the_default_preset(saved):
+    snapshot, _ = saved()
+
+    found = json.loads(explain("pod", "default/web-0", "-ojson", snapshot))
+
+    assert (found["judgedBy"]["origin"], found["judgedBy"]["name"]) == ("preset", "recommended-v2")
+
+
 def test_steering_is_read_from_the_saved_ledger(saved):
     record = make_record(
         node="n3", state=RecordState.ACCEPTED, controller=WorkloadRef("ReplicaSet", "default", "web-rs")
@@ -148,9 +156,9 @@ def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(sa
 
     lines = [" ".join(line.split()) for line in explain("node", "n1", *options).splitlines()]
 
-    assert lines[3:6] == ["Summary", "load cpu 120%", "top users default/app0-0 uses 1 CPU, requests 0.25"]
-    assert lines[8] == "pods 12 in all, 12 that may not move"
-    assert "ready-floor (12)" in lines[9]
+    assert lines[4:7] == ["Summary", "load cpu 120%", "top users default/app0-0 uses 1 CPU, requests 0.25"]
+    assert lines[9] == "pods 12 in all, 12 that may not move"
+    assert "ready-floor (12)" in lines[10]
     assert "and 9 other pods (--all)" in lines
     assert explain("node", "n1", "--all", *options).count("it stays") == 12
     assert len(json.loads(explain("node", "n1", "-ojson", *options))["pods"]) == 12
@@ -487,8 +495,9 @@ def test_the_usual_gaps_are_named_only_if_they_could_change_the_answer(findings,
 
 
 def test_a_node_says_once_that_bayplan_only_observes(saved):
-    answer = json.loads(explain("node", "n1", "-ojson", *saved()))
-    answer["enforce"] = {"message": "Bayplan only observes moves: enforce is empty"}
+    snapshot, _ = saved()
+    answer = json.loads(explain("node", "n1", "-ojson", snapshot))
+    assert "only observes" in answer["enforce"]["message"]
     answer["waiting"] = [{"kind": "observing", "message": "Nothing will move, because Bayplan only observes."}]
 
     assert "\n".join(render(answer, everything=False)).count("only observes") == 1

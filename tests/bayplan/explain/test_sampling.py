@@ -8,14 +8,18 @@ from policies.values.pods import NOT_IN_SAMPLE
 from tests.builders import make_pod
 
 
-def notes(pod, *, nodes=101, samples=True):
-    policy = load(f"preset: recommended-v2\nsteering: {{sampleNodes: {samples}}}", file="policy.yaml").policy
+def notes(pod, *, nodes=101, consolidation="off"):
+    policy = load(
+        f"preset: recommended-v2\nenforce: [a]\nplan: {{consolidation: {{mode: {consolidation}}}}}", file="policy.yaml"
+    ).policy
     return "".join(explain_sampling(pod, policy, {"nodes": [{}] * nodes}))
 
 
-@pytest.mark.parametrize(("nodes", "samples", "said"), [(101, True, True), (100, True, False), (101, False, False)])
-def test_samples_are_mentioned_for_a_large_cluster(nodes, samples, said):
-    assert ("may weigh only 100" in notes(make_pod(), nodes=nodes, samples=samples)) == said
+@pytest.mark.parametrize(
+    ("nodes", "consolidation", "said"), [(101, "off", True), (100, "off", False), (101, "enforce", False)]
+)
+def test_samples_are_mentioned_for_a_large_cluster(nodes, consolidation, said):
+    assert ("may weigh only 100" in notes(make_pod(), nodes=nodes, consolidation=consolidation)) == said
 
 
 def test_pod_on_a_detour_is_said_to_fit():

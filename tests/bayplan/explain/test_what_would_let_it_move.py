@@ -9,7 +9,7 @@ from bayplan.cli import main
 from bayplan.explain import printing
 from policies.explain.evaluation import NOT_PROPOSED
 
-SNAPSHOT = Path(__file__).parents[2] / "released/inputs/snapshot-4ea31606.json"
+SNAPSHOT = Path(__file__).parents[2] / "stored/inputs/snapshot-4ea31606.json"
 USELESS = [{"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]}]
 
 
@@ -40,5 +40,8 @@ def test_a_pod_without_a_useful_move_is_not_told_to_pause_or_opt_out(tmp_path):
     assert "What would let it move none of the changes that were tested" in text
 
 
-def test_the_name_of_the_preset_leaves_the_pod_out_of_scope():
-    assert "(scope)" in explain_saved("recommended-v2")
+def test_the_name_of_the_preset_judges_the_pod_as_an_observed_one():
+    text = explain_saved("recommended-v2")
+
+    assert "Bayplan only observes moves in shop" in text
+    assert "(no-useful-move)" in text

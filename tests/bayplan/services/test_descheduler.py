@@ -29,17 +29,17 @@ signals:
   prometheus: {url: http://127.0.0.1:9, timeout: 1s}
   resources:
     cpu: {node: node_cpu, age: node_age, pod: pod_cpu, podAge: pod_age, podPer: allocatable, additive: true}
-eviction: {mode: MODE}
+enforce: LIST
 """
 
 
 @pytest.fixture
 def policy(tmp_path: Path) -> Callable[[str], Path]:
-    """Write a policy with this mode."""
+    """Write a policy with this list `enforce`."""
 
-    def write(mode: str) -> Path:
+    def write(enforce: str) -> Path:
         path = tmp_path / "policy.yaml"
-        path.write_text(POLICY.replace("MODE", mode))
+        path.write_text(POLICY.replace("LIST", enforce))
         return path
 
     return write
@@ -66,17 +66,17 @@ def cluster() -> ApiServer:
 
 def test_an_invalid_policy_ends_with_its_errors(tmp_path: Path) -> None:
     path = tmp_path / "policy.yaml"
-    path.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\neviction: {mode: maybe}\n")
+    path.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\neviction: {paused: maybe}\n")
 
     result = run("--policy", str(path), "--kubeconfig", str(kubeconfig(tmp_path, "http://127.0.0.1:9")))
 
     assert result.exit_code == Exit.BAD_POLICY
-    assert f"{path}:3: eviction.mode: " in result.stderr
+    assert f"{path}:3: eviction.paused: " in result.stderr
 
 
 @pytest.mark.parametrize("interval", ["15", "0s", "soon"])
 def test_an_interval_without_a_unit_or_a_pause_is_refused(policy: Callable[[str], Path], interval: str) -> None:
-    result = run("--policy", str(policy("observe")), "--interval", interval)
+    result = run("--policy", str(policy("[]")), "--interval", interval)
 
     assert result.exit_code == Exit.USAGE
     assert repr(interval) in result.stderr
@@ -90,7 +90,7 @@ def test_no_way_to_the_api_ends_with_its_own_code(
     nowhere = tmp_path / "kubeconfig"
     nowhere.write_text("apiVersion: v1\nkind: Config\n")
 
-    result = run("--policy", str(policy("observe")), "--kubeconfig", str(nowhere))
+    result = run("--policy", str(policy("[]")), "--kubeconfig", str(nowhere))
 
     assert result.exit_code == Exit.UNREACHABLE
 
@@ -101,7 +101,7 @@ def test_a_single_run_without_signals_evicts_nobody_and_says_why(
 ) -> None:
     server = cluster()
 
-    result = descheduler._once(process(server, policy("enforce")))
+    result = descheduler._once(process(server, policy("[default]")))
     descheduler._print(result, None, "table")
     descheduler._print(result, None, "json")
 
@@ -120,14 +120,14 @@ def test_a_prometheus_that_is_away_is_said_once_and_ends_a_single_run_with_its_c
     with serve(Cluster()) as server:
         reached = kubeconfig(tmp_path, server.url)
 
-        result = run("--policy", str(policy("observe")), "--kubeconfig", str(reached))
+        result = run("--policy", str(policy("[]")), "--kubeconfig", str(reached))
 
     assert result.exit_code == Exit.NO_SIGNALS
     assert result.output.count("http://127.0.0.1:9") == 1
 
 
 def test_every_process_has_a_name_of_its_own(policy: Callable[[str], Path]) -> None:
-    path = policy("observe")
+    path = policy("[]")
 
     first, second = (process(cluster(), path).setting.holder for _ in range(2))
 
@@ -138,7 +138,7 @@ def test_every_process_has_a_name_of_its_own(policy: Callable[[str], Path]) -> N
 @pytest.mark.expects_traceback("Unreachable: GET /api/v1/nodes")
 def test_an_api_that_is_gone_ends_a_single_run_with_its_code(policy: Callable[[str], Path]) -> None:
     server = cluster()
-    made = process(server, policy("observe"))
+    made = process(server, policy("[]"))
     server.close()
     made.setting.stop.set()
 
@@ -151,7 +151,7 @@ def test_an_expired_token_ends_a_single_run_at_once(policy: Callable[[str], Path
         server.script("/version", Reply(status=401, body={"kind": "Status", "reason": "Unauthorized"}))
         expired = kubeconfig(tmp_path, server.url, user={"token": "old"})
 
-        result = run("--policy", str(policy("enforce")), "--kubeconfig", str(expired))
+        result = run("--policy", str(policy("[default]")), "--kubeconfig", str(expired))
 
     assert (result.exit_code, len(server.asked)) == (Exit.UNREACHABLE, 1)
     assert result.stderr.count("401") == 1
@@ -166,7 +166,7 @@ def test_a_single_run_that_may_not_list_nodes_or_pods_ends_with_its_code(
     server = cluster()
     server.faults.add(Fail(Failure(403, "Forbidden", "no right")), method="GET", path=f"/api/v1/{kind}")
 
-    result = descheduler._once(process(server, policy("enforce")))
+    result = descheduler._once(process(server, policy("[default]")))
 
     with pytest.raises(ClusterUnreachable, match=f"the {kind} cannot be listed: 403 Forbidden: no right"):
         descheduler._require_listings(result)
@@ -177,7 +177,7 @@ def test_a_single_run_without_another_right_does_what_it_can(policy: Callable[[s
     server = cluster()
     server.faults.add(Fail(Failure(403, "Forbidden", "no right")), method="GET", path="/apis/apps/v1/replicasets")
 
-    result = descheduler._once(process(server, policy("enforce")))
+    result = descheduler._once(process(server, policy("[default]")))
 
     assert "list/replicasets" in result.troubles
     descheduler._require_listings(result)
@@ -186,7 +186,7 @@ def test_a_single_run_without_another_right_does_what_it_can(policy: Callable[[s
 def test_a_held_lease_ends_a_single_enforcing_run_with_its_code(policy: Callable[[str], Path]) -> None:
     server = cluster()
     server.put(raw_lease("bayplan-descheduler", holder="another"))
-    made = process(server, policy("enforce"))
+    made = process(server, policy("[default]"))
     made.setting.stop.set()
 
     with pytest.raises(NoLease, match="the lease bayplan-descheduler is held by another"):

@@ -91,14 +91,18 @@ def test_the_histogram_is_named_and_a_missing_one_is_told_once(install, source):
     ("lines", "policy", "said"),
     [
         ({}, {}, "No problems found."),
-        ({"a/x": P99, "b/y": P99}, {"preset": "recommended"}, "of a/x and b/y\n   fix: use the preset recommended-v2"),
+        (
+            {"a/x": P99, "b/y": P99},
+            {"preset": "paper", "source": "prometheus"},
+            "of a/x and b/y\n   fix: use the preset recommended-v2",
+        ),
         ({"a/x": P99, "b/y": P99}, {"objectives": {"namespaces": {"replace": ["c"]}}}, "fix: add a and b to"),
         ({"monitoring/x": P99}, {}, "note [objectives] objectives outside the policy's scope"),
         ({"a/x": "p99 < 9", "a/y": "p99 < 9"}, {}, "a/x and a/y: invalid annotation"),
         ({}, {"objectives": {"latency": {"shop/wbe": P99}}}, "no pod runs for shop/wbe"),
         ({"a/x": "sensitive"}, {}, "note [objectives] only the descheduler can read the CPU pressure of a/x"),
         ({"a/x": P99}, {"source": "none"}, "signals.source is none"),
-        ({}, {"preset": "recommended", "source": "prometheus", "slos": [SLO]}, "note [objectives] the rule"),
+        ({}, {"preset": "paper", "source": "prometheus", "slos": [SLO]}, "note [objectives] the rule"),
     ],
 )
 def test_a_cause_that_needs_no_query_is_one_finding(install, prometheus, lines, policy, said):

@@ -85,12 +85,14 @@ def test_explain_names_the_service_and_who_limits_the_node(arguments, words):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("api")
-def test_json_has_the_curve_unless_the_policy_ignores_it():
+def test_json_has_the_curve_unless_the_policy_ignores_it(tmp_path):
+    (tmp_path / "policy.yaml").write_text("{preset: recommended-v2, signals: {source: none}}")
+
     def objectives(*options):
         return json.loads(explain("node", "n1", "-ojson", *options))["objectives"]
 
     assert objectives()["services"][0]["curve"][-1] == {"cpu": 0.85, "ofObjective": 1.649, "samples": 4}
-    assert objectives("--policy=standalone") is None
+    assert objectives(f"--policy={tmp_path / 'policy.yaml'}") is None
 
 
 @pytest.mark.parametrize(
@@ -137,7 +139,7 @@ def test_a_move_belongs_to_the_service_that_it_is_for(changes, action):
 def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
     with RecommendedShop() as shop:
         crowd(shop, LINE)
-        shop.enforce(preset="recommended-v2", eviction={"mode": "observe", "surge": {"enabled": False}})
+        shop.enforce(preset="recommended-v2", enforce=[], eviction={"surge": {"enabled": False}})
         shop.wait(240)
         policy = shop.cluster.descheduler.process.setting.policy.current.policy
         api.server, api.answers = shop.server, {"configmaps": {"data": {"policy.yaml": dump(policy)}}}

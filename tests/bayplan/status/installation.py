@@ -11,12 +11,13 @@ from sources.kube.decode.fields import rfc3339
 from tests.bayplan.explain.commands import Api
 from tests.builders import NOW
 
+ALONE = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nsignals: {source: none}\n"
 POD = {"spec": {"containers": [{"name": "descheduler"}]}}
 CRON_JOB = {"metadata": {"name": "d"}, "spec": {"schedule": "*/5 * * * *", "jobTemplate": {"spec": {"template": POD}}}}
 DEPLOYMENT = {"metadata": {"name": "d"}, "spec": {"replicas": 2, "template": POD}, "status": {"readyReplicas": 1}}
 REPORT = {
     "state": "acting",
-    "cause": "eviction.mode is enforce",
+    "cause": "enforce: shop",
     "staleAt": rfc3339(NOW + 600),
     "lastRun": {"at": rfc3339(NOW - 20), "summary": "0 of 0 evictable"},
 }
@@ -33,7 +34,7 @@ def api(monkeypatch):
     made.answers |= {
         "/version": {},
         "cronjobs": listed(CRON_JOB),
-        "configmaps": {"data": {"policy.yaml": "preset: standalone"}},
+        "configmaps": {"data": {"policy.yaml": ALONE + "rules: {nodeTaints: {}}"}},
         "deschedulerreports": {"status": REPORT},
     }
     monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)

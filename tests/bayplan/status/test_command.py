@@ -22,7 +22,8 @@ from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import encode_pause
 from sources.kube.listing import LEADER
 from tests.bayplan.explain.commands import OWN
-from tests.bayplan.status.installation import CRON_JOB, DEPLOYMENT, REPORT, listed, status, wide_status
+from tests.bayplan.fake_installation import REFUSED
+from tests.bayplan.status.installation import ALONE, CRON_JOB, DEPLOYMENT, REPORT, listed, status, wide_status
 from tests.builders import NOW
 from tests.manifests import DEPLOY, documents, rendered
 from tests.policies.rules.worlds import make_record
@@ -116,7 +117,7 @@ def test_moves_are_shown_with_their_progress_or_effect(api):
 
 def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
     limits = "limits: [{scope: node, max: %d, window: 1h}]"
-    text = f"preset: standalone\neviction: {{{limits % 5}}}\nrules: {{nodeTaints: {{{limits % 1}}}}}"
+    text = f"{ALONE}eviction: {{{limits % 5}}}\nrules: {{nodeTaints: {{{limits % 1}}}}}"
     api.answers["configmaps"] = {"data": {"policy.yaml": text}}
     put_moves(api, one={"rule": "nodeTaints"}, other={})
 
@@ -125,7 +126,7 @@ def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
 
 
 def test_the_last_places_of_a_limit_are_said_to_be_for_urgent_moves(api):
-    text = "preset: recommended\neviction: {limits: [{scope: node, max: 4, window: 1h}]}"
+    text = "preset: recommended-v2\neviction: {limits: [{scope: node, max: 4, window: 1h}]}"
     api.answers["configmaps"] = {"data": {"policy.yaml": text}}
     put_moves(api, one={}, other={})
 
@@ -187,7 +188,7 @@ def test_an_incomplete_last_run_is_shown_as_far_as_it_goes(api, run):
 
 
 def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
-    text = "preset: recommended\nsignals: {source: kubelet}\neviction: {mode: enforce}\n"
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nenforce: [shop]\n"
     text += "scope: {namespaces: {include: [shop]}}"
     grants = {("create", "pods", "shop"), ("patch", "nodes", "")}
 
@@ -197,9 +198,9 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
 
     enrolment = {"metadata": {}, "spec": {"enabled": True, "include": ["shop"]}, "status": {"working": True}}
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review, "enrolments": enrolment}
-    api.server.put(*(raw_namespace(name, {"bayplan.dev/enroll": "true"}) for name in ("shop", "unlisted")))
+    api.server.put(*(raw_namespace(name) for name in ("shop", "unlisted")))
 
-    assert "What may act, only in shop\nmoves for load enforce" in wide_status()
+    assert "What may act, in shop; all else in scope is observed\nmoves for load enforce" in wide_status()
     assert "enrolled now: shop\n" in wide_status()
     assert wide_status().endswith(
         "permissions granted evict pods in shop; patch nodes cluster-wide\n"
@@ -212,20 +213,21 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
     assert status("-ojson")["mayAct"]["rightsGranted"] is None
 
 
-@pytest.mark.parametrize(("mode", "state"), [("enforce", "no-right-to-evict"), ("observe", "acting")])
-def test_fence_that_is_set_to_observe_is_shown(api, mode, state):
-    text = f"preset: recommended\nsignals: {{source: kubelet}}\neviction: {{mode: {mode}}}"
-    fence, binding = (raw for raw in rendered("base", "observing") if raw["metadata"]["name"] == "bayplan-reach")
+@pytest.mark.parametrize(("enforce", "state"), [("[shop]", "no-right-to-evict"), ("[]", "acting")])
+def test_fence_that_is_set_to_observe_is_shown(api, enforce, state):
+    text = f"preset: recommended-v2\nsignals: {{source: kubelet}}\nenforce: {enforce}"
+    fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
+    fence["spec"]["variables"][0]["expression"] = "true"
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": {"status": {"allowed": True}}}
     del fence["spec"]["matchConditions"]  # this CronJob runs under another account
     api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
 
-    assert wide_status().endswith("restricted these rights can only undo Bayplan's own changes")
+    assert "restricted these rights can only undo Bayplan's own changes" in wide_status().splitlines()
     assert status("-ojson")["state"] == state
 
 
 def test_rights_and_fence_are_shown_by_the_list(api):
-    text = "preset: recommended\nsignals: {source: kubelet}\nenforce: [shop, blog]"
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nenforce: [shop, blog]"
     fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
     del fence["spec"]["matchConditions"]
     fence["spec"]["variables"][3]["expression"] = '["shop"]'
@@ -248,7 +250,7 @@ def test_rights_and_fence_are_shown_by_the_list(api):
     ("where", "line"), [("bayplan-system", "permissions granted"), ("shop", "permissions lacking")]
 )
 def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
-    text = "preset: recommended-v2\nsignals: {source: kubelet}\nplan: {keeper: true}\n"
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nenforce: [shop]\nplan: {keeper: true}\n"
     text += "scope: {namespaces: {include: [shop]}}"
 
     def review(body):
@@ -269,12 +271,19 @@ def test_a_pause_shows_before_the_next_cycle_reports_it(api):
 
 
 def test_an_invalid_policy_hides_only_what_depends_on_it(api):
-    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: standalone\neviction: {mode: enforc}"}}
+    api.answers["configmaps"] = {"data": {"policy.yaml": ALONE + "eviction: {paused: maybe}"}}
 
     found = status("-ojson")
 
     assert (found["state"], found["budgets"], found["moves"]["last"]) == ("acting", None, [])
-    assert "eviction.mode" in found["missing"]["policy"]
+    assert "eviction.paused" in found["missing"]["policy"]
+
+
+@pytest.mark.parametrize(("text", "remedy"), REFUSED)
+def test_a_removed_preset_or_value_is_shown_with_its_whole_remedy(api, text, remedy):
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+
+    assert remedy in " ".join(status().split())
 
 
 def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
@@ -306,7 +315,7 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
     api.server.put(*raw_workload("web", nodes=("n1", "n2", "n3") * 4))
     sample = {"metadata": {"namespace": "", "name": ""}, "timestamp": rfc3339(NOW)}
     api.answers["metrics.k8s.io"] = sample | {"containers": [{"usage": {"cpu": "1500m"}}]}
-    text = "preset: metrics-server\nplan: {trigger: stable-queue}"
+    text = "preset: recommended-v2\nsignals: {source: metrics-server}\nplan: {trigger: stable-queue}"
     api.answers["configmaps"] = {"data": {"policy.yaml": text}}
     run = REPORT["lastRun"] | {"refusals": {f"rail-{at}": at for at in range(1, 9)}}
     api.answers["deschedulerreports"] = {"status": REPORT | {"lastRun": run}}
@@ -331,7 +340,7 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
 
 @pytest.mark.parametrize(("account", "line"), [("bayplan-steering", "granted"), ("default", "lacking")])
 def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
-    text = "preset: recommended\nsignals: {source: kubelet}\nscope: {namespaces: {include: [shop]}}\n"
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nscope: {namespaces: {include: [shop]}}\n"
     text += "steering: {by: webhook, reserveDestination: true, gates: true}"
     api.answers |= {
         "configmaps": {"data": {"policy.yaml": text}},
@@ -344,7 +353,7 @@ def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
 
 @pytest.mark.parametrize(("enforce", "first"), [("[default]", "helped"), ("[]", "only observed")])
 def test_observed_moves_do_not_crowd_out_real_ones_while_it_acts(api, enforce, first):
-    api.answers["configmaps"] = {"data": {"policy.yaml": f"preset: standalone\nenforce: {enforce}"}}
+    api.answers["configmaps"] = {"data": {"policy.yaml": f"{ALONE}enforce: {enforce}"}}
     observed = {f"seen-{number}": {"state": RecordState.OBSERVED, "ended_at": NOW + 1} for number in range(25)}
     put_moves(api, real=judged(Verdict.HELPED, {}), **observed)
 
@@ -391,7 +400,7 @@ def test_a_new_installation_has_time_for_its_first_cycle(api, age, starts):
 @pytest.mark.parametrize("reviews", [{"status": {"allowed": True}}, denied("create", "subjectaccessreviews")])
 @pytest.mark.parametrize(("fence", "said"), [(NotFound(404), "not to undoing"), (denied("get", "it"), "not checked")])
 def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, reviews, fence, said):
-    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended\nsignals: {source: kubelet}"}}
+    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended-v2\nsignals: {source: kubelet}"}}
     api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
 
     assert f"\nrestricted {said}" in wide_status()

@@ -1,4 +1,4 @@
-"""`status` and `doctor` begin with why an installation can do nothing, and speak of the list where there is one."""
+"""`status` and `doctor` begin with why an installation can do nothing, and speak of the list."""
 
 from contextlib import nullcontext
 
@@ -20,8 +20,9 @@ from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod
 
-SWITCH = "--reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={}'"
+SWITCH = "--reuse-values"
 V2 = {"preset": "recommended-v2", "signals": {"source": "kubelet"}}
+NO_RULES = {"signals": {"resources": {"cpu": {"node": "q", "age": "q"}}}}
 STEERED = V2 | {"steering": {"by": "webhook"}}
 
 
@@ -50,26 +51,26 @@ class Fake(FakeInstallation):
 
 
 def unused():
-    fake = Fake(preset="kubelet-psi")
+    fake = Fake(**NO_RULES)
     fake.objects = [raw for raw in fake.objects if raw["metadata"].get("namespace") != "default"]
     fake.pod["spec"]["schedulerName"] = "default-scheduler"
     return fake
 
 
 @pytest.mark.parametrize(
-    ("version", "has_metrics", "flags"),
+    ("has_metrics", "flags"),
     [
-        ("v1.32.0", False, "layout=webhook --set kubelets=unverified"),
-        ("v1.37.0", True, "policy.signals.source=metrics-server"),
+        (False, "layout=webhook --set kubelets=unverified"),
+        (True, "layout=webhook --set policy.signals.source=metrics-server"),
     ],
 )
-def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metrics, flags):
+def test_one_command_mends_all_that_an_installation_lacks(has_metrics, flags):
     fake = unused()
-    fake.version, fake.has_metrics = version, has_metrics
+    fake.has_metrics = has_metrics
 
     idle = find_idle(fake.reader())
 
-    assert idle["message"].startswith("Bayplan can do nothing: no pod uses bayplan-scheduler. To switch")
+    assert idle["message"].startswith("Bayplan can do nothing: no pod uses bayplan-scheduler. To change that")
     assert ("without checking the kubelets' certificates" in idle["message"]) == ("unverified" in idle["command"])
     assert idle["command"].startswith("helm upgrade mine ")
     assert idle["command"].endswith(f"{SWITCH} --set {flags}")
@@ -77,32 +78,38 @@ def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metr
 
 @pytest.mark.parametrize(("kind", "owner"), TEMPLATES)
 def test_the_switch_keeps_a_scheduler_that_a_template_names(kind, owner):
-    (fake := unused()).version = "v1.32.0"
+    fake = unused()
     fake.objects.append(without_pods(kind, owner))
 
     assert ("layout=webhook" in find_idle(fake.reader())["command"]) == (owner == "Deployment")
 
 
-@pytest.mark.parametrize("own", ["", "eviction: {mode: observe}\n"])
-def test_the_switch_says_when_the_users_file_decides_the_preset(own):
-    text = f"preset: kubelet-psi\n{own}---\nkind: PolicyPatch\neviction: {{minPodAge: 1h}}\n"
-    (fake := unused()).named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = text
+@pytest.mark.parametrize(
+    ("layout", "policy", "remedy"),
+    [
+        ("base", NO_RULES, "Change that in your policy, and run: "),
+        ("overlays/descheduler", {"signals": {"source": "none"}}, " --set-file policyText=FILE"),
+        (
+            "overlays/descheduler",
+            {"preset": "paper", "signals": {"source": "none"}, "plan": {"trigger": "off"}},
+            "a rule under `policy.rules`",
+        ),
+    ],
+)
+def test_what_no_flag_can_change_is_left_to_the_policy(layout, policy, remedy):
+    assert remedy in find_idle(Fake(layout, **policy).reader())["message"]
 
-    assert ("policyText=FILE" in find_idle(fake.reader())["message"]) == bool(own)
 
+def test_an_empty_list_comes_with_the_command_to_act():
+    (step,) = next_steps(Fake(**V2).reader())
 
-@pytest.mark.parametrize("own", [{}, {"eviction": {"mode": "observe"}}])
-def test_the_command_to_act_also_lifts_the_users_mode(own):
-    (step,) = next_steps(Fake(**V2, enforce=[], **own).reader())
-
-    edit = "`enforce: [NAMESPACE]`" + " and `mode: enforce` under `policy.eviction`" * bool(own)
-    assert step.startswith(f"To let it act, write {edit} into values.yaml, and run: helm upgrade ")
+    assert step.startswith("To let it act, write `enforce: [NAMESPACE]` into values.yaml, and run: helm upgrade ")
     assert step.endswith(" --reuse-values -f values.yaml")
 
 
 @pytest.mark.parametrize(("domain", "idle"), [("cluster.local", True), ("clusterset.local", False)])
 def test_another_clusters_prometheus_is_not_said_to_be_missing(domain, idle):
-    fake = Fake(preset="kubelet-psi", signals={"prometheus": {"url": f"http://thanos.monitoring.svc.{domain}:9090"}})
+    fake = Fake(preset="recommended-v2", signals={"prometheus": {"url": f"http://thanos.monitoring.svc.{domain}:9090"}})
 
     assert bool(find_idle(fake.reader())) == idle
 
@@ -116,11 +123,9 @@ def test_what_cannot_be_read_is_no_reason():
 @pytest.mark.parametrize(
     ("layout", "policy", "said"),
     [
-        ("base", {"preset": "kubelet-psi"}, ": there is no Prometheus at"),
+        ("base", {"preset": "recommended-v2"}, " about load: there is no Prometheus at"),
         ("base", V2 | {"signals": {"source": "metrics-server"}}, " about load: there is no metrics-server"),
-        ("base", V2 | {"enforce": ["default"], "eviction": {"mode": "observe"}}, ": eviction.mode is observe, which"),
         ("base", V2 | {"enforce": ["shpo"]}, ": no listed namespace exists (shpo)"),
-        ("overlays/webhook", STEERED | {"eviction": {"mode": "enforce"}}, " about load: no namespace is labelled"),
         ("overlays/descheduler", {"signals": {"source": "none"}}, ": the policy has no rule"),
     ],
 )
@@ -141,7 +146,7 @@ def test_kubelets_are_a_reason_only_if_none_is_read():
 
 
 def test_a_scheduler_is_said_not_to_call_only_once_it_has_placed_a_pod():
-    fake = Fake("overlays/control-plane-host", **V2, scope={"schedulerNames": ["default-scheduler"]})
+    fake = Fake("overlays/control-plane-host", **V2, enforce=["*"], scope={"schedulerNames": ["default-scheduler"]})
     assert find_idle(fake.reader()) is None
     assert "has not called the extender yet" in next(next_steps(fake.reader()))
 
@@ -184,7 +189,7 @@ def test_it_is_the_first_line_and_its_command_reaches_the_same_cluster(command, 
         (["default", "shpo"], "in default, shpo; all else in scope"),
     ],
 )
-def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
+def test_the_list_is_shown_or_advised(command, names, said, monkeypatch):
     fake = Fake("overlays/webhook", **STEERED, enforce=names)
     fake.objects.append(raw_namespace("default"))
 
@@ -193,7 +198,7 @@ def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
     assert said in text
     if "The descheduler is not running" in text:
         assert "Bayplan acts " not in text
-    assert [one for one in ("can do nothing", "label namespace", "labelled", "could ever be") if one in text] == []
+    assert [one for one in ("can do nothing", "could ever be") if one in text] == []
     assert ("namespace: shpo" in text or "shpo does not exist" in text) == bool(names)
 
 

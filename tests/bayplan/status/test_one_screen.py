@@ -125,7 +125,7 @@ def test_a_name_that_is_wider_than_the_screen_stays_whole(calm):
 def test_a_wait_without_a_row_of_its_own_is_shown_too(calm, kind, name):
     text = " ".join(" ".join(render(calm | {"waiting": waits(kind, name)})).split())
 
-    assert f"{name}: {WAIT}" in text if name else f"(eviction.mode is enforce) {WAIT}" in text
+    assert f"{name}: {WAIT}" in text if name else f"(enforce: shop) {WAIT}" in text
 
 
 def test_the_end_of_an_old_reason_and_the_rule_are_behind_wide(calm):
@@ -155,8 +155,10 @@ def test_pressure_that_is_not_measured_is_called_an_estimate(calm, source, kind)
 
 
 def test_what_never_changes_is_behind_wide():
-    assert status() == "State: acting (eviction.mode is enforce)\nLast cycle: 20 s ago, nothing to move"
-    assert all(title in wide_status() for title in ("Runs as: ", "Rate limits\n", "What may act", "permissions needed"))
+    assert status() == "State: acting (enforce: shop)\nLast cycle: 20 s ago, nothing to move"
+    assert all(
+        title in wide_status() for title in ("Runs as: ", "Rate limits\n", "Bayplan acts nowhere", "permissions needed")
+    )
 
 
 @pytest.mark.parametrize(
