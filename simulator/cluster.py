@@ -9,13 +9,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
+from policies.values.enrolment import SECOND_SCHEDULER
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers, stop_kubelet
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Raw, timestamp, too_many_requests
 from simulator.kube.server import ApiServer
-from simulator.kube.writes import NAMESPACES
 from simulator.loads import DemandModel, Machine
 from simulator.memory import MemoryModel
 from simulator.prometheus import Scraper
@@ -191,12 +190,6 @@ class SimulatedCluster:
             samples=self._policy.current.policy.samples_nodes,
         )
         self._renewal_due = self.clock.monotonic() if running else math.inf
-
-    def enrol(self, namespace: str, label: str | None = "true") -> None:
-        """Set a namespace's enrolment label, or remove the label if the value is None."""
-        with self.server.writing() as writer:
-            writer.add_namespace(namespace)
-            writer.patch(NAMESPACES, ("", namespace), {"metadata": {"labels": {ENROLL: label}}})
 
     def run(self, seconds: float) -> None:
         """Run the cluster for `seconds` of virtual time."""

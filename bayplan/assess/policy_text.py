@@ -1,15 +1,11 @@
 """Writes the policy for an assessed cluster, each line with what it gains there."""
 
-import math
 from collections.abc import Iterator, Sequence
-
-import yaml
 
 from bayplan.assess.advice import gains_from_drains, setup_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
-from bayplan.assess.proposals import WITHOUT_PROBE, Proposal, Proposals
-from policies.model.scratch import MountMatch
+from bayplan.assess.proposals import Proposal, Proposals
 from policies.model.signals import Prometheus
 from policies.values.formatting import format_count, name_some
 
@@ -44,7 +40,7 @@ def _plan_lines(assessment: Assessment) -> Iterator[str]:
 
 
 def _eviction_lines(proposals: Proposals) -> Iterator[str]:
-    """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
+    """Write the proposals as comments, since only the owners know what a volume holds."""
     movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
     if not proposals.settings:
         if proposals.pods:
@@ -52,30 +48,10 @@ def _eviction_lines(proposals: Proposals) -> Iterator[str]:
         return
     yield f"eviction:  # the preset lets {movable} move"
     yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
-    for proposal in proposals.settings:
-        if proposal.setting == WITHOUT_PROBE:
-            yield f"  # surge: {{withoutProbe: true}}  # {_gain(proposal)}, but a new pod counts as Ready once it runs"
-    yield from _release_lines([proposal for proposal in proposals.settings if proposal.setting != WITHOUT_PROBE])
-
-
-def _release_lines(proposals: Sequence[Proposal]) -> Iterator[str]:
-    """The brackets keep the section valid whichever lines are uncommented."""
     yield "  discardEmptyDirs:"
-    entries = []
-    for proposal in proposals:
-        comment = f"{_gain(proposal)}, and discards {_names(proposal.volumes)}"
-        if isinstance(proposal.setting, MountMatch):
-            fields = proposal.setting.model_dump(by_alias=True).items()
-            entry = ", ".join(f"{name}: {_flow(values)}" for name, values in fields)
-            entries.append(f"      # {{{entry}}},  # {comment}")
-        else:
-            yield f"    # {proposal.setting}: true  # {comment}"
-    yield from ("    matching: {add: [", *entries, "      ]}") if entries else ("    matching: {add: []}",)
-
-
-def _flow(values: Sequence[str]) -> str:
-    """Write a list on one line, in ASCII. JSON would escape an emoji as two halves, which YAML does not join."""
-    return yaml.safe_dump([*values], default_style='"', default_flow_style=True, width=math.inf).strip()
+    for proposal in proposals.settings:
+        yield f"    # {proposal.setting}: true  # {_gain(proposal)}, and discards {_names(proposal.volumes)}"
+    yield "    matching: {add: []}"  # keeps the section valid while all else is a comment
 
 
 def _gain(proposal: Proposal) -> str:

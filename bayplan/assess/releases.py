@@ -9,7 +9,6 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.storage import kept_volumes
 from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
-from policies.model.scratch import MountMatch
 from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod
 
@@ -45,8 +44,8 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
         most = max(most, len(freed))
 
 
-def with_released(policy: Policy, settings: Sequence[str], *, matching: Sequence[MountMatch] = ()) -> Policy:
-    """Return a policy with these switches of `eviction.discardEmptyDirs` on, and further entries in `matching`."""
+def with_released(policy: Policy, settings: Sequence[str]) -> Policy:
+    """Return a policy with these switches of `eviction.discardEmptyDirs` on."""
     before = policy.eviction.discard_empty_dirs
-    discarded = before.model_copy(update={**dict.fromkeys(settings, True), "matching": (*before.matching, *matching)})
+    discarded = before.model_copy(update=dict.fromkeys(settings, True))
     return policy.model_copy(update={"eviction": policy.eviction.model_copy(update={"discard_empty_dirs": discarded})})

@@ -10,6 +10,7 @@ from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation, Move, Pin, PinGain, StayReason
 from policies.values.formatting import format_count, format_duration, format_number, format_share
@@ -128,9 +129,9 @@ def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
     """Yield the settings that lift the most common pins, and a way to count load if it was not measured."""
     rails = {pin.rail for stay in answer.stays.values() for pin in stay.pins if pin.lasting and not answer.gains}
     if READY_FLOOR in rails and not policy.eviction.surge.enabled:
-        yield "eviction.surge lets the single replica of a Deployment move. The preset recommended-v2 enables it"
+        yield f"eviction.surge lets the single replica of a Deployment move. The preset {DEFAULT_PRESET} enables it"
     if LOCAL_STORAGE in rails:
-        yield "eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset recommended-v2 lists some"
+        yield f"eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset {DEFAULT_PRESET} lists some"
     if answer.moves and not answer.by_load:
         yield "To count load, let Bayplan measure it, or save `nodemetrics,podmetrics` too. The policy needs signals"
 

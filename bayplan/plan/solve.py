@@ -188,7 +188,11 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
     chosen = live_policy(whence, policy) if live else given_policy(policy)
     wanted = with_plan_overrides(_runnable_here(chosen), changes)
-    taken = _read(snapshot, whole=whole) if snapshot else live_snapshot(whence, wanted, installed=chosen.installed)
+    if snapshot:
+        taken = _read(snapshot, whole=whole)
+    else:
+        query = policy is not None or chosen.installed  # the default preset's address of Prometheus is only an example
+        taken = live_snapshot(whence, wanted, installed=chosen.installed, query=query)
     curve = not alone and output != "table"
     _plan(taken, wanted, namespace=namespace, seed=seed, curve=curve, output=output)
 

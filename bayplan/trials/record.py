@@ -27,6 +27,7 @@ from bayplan.options import (
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.policy import Policy
+from policies.model.presets import DEFAULT_PRESET
 from sources.kube.client import KubeClient
 from sources.kube.decode.fields import rfc3339
 from sources.kube.informers import ClusterWatch
@@ -46,7 +47,7 @@ _DEFAULT_PAST: Final = 3600.0
 _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the services' queries
 
 
-@click.command(epilog=examples("bayplan record hour.jsonl --policy recommended-v2"))
+@click.command(epilog=examples(f"bayplan record hour.jsonl --policy {DEFAULT_PRESET}"))
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 @click.option(
     "--past",

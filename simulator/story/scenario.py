@@ -20,7 +20,6 @@ MACHINE: Final = Machine(cores=16.0)
 NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 # Cluster Autoscaler's annotation for opting out of eviction, which most clusters already use.
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-PRESET: Final = DEFAULT_PRESET
 OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
 ANNOTATION: Final = (LATENCY, f"p99 <= {OBJECTIVE * 1000:.0f}ms")
 _HOT: Final = 0.96  # CPU use that overloads a node, but not after its largest movable pod has left

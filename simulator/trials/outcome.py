@@ -108,6 +108,7 @@ class OutcomeCollector:
 
     def __init__(self, trial: Trial, *, name: str, policy: Policy | None) -> None:
         self._trial = trial
+        self._finished = False
         cluster = trial.cluster
         self._outcome = TrialOutcome(name=name, policy=policy, start=cluster.clock.now())
         for raw in cluster.server.peek("pods"):
@@ -134,6 +135,7 @@ class OutcomeCollector:
         """Stop collecting and return the outcome. Call this before closing the cluster, which aborts any plan."""
         outcome = self._outcome
         trial = self._trial
+        self._finished = True
         trial.cluster.server.leave(self)
         for wait in outcome.waits.values():
             if wait.pending:
@@ -166,6 +168,8 @@ class OutcomeCollector:
             wait.seconds = self._now - wait.since
 
     def _on_cycle(self, result: CycleResult) -> None:
+        if self._finished:  # closing the cluster cuts a cycle short, which then refuses its moves
+            return
         outcome = self._outcome
         at = self._outcome.elapsed(result.at)
         outcome.cycles += 1

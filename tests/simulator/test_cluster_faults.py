@@ -22,7 +22,9 @@ def cluster():
         deploy(cluster, "web", 6)
         deploy(cluster, "hog", 1, nodeSelector={"kubernetes.io/hostname": "n0"})
         cluster.run(900)
-        cluster.install(yaml.safe_dump(merged(yaml.safe_load(policy()), {"plan": {"trigger": "off"}})))
+        # A reserved destination would leave new pods one node, for which kube-scheduler asks for no scores.
+        changes = {"plan": {"trigger": "off"}, "steering": {"reserveDestination": False}}
+        cluster.install(yaml.safe_dump(merged(yaml.safe_load(policy()), changes)))
         yield cluster
 
 
@@ -99,7 +101,7 @@ def test_a_dead_extender_delays_no_pod_and_a_restarted_one_is_obeyed(cluster):
 
 
 @pytest.mark.slow
-@pytest.mark.expects_blind("Ready nodes have fresh signals")
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "is overloaded, but was not measured throughout the last")
 def test_a_node_without_scrapes_loses_no_pod_until_they_are_back(cluster):
     cluster.lose_scrapes("n0", 210)
     cluster.clock.advance(120)  # the services start once the last sample is stale

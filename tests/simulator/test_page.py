@@ -26,7 +26,7 @@ def test_a_long_run_is_thinned_evenly_and_keeps_its_last_frame_and_its_decisions
     cluster.install(POLICY)
     run = record(cluster, PageRecorder(cluster, name="a"), 10).recording()
 
-    assert [frame["at"] - run["start"] for frame in run["frames"]] == [15, 75, 135, 150]
+    assert [round(frame["at"] - run["start"], 3) for frame in run["frames"]] == [15, 75, 135, 150]
     (evicted,) = (one for one in run["decisions"] if one["kind"] == "evicted")
     assert (evicted["node"], evicted["outcome"]["landing"]) == ("n0", "Moved")
     present = {one["row"]["name"] for one in run["pods"] if "until" not in one}

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bayplan.policy.command import load_preset
+from policies.model.loading import load, load_preset
 from policies.values.signals import Freshness
 from simulator.cluster import SimulatedCluster, deployment, node, spread_over_nodes
 from simulator.loads import DemandModel, NodeDemand, Profile
@@ -13,7 +13,7 @@ from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 
 
-@pytest.mark.parametrize("preset", ["cadvisor-resctrl-perf", "kubelet-psi"])
+@pytest.mark.parametrize("preset", ["paper", "recommended-v2"])
 def test_a_presets_queries_tell_the_load_of_each_node_and_how_old_that_is(preset) -> None:
     cluster = SimulatedCluster(loads=DemandModel(profiles={"web": Profile(cores=4.0, sways=0.0)}))
     cluster.server.put(node("n1"), node("n2"))
@@ -32,7 +32,8 @@ def test_a_presets_queries_tell_the_load_of_each_node_and_how_old_that_is(preset
 
 
 def test_a_placeholder_for_metrics_server_has_a_value_just_before_the_next_scrape_shows() -> None:
-    cluster, policy = SimulatedCluster(), with_queries(load_preset("metrics-server").policy)
+    cluster = SimulatedCluster()
+    policy = with_queries(load("preset: recommended-v2\nsignals: {source: metrics-server}", file="policy").policy)
     cluster.server.put(node("n1"))
     cluster.run(60.0)
 
@@ -51,7 +52,7 @@ def test_latency_has_a_knee() -> None:
 
 
 def test_the_working_set_of_a_deleted_pod_ends_after_the_presets_range() -> None:
-    cluster, policy = SimulatedCluster(), load_preset("recommended").policy
+    cluster, policy = SimulatedCluster(), load_preset("recommended-v2").policy
     cluster.server.put(node("n1"), deployment("web", namespace="shop", replicas=1, cores=1))
     cluster.run(60.0)
     cluster.server.remove("deployments", "web", "shop")

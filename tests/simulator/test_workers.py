@@ -18,7 +18,7 @@ def nodes_under_recommended():
         cluster.server.put(node("busy"), node("idle"))
         cluster.server.put(deployment("web", namespace="shop", replicas=1, cores=1, spec={"nodeName": "busy"}))
         cluster.clock.advance(120)
-        cluster.install(preset_text("recommended"))
+        cluster.install(preset_text("recommended-v2"))
         cluster.run(1)
         board = cluster.extender.service.memory.scores
         assert not board.readings.history.failures

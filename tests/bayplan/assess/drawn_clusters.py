@@ -126,7 +126,7 @@ def draw_site(seed):
 
 
 def preset_of(seed):
-    return {"preset": "recommended" if seed % 3 == 2 else "recommended-v2", "eviction": {}}
+    return {"preset": "recommended-v2", "eviction": {"likeRollingUpdate": seed % 3 != 2}}
 
 
 def assess(site, policy=None):

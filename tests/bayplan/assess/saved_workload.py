@@ -22,6 +22,12 @@ SAVED = "nodes pods deployments replicasets statefulsets persistentvolumeclaims 
 WEB = {"name": "main", "image": "shop", "ports": [{"containerPort": 8080}]}
 
 
+def policy_with(eviction):
+    """Write the shipped preset with other settings under `eviction`, and return the option that names the file."""
+    Path("changed.yaml").write_text(json.dumps({"preset": "recommended-v2", "eviction": eviction}))
+    return "--policy=changed.yaml"
+
+
 def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, **more):
     """Save a cluster with one workload, and return the name of one of its pods."""
     spec = {"containers": [MAIN], **(spec or {})}

@@ -142,30 +142,15 @@ def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
     assert "n1: CPU at 98%\n    default/search uses 3.8 cores" in text
 
 
-def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(assess):
-    text = assess(TROUBLED, "--write-policy", "mine.yaml")
-
-    assert not load(Path("mine.yaml").read_text(), file="mine.yaml").policy.acts
-    assert "--set-file policyText=mine.yaml" in text
-    assert "mine.yaml exists" in assess(TROUBLED, "--write-policy", "mine.yaml", code=2)
-
-
-@pytest.mark.parametrize("options", [[], ["--write-policy=p.yaml"], ["--layout=base", "--policy=kubelet-psi"]])
-def test_a_script_that_enforces_the_advised_policy_gains_no_newer_power(assess, options):
+@pytest.mark.parametrize("options", [[], ["--layout=descheduler"], ["--layout=base", "--policy=paper"]])
+def test_the_advised_policy_has_the_shipped_preset_and_needs_only_the_list(assess, options):
     text = assess(TROUBLED, "-ojson", *options)["policy"]
 
-    loaded = load(text.replace("mode: observe", "mode: enforce"), file="p")
+    advised = load(text, file="p")
+    listed = load(text + "enforce: [shop]\n", file="p")
 
-    assert (loaded.preset, loaded.policy.moves_pods) == ("recommended", True)
-
-
-@pytest.mark.parametrize("option", ["--policy=recommended-v2", "--write-values=v.yaml"])
-def test_the_newer_preset_is_written_on_request_and_needs_only_the_list(assess, option):
-    assess(TROUBLED, "--write-policy=p.yaml", option)
-
-    loaded = load(Path("p.yaml").read_text() + "enforce: [shop]\n", file="p")
-
-    assert (loaded.preset, loaded.policy.acts_in("shop")) == ("recommended-v2", True)
+    assert (advised.preset, advised.policy.acts) == ("recommended-v2", False)
+    assert listed.policy.acts_in("shop")
 
 
 def test_the_next_command_writes_the_preset_that_was_assessed(assess):
@@ -322,9 +307,9 @@ def test_metrics_server_is_advised_where_the_kubelets_are_too_many(tmp_path, mon
     with serve(HttpFake()) as server:
         for path, items in lists.items():
             server.script(path, Reply(body={"metadata": {}, "items": items}))
-        options = [f"--write-policy={tmp_path / 'policy.yaml'}", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
-        options.append(f"--write-values={tmp_path / 'values.yaml'}")  # without it, the policy names `recommended`
-        values = json.loads(CliRunner().invoke(main, ["assess", "-ojson", *options]).stdout)["values"]
+        options = ["-ojson", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
+        found = json.loads(CliRunner().invoke(main, ["assess", *options]).stdout)
 
-    assert load((tmp_path / "policy.yaml").read_text(), file="-").policy.signals.keeps_usage
+    values = found["values"]
+    assert load(found["policy"], file="-").policy.signals.source == "metrics-server"
     assert ("layout: webhook" in values, "kubelets:" in values) == (True, False)

@@ -66,7 +66,8 @@ def test_policy_and_commands_match_the_chosen_layout(assess, version, objects, l
     assert why in found["layout"]["why"]
     assert yaml.safe_load(found["values"])["layout"] == layout
     assert ("call the extender" in commands) == bool(found["schedulerConfiguration"]) == ("host" in layout)
-    assert (policy.plan.trigger != "off") == (WAITING[0] in objects and layout != "webhook")
+    assert policy.plan.makes_room
+    assert ("looks for room for 1 pod" in found["policy"]) == (WAITING[0] in objects)
     written, has_packer = yaml.safe_load(found["policy"]), "packer" in str(found["schedulers"])
     assert "steering" not in written
     assert written.get("scope") == ({"schedulerNames": {"add": ["packer"]}} if has_packer else None)

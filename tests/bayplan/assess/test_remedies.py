@@ -144,15 +144,17 @@ def test_a_remedy_names_every_change_that_is_needed():
     assert assessment.mobility.holds[0].remedy.count(", and ") == 1
 
 
-@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
+@pytest.mark.parametrize("by_signs", [False, True])
 @pytest.mark.parametrize("mount", ["/data", "/var/lib/data"])
 @pytest.mark.parametrize("second_cause", [{}, {"image": "celery"}, {"annotations": {NO_EVICT: "true"}}])
-def test_no_path_in_the_policy_is_advised_for_data(preset, mount, second_cause):
-    assessment = assess(Site(NODES, [App("app", NODES, mount=mount, **second_cause)]), {"preset": preset})
+def test_no_path_in_the_policy_is_advised_for_data(by_signs, mount, second_cause):
+    policy = {"preset": "recommended-v2", "eviction": {"likeRollingUpdate": by_signs}}
+
+    assessment = assess(Site(NODES, [App("app", NODES, mount=mount, **second_cause)]), policy)
 
     (hold,) = assessment.mobility.holds
     assert "discardEmptyDirs" not in hold.remedy
-    if preset == "recommended":
+    if not by_signs:
         assert "if the data may be lost" in hold.remedy
     else:
         assert SEE_CSV in hold.remedy
@@ -221,11 +223,8 @@ def test_explain_agrees_with_assess_under_the_policy_that_it_names(seed, tmp_pat
     rails = {pod: hold["rail"] for hold in found["mobility"]["holds"] for pod in hold["names"]}
 
     explain = ("explain", "pod", "--snapshot", "saved.json")
-    policy = re.search(r"built-in defaults.* add --policy (\S+)", run(*explain, "default/idle-0"))[1]
-
-    assert policy == found["judgedBy"]["name"]
     for pod in (f"default/{app.name}-0" for app in site.apps):
-        refusals = json.loads(run(*explain, pod, "--policy", policy, "-ojson"))["eviction"]["rails"]
+        refusals = json.loads(run(*explain, pod, "-ojson"))["eviction"]["rails"]
         assert next((refusal["rail"] for refusal in refusals), None) == rails.get(pod), refusals
 
 
@@ -237,8 +236,9 @@ def test_explain_says_what_assess_assumes_for_the_default_scheduler(image, outco
     monkeypatch.chdir(tmp_path)
     app = App("app", NODES, image=image, spec={"schedulerName": "default-scheduler"})
     Path("saved.json").write_text(listed(Site(NODES, [app]).objects()))
+    Path("policy.yaml").write_text("preset: recommended-v2\nenforce: [default]")
 
-    text = run("explain", "pod", "default/app-1", "--snapshot", "saved.json", "--policy", "recommended-v2")
+    text = run("explain", "pod", "default/app-1", "--snapshot", "saved.json", "--policy", "policy.yaml")
 
     assert f"{3 if image == 'shop' else 0} of 3 Ready pods may move" in run("assess", "saved.json")
     assert "out of scope: scheduler default-scheduler" in text
@@ -247,7 +247,7 @@ def test_explain_says_what_assess_assumes_for_the_default_scheduler(image, outco
 
 def test_files_with_an_installation_get_no_command_that_installs_anew(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    data = {"policy.yaml": "preset: standalone"}
+    data = {"policy.yaml": "preset: recommended-v2"}
     policy = raw_object("v1", "ConfigMap", "bayplan-policy", namespace="bayplan-system", data=data)
     Path("saved.json").write_text(listed([*Site(NODES, [App("app", NODES)]).objects(), policy]))
 

@@ -1,12 +1,9 @@
 """`assess` leaves the cluster's own kube-scheduler its default sample where that is safe, and says what it costs."""
 
-import shlex
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from bayplan.cli import main
 from tests.bayplan.assess.commands import written
 from tests.bayplan.assess.objects import STATIC
 from tests.raw import raw_node
@@ -33,38 +30,14 @@ def test_right_and_cost_come_above_100_nodes(write, nodes, is_large):
     assert "percentageOfNodesToScore: 100" not in screen
 
 
-@pytest.mark.parametrize(
-    "policy",
-    [
-        "preset: recommended",
-        "preset: recommended-v2\nsteering: {sampleNodes: false}",
-        "preset: recommended-v2\nplan: {consolidation: {mode: enforce}}",
-    ],
-)
-def test_policy_that_needs_every_node_gets_them_and_no_right(write, policy):
-    Path("policy.yaml").write_text(policy)
+def test_policy_that_needs_every_node_gets_them_and_no_right(write):
+    Path("policy.yaml").write_text("preset: recommended-v2\nplan: {consolidation: {mode: enforce}}")
 
     screen = screen_of(write(cluster(101), HOST, "--policy=policy.yaml"))
 
     assert "percentageOfNodesToScore: 100" in screen
     assert "over three times the CPU time" in screen
     assert "nominate" not in written().get("extender", {})
-
-
-def test_printed_step_after_writing_an_older_policy_lets_kube_scheduler_search_every_node(write):
-    write(cluster(101), HOST)
-    Path("values.yaml").unlink()
-    first = CliRunner().invoke(
-        main, ["assess", "saved.json", HOST, "--write-policy=policy.yaml", "--registry=r.example/team"]
-    )
-    (step,) = (line for line in first.stdout.splitlines() if line.strip().startswith("bayplan assess "))
-
-    second = CliRunner().invoke(main, shlex.split(step)[1:])
-
-    assert "preset: recommended " in Path("policy.yaml").read_text().replace("\n", " ")
-    assert "percentageOfNodesToScore: 100" in screen_of(second)
-    assert "nominate" not in written().get("extender", {})
-    assert "--set-file policyText=policy.yaml" in second.stderr
 
 
 def test_layout_without_the_extender_gets_no_right(write):

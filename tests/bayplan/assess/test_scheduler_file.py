@@ -61,9 +61,7 @@ def test_every_flag_that_config_voids_is_repeated(assess):
 def test_kubeadms_defaults_give_the_file_of_the_manual(assess):
     cluster = [*nodes(), static_pod("kube-scheduler", KUBEADM)]
 
-    assert assess(cluster, "--policy=recommended-v2")["schedulerConfiguration"] == CONFIGURATION
-    # Without --policy, the JSON has a policy of the older preset, which nominates no pods.
-    assert assess(cluster)["schedulerConfiguration"] == f"{CONFIGURATION}percentageOfNodesToScore: 100\n"
+    assert assess(cluster)["schedulerConfiguration"] == CONFIGURATION
 
 
 def test_a_scheduler_without_a_kubeconfig_is_given_none(assess):

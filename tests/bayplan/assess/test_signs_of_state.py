@@ -15,7 +15,7 @@ from policies.values.surges import SURGE
 from simulator.kube.encoding import encode_pod
 from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
-from tests.bayplan.assess.saved_workload import CLAIM, MAIN, WEB, app, row, run, save
+from tests.bayplan.assess.saved_workload import CLAIM, MAIN, WEB, app, policy_with, row, run, save
 from tests.sources.kube.raw import raw_pod
 
 V2 = ("--policy", "recommended-v2")
@@ -58,14 +58,14 @@ def movable(cluster):
     return find_mobility(cluster, load_preset("recommended-v2").policy)[0].movable
 
 
-def test_only_the_new_preset_frees_it_and_says_what_it_loses():
+def test_only_like_rolling_update_frees_it_and_says_what_it_loses():
     save(app())
 
     found = row(*V2)
 
     assert (found["moves"], found["loses"]) == ("surge", LOSES)
     assert f"shop/app loses {LOSES}" in " ".join(run("assess", "saved.json", *V2).split())
-    assert row("--policy", "recommended")["moves"] == "no"
+    assert row(policy_with({"likeRollingUpdate": False}))["moves"] == "no"
 
 
 @pytest.mark.parametrize(("replicas", "moves"), [(2, "surge"), (3, "eviction")])

@@ -1,5 +1,6 @@
-"""`assess`, `explain` and consolidation agree on workloads with state or injected volumes, under `recommended`."""
+"""`assess`, `explain` and consolidation agree on workloads with state or injected volumes."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -8,8 +9,20 @@ from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE
 from simulator.kube.objects import merged
-from tests.bayplan.assess.saved_workload import AGENT, CLAIM, KEYS, MAIN, REDIS, WRITES, mobility, run, save
+from tests.bayplan.assess.saved_workload import (
+    AGENT,
+    CLAIM,
+    KEYS,
+    MAIN,
+    REDIS,
+    WRITES,
+    mobility,
+    policy_with,
+    run,
+    save,
+)
 
+BY_SETTINGS = {"likeRollingUpdate": False}  # only discardEmptyDirs frees a volume
 READS = {"volumeMounts": [{"name": "data", "mountPath": "/data", "readOnly": True}]}
 
 
@@ -19,7 +32,7 @@ def _in_own_folder(tmp_path, monkeypatch):
 
 
 def explain(pod):
-    return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json", "--policy", "recommended").split())
+    return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json", policy_with(BY_SETTINGS)).split())
 
 
 @pytest.mark.slow
@@ -105,7 +118,7 @@ PROPOSALS = {
 def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
     save(**given)
 
-    found = mobility("--policy=recommended")
+    found = mobility(policy_with(BY_SETTINGS))
 
     assert [one["rail"] for one in found["holds"]] == ["local-storage"]
     assert [one["settings"] for one in found["releases"]] == proposed
@@ -113,14 +126,13 @@ def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
 
 @pytest.mark.slow
 def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
-    pod, file = save(injected=[AGENT]), Path("policy.yaml")
+    pod, file = save(**STATEFUL), Path("policy.yaml")
+    file.write_text(json.loads(run("assess", "saved.json", "-ojson"))["policy"])
 
-    assert "{injected: true} frees 1 pod, and discards agent" in run(
-        "assess", "saved.json", "--policy=recommended", "--write-policy", str(file)
-    )
+    assert "{injected: true} frees 3 pods, and discards agent" in run("assess", "saved.json")
     assert "eviction.discardEmptyDirs.injected is true" in explain(pod)
     assert mobility("--policy", str(file))["movable"] == 0
 
     file.write_text(file.read_text().replace("# injected", "injected"))
-    assert mobility("--policy", str(file)) == {"pods": 1, "movable": 1, "holds": [], "releases": []}
+    assert mobility("--policy", str(file)) == {"pods": 3, "movable": 3, "holds": [], "releases": []}
     assert load(file.read_text(), file="policy").policy.eviction.discard_empty_dirs.matching

@@ -130,7 +130,7 @@ def test_the_screen_admits_a_guess_about_the_kubelets(assess):
 
 
 def test_with_prices_the_saving_is_money(assess):
-    Path("prices.yaml").write_text("{preset: recommended, plan: {consolidation: {prices: {large: 140}}}}")
+    Path("prices.yaml").write_text("{preset: recommended-v2, plan: {consolidation: {prices: {large: 140}}}}")
 
     cost = assess(HEALTHY, "-ojson", "--policy=prices.yaml")["summary"]["cost"]
 
@@ -138,5 +138,5 @@ def test_with_prices_the_saving_is_money(assess):
 
 
 def test_output_files_are_never_mixed_up(assess):
-    assert "expected the name of a file, got -" in assess(HEALTHY, "--write-policy=-", code=2)
-    assert "expected different files" in assess(HEALTHY, "--write-policy=out", "--html=./out", code=2)
+    assert "expected the name of a file, got -" in assess(HEALTHY, "--write-values=-", code=2)
+    assert "expected different files" in assess(HEALTHY, "--write-values=out", "--html=./out", code=2)

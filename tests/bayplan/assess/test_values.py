@@ -6,11 +6,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from click.testing import CliRunner
 
 from bayplan import helm
 from bayplan.assess.own_scheduler import CONFIGURATION
-from bayplan.cli import main
+from policies.model.loading import load
 from tests.bayplan.assess.clusters import pod_metrics
 from tests.bayplan.assess.commands import FILE, REGISTRY, written
 from tests.bayplan.assess.objects import STATIC, URL, WEB, nodes, prometheus, workload
@@ -81,12 +80,10 @@ def test_metrics_server_is_preferred_to_kubelets_of_which_nothing_is_known(write
     assert (written().get("kubelets"), written()["policy"]) == (None, {"signals": {"source": "metrics-server"}})
 
 
-def test_a_policy_says_where_the_values_override_its_source(write):
-    write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "--write-policy=both.yaml")
-    CliRunner().invoke(main, ["assess", "saved.json", "--write-policy=alone.yaml"])
+def test_the_advised_policy_has_the_source_of_the_values(write):
+    found = json.loads(write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "-ojson").stdout)
 
-    assert "source: metrics-server" in Path("both.yaml").read_text()
-    assert "overrides this with metrics-server.\n  source: kubelet" in Path("alone.yaml").read_text()
+    assert load(found["policy"], file="p").policy.signals.source == "metrics-server"
 
 
 def test_a_name_from_the_cluster_cannot_add_a_value(write):

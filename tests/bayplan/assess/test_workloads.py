@@ -14,7 +14,19 @@ from bayplan.assess.export import as_csv
 from policies.values.index import ClusterIndex
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
 from tests.bayplan.assess.clusters import Recorded, RolledOut, assessed
-from tests.bayplan.assess.saved_workload import CLAIM, KEYS, MAIN, REDIS, WRITES, mobility, row, run, save
+from tests.bayplan.assess.saved_workload import (
+    AGENT,
+    CLAIM,
+    KEYS,
+    MAIN,
+    REDIS,
+    WRITES,
+    mobility,
+    policy_with,
+    row,
+    run,
+    save,
+)
 from tests.raw import raw_pdb
 
 UNPROBED = {"name": "main", "image": "shop"}
@@ -136,7 +148,9 @@ def test_a_store_with_its_majority_on_one_node_is_not_called_safe():
 def test_a_policy_without_surges_is_told_to_enable_them():
     save()
 
-    assert row("--policy=standalone")["change"] == "To let it move: set eviction.surge.enabled: true"
+    found = row(policy_with({"surge": {"enabled": False}}))
+
+    assert found["change"] == "To let it move: set eviction.surge.enabled: true"
 
 
 def test_a_workload_that_only_its_node_accepts_says_so():
@@ -167,26 +181,26 @@ def test_a_cell_stays_text():
 
 @pytest.mark.slow
 def test_any_proposals_may_be_uncommented_and_free_what_they_say():
-    save(mounting('/scratch/"#a\U0001f600', container=UNPROBED, more=[KEYS]))
-    text = json.loads(run("assess", "saved.json", "-ojson", "--policy=recommended"))["policy"]
-    lines = [one for one in text.splitlines() if "# frees 1 pod of shop/app (only with other lines)" in one]
+    save({"volumes": [KEYS]}, injected=[AGENT], kind="StatefulSet", opt_in=MOVE_FOR_LOAD)
+    text = json.loads(run("assess", "saved.json", "-ojson"))["policy"]
+    lines = [one for one in text.splitlines() if "# frees 3 pods of shop/app (only with other lines)" in one]
 
     movable = []
-    for chosen in ((), *combinations(lines, 2), lines):
+    for chosen in ((), *combinations(lines, 1), lines):
         edited = (one.replace("# ", "", one in chosen) for one in text.splitlines())
         Path("policy.yaml").write_text("\n".join(edited))
         movable.append(mobility("--policy=policy.yaml")["movable"])
 
-    assert movable == [0, 0, 0, 0, 1]
+    assert movable == [0, 0, 0, 3]
 
 
 def test_the_policy_counts_for_the_preset_that_it_names():
     save()
 
     alone = json.loads(run("assess", "saved.json", "-ojson", "--layout=descheduler"))["policy"]
-    usual = json.loads(run("assess", "saved.json", "-ojson", "--policy=kubelet-psi"))["policy"]
+    usual = json.loads(run("assess", "saved.json", "-ojson", policy_with({"surge": {"enabled": False}})))["policy"]
 
-    assert "lets 0 of 1 Ready pod move" in alone
+    assert "lets 1 of 1 Ready pod move" in alone
     assert "lets 1 of 1 Ready pod move" in usual
 
 

@@ -7,6 +7,7 @@ import yaml
 
 from bayplan.exits import Exit
 from policies.model.document import parse_yaml_document
+from policies.model.loading import load
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.services import SimulatedDescheduler, policy_file
 from tests.bayplan.importing.descheduler_policies import (
@@ -275,8 +276,31 @@ def test_measured_utilization_becomes_the_rule_for_load():
 
     written, policy, report = imported(plain(profile(**{LOW: low}), metricsProviders=providers))
 
-    assert (written["preset"], list(policy.rules)) == ("kubelet-psi", ["buoyancy"])
+    assert ("preset" in written, list(policy.rules)) == (False, ["buoyancy"])
     assert (policy.signals.prometheus.url, "need the extender" in report) == ("https://metrics.example", True)
+
+
+@pytest.mark.parametrize(("theirs", "ours"), [("Prometheus", "prometheus"), ("KubernetesMetrics", "metrics-server")])
+def test_metrics_bring_the_shipped_signals_and_no_other_power(theirs, ours):
+    low = THRESHOLDS | {"metricsUtilization": {"source": theirs}}
+    shipped = load(f"preset: recommended-v2\nsignals: {{source: {ours}}}", file="shipped.yaml").policy
+    _, by_requests, _ = imported(plain(profile(**{LOW: THRESHOLDS})))
+
+    _, policy, report = imported(plain(profile(**{LOW: low})))
+
+    assert policy.signals == shipped.signals
+    assert policy.model_copy(update={"signals": by_requests.signals, "rules": by_requests.rules}) == by_requests
+    assert (policy.plan.active, policy.drains.enabled, policy.has_objectives) == (False, False, False)
+    assert (policy.eviction.like_rolling_update, policy.eviction.discard_empty_dirs.matching) == (False, ())
+    for text in (f"signals.source: {ours}", "bayplan.dev/move-for-load", "eviction.restAfter", "layout: webhook"):
+        assert text in report
+
+
+def test_a_dry_run_stays_one():
+    _, policy, report = imported(VALUES | {"cmdOptions": {"dry-run": True}})
+
+    assert policy.enforce == ()
+    assert "the same cmdOptions.dry-run: enforce: []" in report
 
 
 def test_packing_becomes_consolidation_with_all_its_restrictions():
@@ -294,7 +318,7 @@ def test_packing_becomes_consolidation_with_all_its_restrictions():
     assert [(one.max, one.window) for one in settings.limits if one.scope == "cluster"] == [(7, 300)]
     assert (written["scope"]["podSelector"], policy.eviction.evict_pods_with_claims) == (WEB, False)
     assert {"kube-system", "db"} <= {*policy.eviction.protected_namespaces}
-    for text in (f"done otherwise {HIGH}:", "or webhook", "Deployment", "consolidation.enabled: true"):
+    for text in (f"done otherwise {HIGH}:", "the layout webhook", "StatefulSets:", "consolidation.enabled: true"):
         assert text in report
 
 
@@ -402,7 +426,7 @@ MEASURED = profile(**{TAINTS: {}, LOW: THRESHOLDS | {"metricsUtilization": {"sou
 @pytest.mark.parametrize("values", [{}, {"profiles": [MEASURED]}], ids=["default", "with metrics"])
 @pytest.mark.expects_blind("only 0% of 2 Ready nodes")  # no metrics-server runs here, and the move needs none
 def test_an_imported_policy_mends_a_pod_of_the_default_scheduler_without_the_extender(values):
-    text = run({"deschedulerPolicy": values}).stdout.replace("mode: observe", "mode: enforce")
+    text = run({"deschedulerPolicy": values}).stdout + "enforce: [shop]\n"
     cluster = SimulatedCluster()
     cluster.server.put(node("n1"), deployment("web", namespace="shop", replicas=2, cores=1))
     cluster.run(10)

@@ -21,6 +21,7 @@ from tests.descheduler.consolidation.clusters import QUARTER_FULL, cluster_of, u
 
 PINNED = cluster_of(pods={"web-0": {"local_storage": ("data",)}, "db-0": {"ready_since": NOW - 20}})
 THREE = cluster_of({"n1": "web", "n2": "web", "n3": "web"})
+LISTED = 'preset: recommended-v2\nenforce: ["*"]'
 OBSERVE = "plan: {consolidation: {mode: observe}}"
 
 
@@ -43,7 +44,7 @@ def run(tmp_path):
     return invoke
 
 
-@pytest.mark.parametrize("policy", [None, "preset: recommended", "plan: {solver: command, command: [nothing]}"])
+@pytest.mark.parametrize("policy", [None, "preset: recommended-v2", "plan: {solver: command, command: [nothing]}"])
 def test_the_nodes_and_moves_are_printed_with_any_policy(run, policy):
     found = run("plan solve --consolidate FILE --time-limit 20s --seed 7 -ojson", policy=policy)
 
@@ -86,7 +87,7 @@ def test_the_settings_that_lift_pins_are_named(run):
     solo = cluster_of({"n1": "one", "n2": "two"})
 
     assert "What to try eviction.surge" in run("plan solve --consolidate FILE", solo, policy=OBSERVE)
-    assert "eviction.surge lets" not in run("plan solve --consolidate FILE", solo, policy="preset: recommended")
+    assert "eviction.surge lets" not in run("plan solve --consolidate FILE", solo, policy="preset: recommended-v2")
     assert "What to try eviction.discardEmptyDirs" in run("plan solve --consolidate FILE", PINNED)
     assert "plan.consolidation.margin is 10%" in run("plan solve --consolidate FILE")
 
@@ -99,11 +100,12 @@ def test_options_for_pending_pods_are_refused(run, option):
 def test_pods_of_another_scheduler_pin_only_once_some_are_enrolled(run):
     other = {"scheduler_name": "default-scheduler"}
     before = cluster_of(pods=dict.fromkeys(("web", "api", "db"), other))
+    partly = cluster_of(pods={"web": other})
 
-    assumed = run("plan solve --consolidate FILE -ojson", before)["consolidation"]
-    mixed = run("plan solve --consolidate FILE -ojson", cluster_of(pods={"web": other}))["consolidation"]
+    assumed = run("plan solve --consolidate FILE -ojson", before, policy=LISTED)["consolidation"]
+    mixed = run("plan solve --consolidate FILE -ojson", partly, policy=LISTED)["consolidation"]
 
-    assert (len(assumed["nodes"]), "enrolled" in assumed["notes"][-1]) == (2, True)
+    assert (len(assumed["nodes"]), "enforce lists every namespace" in assumed["notes"][-1]) == (2, True)
     assert (mixed["nodes"], {pin["rail"] for pin in mixed["pins"]}) == (["n4"], {"scope"})
 
 
@@ -124,7 +126,7 @@ def test_a_snapshots_history_counts_even_when_masked(run, rise, nodes):
         deviations={"cpu": {"uid-web-0": (rise, *[0.0] * (HISTORY_POINTS - 1))}},
     )
 
-    found = run("plan solve --consolidate FILE -ojson", mask(saved, salt="s"), policy="preset: recommended")
+    found = run("plan solve --consolidate FILE -ojson", mask(saved, salt="s"), policy="preset: recommended-v2")
 
     assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
 

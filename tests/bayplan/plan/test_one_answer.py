@@ -100,20 +100,21 @@ def test_saved_metrics_count(agreed, path, metrics, cpu, emptied):
 )
 def test_all_of_a_snapshot_counts(agreed, saved, basis, emptied):
     write_snapshot(Snapshot(**{"cluster": THREE} | saved), Path("saved.json"))
+    Path("listed.yaml").write_text('preset: recommended-v2\nenforce: ["*"]')
 
-    found = agreed("saved.json")
+    found = agreed("saved.json", "--policy listed.yaml")
 
     assert (found["basis"], len(found["nodes"])) == (basis, emptied)
 
 
 @pytest.mark.slow
-def test_without_a_policy_both_go_by_the_preset_recommended(agreed):
+def test_without_a_policy_both_go_by_the_shipped_preset(agreed):
     file = dump("dump.json", *map(raw_node, NODES), *raw_workload(nodes=NODES, namespace="monitoring"))
 
     found = agreed(file)
 
-    assert found["pins"] == agreed(file, "--policy recommended")["pins"] != []
-    assert "the preset recommended" in found["notes"][0]
+    assert found["pins"] == agreed(file, "--policy recommended-v2")["pins"] != []
+    assert "the preset recommended-v2" in found["notes"][0]
 
 
 @pytest.mark.slow
@@ -133,7 +134,7 @@ def test_nodes_that_are_only_inferred_cannot_go():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", ["", "--policy recommended", "--policy policy.yaml"])
+@pytest.mark.parametrize("options", ["", "--policy recommended-v2", "--policy policy.yaml"])
 @pytest.mark.parametrize("installed", [False, True])
 def test_a_live_cluster_goes_by_its_load(agreed, cluster, installed, options):
     if installed:

@@ -16,6 +16,7 @@ from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.descheduler.plans.problem.paper import paper_cluster
 
+OBSERVES = "Bayplan only observes moves: enforce is empty."
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
 kind: Policy
@@ -74,7 +75,7 @@ def test_the_table_names_destinations_and_reasons(snapshot: str, policy: str) ->
 
     assert "default/pod3 │ n2   │ n1" in printed
     assert "fits on n2 after default/pod3 leaves" in printed
-    assert printed.startswith("plan: 1 placed, 1 moved, 0 evicted\n")
+    assert printed.splitlines()[2] == "plan: 1 placed, 1 moved, 0 evicted"
     assert "U[0]" not in printed
 
 
@@ -127,7 +128,7 @@ def test_what_forbids_a_plan_is_said_first(snapshot: str) -> None:
     arguments = (snapshot, "--solver", "repaired", "--no-curve")
     why = "1 move would place default/pod4, but plan.eviction.minReadyReplicas is 1, 0 would be enough"
 
-    assert run(*arguments).stdout.splitlines()[0] == f"no plan: {why}"
+    assert run(*arguments).stdout.splitlines()[:3] == [OBSERVES, "", f"no plan: {why}"]
     forbidden = solved(*arguments)["forbidden"]
     assert (forbidden["text"], forbidden["places"], forbidden["moves"]) == (why, ["default/pod4"], 1)
     assert [(one["name"], one["allowed"], one["enough"]) for one in forbidden["by"]] == [
@@ -135,7 +136,7 @@ def test_what_forbids_a_plan_is_said_first(snapshot: str) -> None:
     ]
 
 
-def test_without_a_policy_rails_have_their_defaults(snapshot: str) -> None:
+def test_without_a_policy_the_shipped_preset_applies(snapshot: str) -> None:
     found = solved(snapshot, "--solver", "repaired", "--no-curve")
 
     assert (found["plan"], found["fixed"]) == ([], {"ready-floor": 3})

@@ -11,11 +11,12 @@ from click.testing import CliRunner, Result
 from bayplan.cli import main
 from bayplan.policy.command import load_preset, preset_names, preset_text
 from policies.model.reference import json_schema
+from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 from sources.policy_file import read_policy
 
 KEYS = (
-    "apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
-    "eviction, steering, plan, drains, preset"
+    "apiVersion, kind, enforce, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, "
+    "steering, plan, drains, preset"
 )
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 
@@ -40,14 +41,14 @@ def as_json(result: Result) -> dict[str, Any]:
 
 
 def test_short_policy_is_shown_by_its_differences_and_whole_on_request(file: Path) -> None:
-    file.write_text("preset: recommended\neviction: {mode: enforce, paused: false}\n")
+    file.write_text("preset: recommended-v2\neviction: {minReadyReplicas: 3, paused: false}\n")
     short = read_policy(file).hash
 
     table, answer = run("check", str(file)).stdout, as_json(run("check", str(file), "-o", "json"))
     file.write_text(run("check", str(file), "--effective").stdout)
 
-    assert "eviction.mode │ observe     │ enforce" in table
-    assert answer["differences"] == [{"path": "eviction.mode", "preset": "observe", "value": "enforce"}]
+    assert "eviction.minReadyReplicas │ 2 │ 3" in " ".join(table.split())
+    assert answer["differences"] == [{"path": "eviction.minReadyReplicas", "preset": 2, "value": 3}]
     assert (read_policy(file).hash, read_policy(file).preset) == (short, None)
 
 
@@ -75,7 +76,7 @@ def test_a_query_that_nobody_can_read_makes_a_check_fail_and_no_service(file: Pa
 
 
 def test_policy_without_warnings_shows_none() -> None:
-    assert "Warnings" not in run("check", "--preset", "kubelet-psi").output
+    assert "Warnings" not in run("check", "--preset", "recommended-v2").output
 
 
 def test_paused_and_unlimited_show(file: Path) -> None:
@@ -83,7 +84,7 @@ def test_paused_and_unlimited_show(file: Path) -> None:
 
     output = run("check", str(file)).output
 
-    assert "observe, paused" in output
+    assert "are observed, paused" in output
     assert "none" in output
 
 
@@ -141,7 +142,7 @@ def test_programs_read_errors_and_the_same_exit_code(file: Path) -> None:
     ("arguments", "text"),
     [
         (["check"], "expected either FILE or --preset NAME"),
-        (["check", "--preset", "psi"], "unknown preset 'psi'; expected one of cadvisor-resctrl-perf, cautious,"),
+        (["check", "--preset", "psi"], "unknown preset 'psi'; expected one of paper, recommended-v2"),
         (["preset", "psi"], "unknown preset 'psi'; expected one of"),
         (["check", "/nowhere.yaml"], "File '/nowhere.yaml' does not exist"),
     ],
@@ -174,20 +175,19 @@ def test_presets_are_described_on_request_and_on_a_terminal(monkeypatch: pytest.
     assert tuple(dict(rows)) == preset_names()
     assert run("preset").output == text
     assert run("preset", "paper").output == preset_text("paper")
-    one = " ".join(run("preset", "recommended", "--describe").output.split())
+    one = " ".join(run("preset", "recommended-v2", "--describe").output.split())
     assert [name for name, purpose in rows if purpose.startswith("Begin here.")] == ["recommended-v2"]
-    assert [name for name, purpose in rows if not purpose.startswith("Older preset")] == ["recommended-v2"]
-    assert one.startswith("recommended Older preset, and the base of recommended-v2.")
-    assert one.endswith("has no plans, latency objectives or help with drains.")
+    assert one.startswith("recommended-v2 Begin here.")
+    assert one.endswith("until the new pods are Ready.")
 
 
 def test_printed_preset_is_a_policy_file(file: Path) -> None:
-    file.write_text(run("preset", "cautious").output)
+    file.write_text(run("preset", "paper").output)
 
     answer = as_json(run("check", str(file), "--output", "json"))
 
     assert answer["valid"]
-    assert answer["hash"] == load_preset("cautious").hash
+    assert answer["hash"] == load_preset("paper").hash
     assert yaml.safe_load(file.read_text())["kind"] == "Policy"
 
 
@@ -204,11 +204,34 @@ def test_a_word_between_colons_is_no_emoji(tmp_path: Path) -> None:
     assert "policy:new:1.yaml is valid" in run("check", str(file)).stdout
 
 
-def test_a_policy_that_needs_a_deployment_gets_no_warning_for_that():
-    said = run("check", "--preset", "metrics-server").output
+def test_a_removed_key_that_changes_nothing_gets_a_note(file: Path) -> None:
+    file.write_text("preset: recommended-v2\nsteering:\n  sampleNodes: true\n")
 
-    assert "this policy is for a descheduler that runs as a Deployment" in said
-    assert "must run as" not in said
+    result = run("check", str(file))
+
+    assert result.exit_code == 0
+    assert "3 │ steering.sampleNodes │ was removed, and changes nothing here" in " ".join(result.stdout.split())
+
+
+def test_any_other_removed_key_is_an_error_with_its_remedy(file: Path) -> None:
+    file.write_text("preset: recommended-v2\nenforce: [shop]\neviction:\n  mode: observe\n")
+
+    result = run("check", str(file))
+
+    assert result.exit_code == 3
+    assert result.stderr.startswith(f"{file}:4: eviction.mode: was removed: delete this line, and list in `enforce`")
+
+
+@pytest.mark.parametrize("name", REMOVED_PRESETS)
+@pytest.mark.parametrize(
+    "command",
+    ["policy preset", "policy check", "policy check --preset", "simulate hot-node --policy", "plan solve --policy"],
+)
+def test_a_removed_preset_is_named_with_its_remedy(command: str, name: str) -> None:
+    result = CliRunner().invoke(main, [*command.split(), name])
+
+    assert result.exit_code == 2
+    assert describe_removed_preset(name) in result.stderr
 
 
 @pytest.mark.parametrize("command", ["policy check", "simulate hot-node --policy"])

@@ -86,7 +86,8 @@ def test_json_has_every_query_and_another_address_can_be_given(server, check):
 def test_metrics_server_is_checked_too(server, check):
     signals = {"source": "metrics-server", "resources": {"cpu": {}}}
     assert check(**signals).exit_code == Exit.NO_SIGNALS
-    use = {"metadata": {"name": "n1"}, "timestamp": f"{datetime.now(UTC):%FT%TZ}", "usage": {"cpu": "1"}}
+    usage = {"cpu": "1", "memory": "1Gi"}
+    use = {"metadata": {"name": "n1"}, "timestamp": f"{datetime.now(UTC):%FT%TZ}", "usage": usage}
     server.script(NODES_PATH, listed(use))
     server.script(PODS_PATH, listed())
 

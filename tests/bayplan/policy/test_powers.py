@@ -10,7 +10,7 @@ from bayplan.policy.powers import powers_of
 from policies.model.loading import load
 from policies.plans.purposes.registry import enabled_purposes
 
-ENFORCING = "preset: recommended\neviction: {mode: enforce}\n"
+ENFORCING = 'preset: recommended-v2\nenforce: ["*"]\n'
 
 
 def check(tmp_path, text, *options):
@@ -22,19 +22,14 @@ def modes(text):
     return {one["name"]: one["mode"] for one in powers_of(load(text, file="p").policy)["powers"]}
 
 
-def test_without_a_list_repairs_are_said_to_reach_every_namespace(tmp_path):
+def test_a_star_is_said_to_reach_every_namespace(tmp_path):
     text = " ".join(check(tmp_path, ENFORCING).split())
 
-    assert "What may act, in every namespace but kube-system, bayplan-system, monitoring" in text
-    assert (
-        "moves for load enforce buoyancy, expectedOverload, memory: pods of bayplan-scheduler and of enrolled" in text
-    )
-    assert "topologySpread: every pod in scope, whatever its scheduler" in text
-    assert "swaps enforce expectedOverload: by eviction.mode, not plan.mode; stop them with rules.expectedOv" in text
-    assert (
-        "bayplan-scheduler off plans, consolidation, drains "
-        "permissions needed evict pods, patch pods, delete pods cluster-wide" in text
-    )
+    assert "What may act, in every namespace in scope that is not protected" in text
+    assert "expectedOverload, memory, objectives, soft-slo: pods of bayplan-scheduler and of enrolled" in text
+    assert "topologySpread: pods of any scheduler" in text
+    assert "swaps enforce expectedOverload: stop them with rules.expectedOverload.swaps: false" in text
+    assert "off consolidation permissions needed evict pods, patch pods, delete pods cluster-wide" in text
 
 
 def test_the_summary_gives_the_threshold_of_the_filter_as_a_load(tmp_path):
@@ -47,20 +42,8 @@ def test_the_summary_gives_the_threshold_of_the_filter_as_a_load(tmp_path):
 def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tmp_path):
     text = ENFORCING + "scope: {namespaces: {include: [shop]}}\nplan: {consolidation: {mode: enforce}}"
 
-    assert "What may act, only in shop" in check(tmp_path, text)
     assert "delete pods in shop; patch nodes cluster-wide" in check(tmp_path, text)
     assert json.loads(check(tmp_path, text, "-ojson"))["mayAct"]["namespaces"]["include"] == ["shop"]
-
-
-@pytest.mark.parametrize(
-    ("namespaces", "said"),
-    [
-        ("exclude: [shop]", "in every namespace but shop, kube-system, bayplan-system, monitoring"),
-        ("exclude: [], include: [shop, monitoring]", "only in shop, monitoring (protected: monitoring)"),
-    ],
-)
-def test_protected_namespaces_are_named_where_the_scope_covers_them(tmp_path, namespaces, said):
-    assert f"What may act, {said}\n" in check(tmp_path, ENFORCING + f"scope: {{namespaces: {{{namespaces}}}}}")
 
 
 def test_the_advice_switches_swaps_off():
@@ -68,18 +51,27 @@ def test_the_advice_switches_swaps_off():
 
 
 def test_the_descheduler_alone_only_repairs_and_cleans_up():
-    acting = {name: mode for name, mode in modes("preset: standalone").items() if mode != "off"}
+    text = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nsignals: {source: none}\n"
+    text += "rules: {nodeTaints: {}, failedPods: {}}"
+
+    acting = {name: mode for name, mode in modes(text).items() if mode != "off"}
 
     assert acting == {"repairs": "observe", "clean-ups": "observe"}
 
 
-@pytest.mark.parametrize("mode", ["observe", "enforce"])
+@pytest.mark.parametrize("enforce", ["[]", "[shop]"])
 @pytest.mark.parametrize(
     "plan",
-    ["trigger: stable-queue", "relief: true, mode: enforce", "violations: true", "consolidation: {mode: enforce}"],
+    [
+        "trigger: stable-queue",
+        "trigger: stable-queue, mode: observe",
+        "trigger: off, relief: true",
+        "trigger: off, violations: true, mode: observe",
+        "consolidation: {mode: enforce}",
+    ],
 )
-def test_plans_are_said_to_be_enforced_exactly_if_the_planner_carries_them_out(mode, plan):
-    text = f"preset: recommended\neviction: {{mode: {mode}}}\nplan: {{{plan}}}"
+def test_plans_are_said_to_be_enforced_exactly_if_the_planner_carries_them_out(enforce, plan):
+    text = f"preset: recommended-v2\nenforce: {enforce}\nplan: {{{plan}}}"
     policy = load(text, file="p").policy
 
     said = [one for name, one in modes(text).items() if name in {"swaps", "plans", "consolidation"} and one != "off"]

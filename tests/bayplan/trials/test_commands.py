@@ -16,7 +16,7 @@ from sources.recordings import reading
 from tests.recordings import PODS, SLO, VALUES, cluster, policy_text, record
 from tests.sources.http_fake import HttpFake, Reply, serve
 
-RELEASED = Path(__file__).parents[2] / "released" / "inputs"
+STORED = Path(__file__).parents[2] / "stored" / "inputs"
 
 
 @pytest.fixture(autouse=True)
@@ -75,7 +75,7 @@ def test_a_comparison_names_the_setting_the_pod_and_the_rail():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("settings", [{"eviction": {"mode": "observe"}}, {"enforce": []}, {"enforce": ["other"]}])
+@pytest.mark.parametrize("settings", [{"enforce": []}, {"enforce": ["other"]}])
 def test_an_observing_policy_moves_nothing_unless_enforced(settings):
     observed = json.loads(compare("-o json", **settings))["runs"][1]
     enforced = json.loads(compare("-o json --enforce", **settings))
@@ -115,7 +115,7 @@ def test_a_calm_cluster_is_told_from_one_that_was_not_measured(loads, words):
 @pytest.mark.slow
 def test_other_schedulers_pods_are_enforced_as_if_enrolled():
     record(Path("r.jsonl"), cluster([replace(pod, scheduler_name="default-scheduler") for pod in PODS]), past=15)
-    Path("new.yaml").write_text(policy_text(scope={"enrolment": True}, eviction={"mode": "observe"}))
+    Path("new.yaml").write_text(policy_text(enforce=[]))
     line = "replay r.jsonl --policy new.yaml --enforce -o json"
 
     (enrolled,), (kept,) = (json.loads(bayplan(one).stdout)["runs"] for one in (line, f"{line} --keep-schedulers"))
@@ -143,7 +143,7 @@ def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
 @pytest.mark.expects_blind("this query was not recorded")
 def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
     monkeypatch.setattr(reading, "SNAPSHOT_DURATION", 15)
-    text = bayplan("replay --policy new.yaml", RELEASED / "snapshot.json").stdout
+    text = bayplan("replay --policy new.yaml", STORED / "snapshot.json").stdout
 
     assert "still pending after 0:15" in text
     assert "A snapshot contains no metrics" in text
@@ -151,11 +151,11 @@ def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.expects_blind("this query was not recorded")  # a snapshot has no metrics
-def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
-    Path("short.yaml").write_text("preset: cautious\neviction: {minPodAge: 1s}\n")
-    snapshot = str(Path(__file__).parents[2] / "released/inputs/snapshot-d7e32ce.json")
+def test_the_shipped_preset_is_the_default_and_the_base_of_a_short_policy():
+    Path("short.yaml").write_text("preset: recommended-v2\neviction: {minPodAge: 1s}\n")
+    snapshot = str(STORED / "snapshot-d7e32ce.json")
 
-    report = json.loads(bayplan("replay --policy cautious --compare short.yaml -o json", snapshot).stdout)
+    report = json.loads(bayplan("replay --compare short.yaml -o json", snapshot).stdout)
 
     assert list(report["changedSettings"]) == ["eviction.minPodAge"]
 
@@ -163,7 +163,7 @@ def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
 @pytest.mark.slow
 def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
     assert "fragmentation" in json.loads(bayplan("simulate -o json").stdout)
-    Path("mine.yaml").write_text(bayplan("simulate fragmentation --print").stdout.replace("5m", "105s"))
+    Path("mine.yaml").write_text(bayplan("simulate fragmentation --print").stdout.replace("5m", "150s"))
     report = json.loads(bayplan("simulate mine.yaml --seed 2 -o json --html page.html").stdout)
 
     assert [(one["totals"]["completedPlans"], one["totals"]["pendingAtEnd"]) for one in report["runs"]] == [

@@ -5,16 +5,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from bayplan.policy.command import preset_text
 from policies.model.eviction import Limit
-from policies.model.loading import load
+from policies.model.loading import load, load_preset
 from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory, fill_gaps
 from simulator.estimate.outcome import estimate
 from simulator.estimate.overload import OverloadStrategy
 
-RECOMMENDED = load(preset_text("recommended"), file="recommended").policy
+RECOMMENDED = load_preset("recommended-v2").policy
 RULES = pytest.mark.parametrize("rule", [BuoyancyStrategy, OverloadStrategy])
 SLOTS = 12
 
@@ -96,7 +95,7 @@ def test_a_pod_that_was_never_measured_uses_its_request_and_stays(rule):
 
 @RULES
 def test_single_replicas_move_only_with_surges(rule):
-    policy = load(preset_text("kubelet-psi"), file="kubelet-psi").policy
+    policy = load("preset: recommended-v2\neviction: {surge: {enabled: false}}", file="policy").policy
 
     assert estimate(history([6, 4, 4], [0, 0, 1]), rule(policy)).moves == ()
 

@@ -86,8 +86,9 @@ def test_other_owners_replace_their_pods(file, kind, name):
     owners = {pod.uid: WorkloadRef(kind, "default", "web") for pod in pods}
     state = replace(cluster(pods, [make_workload(kind=kind, update_revision="a")]), workload_of=owners)
     scalable = [{"apiVersion": "example.org/v1", "kind": "Widget", "resource": "widgets"}]
+    eviction = {"scalableOwners": scalable, "statefulSetsForLoad": "always"}
 
-    assert replay(record(file, state, past=15), eviction={"scalableOwners": scalable}).nodes[name] == "n2"
+    assert replay(record(file, state, past=15), eviction=eviction).nodes[name] == "n2"
 
 
 @pytest.mark.parametrize("masked", [False, True])
@@ -257,13 +258,11 @@ def test_a_change_within_the_first_step_leaves_running_pods_where_they_are(file)
 
 @pytest.mark.slow
 @pytest.mark.parametrize("masked", [False, True])
-def test_a_labelled_namespace_is_enrolled_if_the_policy_says_so(file, masked):
+def test_a_listed_namespace_is_enrolled_if_the_policy_says_so(file, masked):
     pods = [replace(pod, scheduler_name="default-scheduler") for pod in PODS]
-    state = replace(cluster(pods), namespace_labels={"default": {"bayplan.dev/enroll": "true"}})
-    recording = record(file, state, past=15, masked=masked)
+    recording = record(file, replace(cluster(pods), namespace_labels={"default": {}}), past=15, masked=masked)
     scope = {"schedulerNames": ["bayplan-scheduler"]}
-    enforce = {"mode": "enforce"}
 
-    assert replay(recording, scope=scope, eviction=enforce).rails == {"scope"}
-    (eviction,) = replay(recording, scope=scope | {"enrolment": True}, eviction=enforce).outcome.evictions
+    assert replay(recording, scope=scope).rails == {"scope"}
+    (eviction,) = replay(recording, scope=scope | {"enrolment": True}).outcome.evictions
     assert eviction.verification.node == [*recording.snapshot.cluster.nodes][1]

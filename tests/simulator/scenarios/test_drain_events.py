@@ -8,11 +8,12 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.trials.commands import _default_policy
+from bayplan.trials.commands import _enforcing
+from policies.model.loading import load_preset
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from tests.pages import recording_in
-from tests.simulator.scenarios.trials import run
+from tests.simulator.scenarios.trials import default_trial, run
 
 HEAD = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "nodes": {"count": 2}}
 
@@ -35,7 +36,7 @@ def test_drains_time_out_and_a_node_opens_after_the_last():
     ]
     parts = {"nodes": {"count": 1}, "workloads": [{"name": "web", "replicas": 1, "minAvailable": 1}], "events": events}
     scenario = ScenarioSpec.model_validate(HEAD | parts | {"duration": "45s"})
-    trial = ScenarioTrial(scenario, _default_policy(), installed=False)
+    trial = ScenarioTrial(scenario, load_preset("paper").policy, installed=False)
 
     cordoned = [trial.cluster.server.find("nodes", "node-1")["spec"]["unschedulable"] for _ in trial.steps()]
 
@@ -49,7 +50,8 @@ def test_drains_time_out_and_a_node_opens_after_the_last():
 def test_the_autoscaler_retries_a_held_eviction_and_removes_the_node(installed, start, gap):
     workloads = [{"name": name, "replicas": 1, "readiness": {"after": f"{start}s"}} for name in "ab"]
     scenario = ScenarioSpec.model_validate(HEAD | {"duration": "165s", "autoscaler": {}, "workloads": workloads})
-    trial = ScenarioTrial(scenario, _default_policy(drains=True), installed=installed, downtime=True)
+    policy = _enforcing(load_preset("recommended-v2").policy)
+    trial = ScenarioTrial(scenario, policy, installed=installed, downtime=True)
     trial._autoscaler.group = replace(trial._autoscaler.group, unneeded_time=0)
 
     outcome = run(trial)
@@ -64,9 +66,8 @@ def test_drains_leave_no_gap_beside_consolidation_plans_and_the_autoscaler():
     workloads = [{"name": f"web-{at}", "replicas": 1} | ({"minAvailable": 1} if at % 2 else {}) for at in range(6)]
     events = [{"at": f"{130 * at}s", "for": "2m", "drain": {"node": f"node-{at}"}} for at in range(1, 5)]
     parts = {"nodes": {"count": 4}, "duration": "11m", "autoscaler": {}, "workloads": workloads, "events": events}
-    policy = _default_policy(consolidates=True, drains=True)
 
-    outcome = run(ScenarioTrial(ScenarioSpec.model_validate(HEAD | parts), policy, installed=True, downtime=True))
+    outcome = run(default_trial(HEAD | parts, downtime=True))
 
     assert (outcome.measures["noReadyPodWorkloadSeconds"], outcome.measures["unfinishedDrains"]) == (0, 0)
     assert {one.outcome for one in outcome.holds.values()} == {"replaced"}

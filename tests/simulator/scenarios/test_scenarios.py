@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from bayplan.policy.command import load_preset
 from bayplan.trials.commands import _default_policy, _enforcing
 from evaluation.stage import recommended
 from policies.model.document import PolicyErrors
+from policies.model.loading import load, load_preset
 from simulator.prometheus import SimulatedPrometheus, running
 from simulator.replay.trial import ReplayTrial
 from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
@@ -17,7 +17,7 @@ from sources.kube.listing import list_cluster
 from sources.recordings.recorder import PrometheusSampler
 from tests.descheduler.builders import make_policy
 from tests.recordings import record
-from tests.simulator.scenarios.trials import run, shipped
+from tests.simulator.scenarios.trials import default_trial, run, shipped
 
 FAULTY = """\
 apiVersion: bayplan.dev/v1alpha1
@@ -35,10 +35,14 @@ events:
 """
 
 
+def changed(settings):
+    return _enforcing(load(f"preset: recommended-v2\n{settings}", file="policy.yaml").policy)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "duration", "evicted"),
-    [("hot-node", 300, ("search", "buoyancy")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
+    [("hot-node", 300, ("search", "expectedOverload")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
 )
 def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path, name, duration, evicted):
     (real,) = run(shipped(name, duration=duration)).evictions
@@ -55,8 +59,8 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
 
 
 @pytest.mark.slow
-def test_recommended_relieves_an_ordinary_cluster_without_a_gap():
-    outcome = run(shipped("ordinary-cluster", _enforcing(load_preset("recommended").policy), duration=420))
+def test_the_default_policy_relieves_an_ordinary_cluster_without_a_gap():
+    outcome = run(shipped("ordinary-cluster", duration=420))
 
     assert len(outcome.evictions) == 1
     assert outcome.measures["oversubscribedNodeSeconds"] <= 300
@@ -64,9 +68,8 @@ def test_recommended_relieves_an_ordinary_cluster_without_a_gap():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf"])
-def test_the_other_presets_still_leave_an_ordinary_cluster_alone(preset):
-    trial = shipped("ordinary-cluster", _enforcing(load_preset(preset).policy), duration=330)
+def test_without_surges_an_ordinary_cluster_is_left_alone():
+    trial = shipped("ordinary-cluster", changed("eviction: {surge: {enabled: false}}"), duration=330)
     outcome = run(trial)
 
     assert outcome.evictions == []
@@ -88,8 +91,7 @@ def test_outages_evict_nothing_and_keep_no_pod_waiting():
 def test_a_lost_pod_leaves_its_workload_short_until_the_replacement_is_ready(readiness, gap):
     workloads = [{"name": "web", "replicas": 1, "readiness": readiness}]
     head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "30s", "nodes": {"count": 1}}
-    scenario = ScenarioSpec.model_validate(head | {"workloads": workloads})
-    trial = ScenarioTrial(scenario, _default_policy(), installed=False)
+    trial = default_trial(head | {"workloads": workloads}, installed=False)
 
     trial.cluster.server.remove("pods", trial.cluster.server.all("pods")[0]["metadata"]["name"])
 
@@ -129,16 +131,16 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
 
 
 @pytest.mark.slow
-def test_recommended_moves_a_pod_off_a_tainted_node_without_a_gap():
-    outcome = run(shipped("misplaced-pods", _enforcing(load_preset("recommended").policy), duration=285))
+def test_the_default_policy_moves_a_pod_off_a_tainted_node_without_a_gap():
+    outcome = run(shipped("misplaced-pods", duration=285))
 
     assert [one.rule for one in outcome.evictions] == ["nodeTaints"]
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0
 
 
 @pytest.mark.slow
-def test_recommended_v2_makes_room_on_full_nodes_without_a_gap():
-    trial = shipped("full-node", _enforcing(load_preset("recommended-v2").policy), duration=285)
+def test_the_default_policy_makes_room_on_full_nodes_without_a_gap():
+    trial = shipped("full-node", duration=285)
 
     outcome = run(trial)
 
@@ -157,7 +159,7 @@ def test_changes_of_a_node_overlap_and_end():
     ]
     head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "1m", "events": changes}
     objects = {"nodes": {"count": 1, "labels": {"disk": "ssd"}}, "workloads": [{"name": "web", "replicas": 2}]}
-    trial = ScenarioTrial(ScenarioSpec.model_validate(head | objects), _default_policy(), installed=False)
+    trial = default_trial(head | objects, installed=False)
 
     nodes = [list_cluster(trial.cluster.server).nodes["node-1"] for _ in trial.steps()]
 
@@ -171,14 +173,14 @@ def test_the_autoscaler_removes_a_node_and_later_events_on_it_do_nothing():
     head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "12m", "events": events}
     objects = {"nodes": {"count": 2}, "autoscaler": {}, "workloads": [{"name": "web", "replicas": 0}]}
 
-    outcome = run(ScenarioTrial(ScenarioSpec.model_validate(head | objects), _default_policy(), installed=False))
+    outcome = run(default_trial(head | objects, installed=False))
 
     assert (outcome.measures["nodesRemoved"], outcome.measures["nodeSeconds"]) == (1, 720 + 620)
 
 
 @pytest.mark.slow
 def test_the_default_policy_empties_a_spare_node_that_the_autoscaler_would_keep():
-    trial = shipped("spare-nodes", _default_policy(consolidates=True), duration=150)
+    trial = shipped("spare-nodes", duration=150)
     outcome = run(trial)
 
     assert [(one.rule, one.node) for one in outcome.evictions] == [("consolidation", outcome.evictions[0].node)] * 5
@@ -192,20 +194,40 @@ def test_enforcing_a_trial_does_not_switch_consolidation_on(mode, enforced):
     assert _enforcing(policy).consolidates is enforced
 
 
-def test_resources_without_a_model_are_named():
-    outcome = run(shipped("hot-node", load_preset("metrics-server").policy, duration=15))
+@pytest.mark.parametrize(("name", "more"), [("hot-node", set()), ("noisy-neighbour", {"llc", "memory-bandwidth"})])
+def test_the_default_policy_is_the_shipped_preset_with_the_counters_that_a_scenario_needs(name, more):
+    preset = load_preset("recommended-v2").policy
 
-    assert outcome.warnings == ["not simulated, and left out of the policy: resource memory"]
+    policy = _default_policy(read_scenario(shipped_scenarios()[name]))
+
+    assert policy.signals.resources.keys() == preset.signals.resources.keys() | more
+    assert policy.model_copy(update={"signals": preset.signals}) == preset.model_copy(update={"enforce": ("*",)})
+
+
+def test_resources_without_a_model_are_named():
+    policy = changed("signals: {resources: {network: {node: sent, age: since}}}")
+
+    outcome = run(shipped("hot-node", policy, duration=15))
+
+    assert outcome.warnings == ["not simulated, and left out of the policy: resource network"]
     assert not outcome.troubles
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("scenario", "warnings"),
-    [("hot-node", []), ("noisy-neighbour", ["changed in the policy for the simulated cluster: slos: [frontend]"])],
+    ("scenario", "settings", "warnings"),
+    [
+        ("hot-node", "", []),
+        ("noisy-neighbour", "", []),
+        (
+            "noisy-neighbour",
+            "objectives: {namespaces: []}",
+            ["changed in the policy for the simulated cluster: slos: [frontend]"],
+        ),
+    ],
 )
-def test_recommended_runs_whole_and_what_is_added_is_named(scenario, warnings):
-    outcome = run(shipped(scenario, load_preset("recommended").policy, duration=15))
+def test_the_shipped_preset_runs_whole_and_what_is_added_is_named(scenario, settings, warnings):
+    outcome = run(shipped(scenario, changed(settings), duration=15))
 
     assert outcome.warnings == warnings
     assert not outcome.troubles

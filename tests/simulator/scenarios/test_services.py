@@ -3,7 +3,6 @@
 import pytest
 import yaml
 
-from bayplan.trials.commands import _default_policy
 from evaluation.recorded.strategies import preset
 from policies.model.document import PolicyErrors
 from simulator.prometheus import running
@@ -62,7 +61,7 @@ def test_pods_start_on_the_named_nodes_in_turn(trial_of):
     [
         ("recommended-v2", {}, "p99 <= 100ms", 0),
         ("recommended-v2", {"bayplan.dev/latency": "sensitive"}, None, 0),
-        ("recommended", {}, None, 1),
+        ("paper", {}, None, 1),
     ],
 )
 def test_an_objective_becomes_an_annotation_where_that_counts(trial_of, policy, own, added, slos):
@@ -91,6 +90,6 @@ def test_mistakes_are_named(trial_of, event, web, message):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "moved"), [("slow-service", "reports"), ("noisy-neighbour", "frontend")])
 def test_the_default_policy_protects_a_service(name, moved):
-    outcome = run(shipped(name, _default_policy(services=True), duration=420))
+    outcome = run(shipped(name, duration=420))
 
     assert ([one.workload.name for one in outcome.evictions], outcome.warnings) == ([moved], [])

@@ -3,14 +3,20 @@
 from contextlib import closing
 
 from bayplan.trials.commands import _default_policy
-from simulator.scenarios.model import read_scenario, shipped_scenarios
+from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.trials.outcome import OutcomeCollector
 
 
 def shipped(name, policy=None, *, installed=True, **changes):
     scenario = read_scenario(shipped_scenarios()[name]).model_copy(update=changes)
-    return ScenarioTrial(scenario, policy or _default_policy(), installed=installed)
+    return ScenarioTrial(scenario, policy or _default_policy(scenario), installed=installed)
+
+
+def default_trial(raw, **options):
+    """Return a trial of the policy that `bayplan simulate` chooses for a scenario."""
+    scenario = ScenarioSpec.model_validate(raw)
+    return ScenarioTrial(scenario, _default_policy(scenario), **options)
 
 
 def run(trial):

@@ -28,7 +28,8 @@ def outcome(*records, refused=None, **changes):
         (EVICTION, outcome(replace(EVICTION, at=900), refused=885), "Not sooner: blocked by limits: used up"),
         (EVICTION, outcome(replace(EVICTION, pod="web-1")), "web-1 was chosen on n1 instead"),
         (PLANNED, outcome(), "plans are off"),
-        (PLANNED, outcome(plan={"trigger": "periodic"}), "plans are only observed"),
+        (PLANNED, outcome(plan={"trigger": "periodic", "mode": "observe"}), "plans are only observed (plan.mode)"),
+        (PLANNED, outcome(plan={"trigger": "periodic"}, enforce=[]), "plans are only observed (enforce is empty)"),
     ],
 )
 def test_the_other_side_has_a_reason(eviction, other, reason):
