@@ -8,6 +8,6 @@ drains:
 eviction:
   surge: {enabled: false}  # needs the component surge
 plan:
-  waitForAutoscaler: 0s  # needs the component plan-autoscalers
+  trigger: off  # needs the components devices and plan-autoscalers
 scope:
   enrolment: false  # needs the component enrolment

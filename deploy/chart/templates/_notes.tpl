@@ -37,21 +37,20 @@ large cluster it skips the numerous kinds, and says "unknown" for "no". A Deploy
 {{- end -}}
 
 {{/*
-Why the installation cannot do its work, as JSON: `reason` continues "Bayplan can do nothing", and `sets` are the values
-that end that. `bayplan status` and `bayplan doctor` give the same reasons.
+Why the installation cannot do its work, as JSON: `reason` continues "Bayplan can do nothing", and `remedy` says how
+to end that. `bayplan status` and `bayplan doctor` print the same.
 */}}
 {{- define "bayplan.idle" -}}
   {{- $root := .root }}{{ $layout := .root.Values.layout -}}
-  {{- $enrols := and (include "bayplan.enrolment" $root) (dig "scope" "enrolment" false .policy) -}}
+  {{- $canEnrol := include "bayplan.enrolment" $root -}}
+  {{- $enrols := and $canEnrol (dig "scope" "enrolment" false .policy) -}}
   {{- $others := without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler" -}}
-  {{- $unused := and (eq $layout "base") (not $enrols) (not $others) (eq (include "bayplan.schedulerInUse" $root) "no") -}}
   {{- $measures := ne $layout "descheduler" -}}
   {{- $hasMetrics := $root.Capabilities.APIVersions.Has "metrics.k8s.io/v1beta1" -}}
   {{- $reasons := list }}{{ $sets := list -}}
-  {{- if $unused -}}
+  {{- if and (eq $layout "base") (not $enrols) (not $others) (eq (include "bayplan.schedulerInUse" $root) "no") -}}
     {{- $reasons = append $reasons "no pod uses bayplan-scheduler" -}}
-    {{- $sets = append $sets "layout=webhook" -}}
-    {{- if ($root.Values.enrolment).enabled }}{{ $sets = append $sets "enrolment.enabled=false" }}{{ end -}}
+    {{- $sets = append $sets (ternary "layout=webhook" "policy.scope.enrolment=true" (empty $canEnrol)) -}}
   {{- end -}}
   {{- if and $measures (include "bayplan.lacksPrometheus" .) -}}
     {{- $reasons = append $reasons (print "there is no Prometheus at " .policy.signals.prometheus.url) -}}
@@ -62,9 +61,15 @@ that end that. `bayplan status` and `bayplan doctor` give the same reasons.
   {{- else if not (or $measures (include "bayplan.worksUnaided" .)) -}}
     {{- $reasons = append $reasons "the policy has no rule that works in this layout" -}}
   {{- end -}}
-  {{- /* Only a preset is adapted to these values. */ -}}
-  {{- if not (include "bayplan.preset" $root) }}{{ $sets = list }}{{ end -}}
-  {{- dict "reason" (first $reasons) "sets" $sets | toJson -}}
+  {{- $command := print (include "bayplan.upgrade" $root) " --reuse-values" -}}
+  {{- $remedy := printf "To change that: %s --set %s" $command (join " --set " $sets) -}}
+  {{- /* The chart adapts only a preset to these values. */ -}}
+  {{- if not (include "bayplan.preset" $root) -}}
+    {{- $remedy = printf "Change that in your policy, and run: %s --set-file policyText=FILE" $command -}}
+  {{- else if not $sets -}}
+    {{- $remedy = printf "To change that, write a rule under `policy.rules` into values.yaml, and run: %s -f values.yaml" $command -}}
+  {{- end -}}
+  {{- dict "reason" (first $reasons) "remedy" $remedy | toJson -}}
 {{- end -}}
 
 {{/* Helm does not tell a chart where it came from. */}}

@@ -7,6 +7,9 @@ labels:
   includeTemplates: true
 resources:
 - deployment.yaml
+images:
+- name: bayplan-descheduler
+  newTag: 0.3.0
 patches:
 - target: {kind: CronJob, name: bayplan-descheduler}
   patch: |-

@@ -8,7 +8,7 @@ drains:
 eviction:
   surge: {enabled: false}  # needs the component surge
 plan:
-  waitForAutoscaler: 0s  # needs the component plan-autoscalers
+  trigger: off  # needs the components devices and plan-autoscalers
 scope:
   schedulerNames: [default-scheduler]  # the cluster's own scheduler asks the extender
   enrolment: false

@@ -6,7 +6,7 @@ enforce: []  # a dry run; to act, build on an overlay recommended-v2*, which has
 drains:
   enabled: false  # needs the component drains
 plan:
-  waitForAutoscaler: 0s  # needs the component plan-autoscalers
+  trigger: off  # needs the components devices and plan-autoscalers
 steering:
   by: webhook
 scope:
