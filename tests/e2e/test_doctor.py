@@ -205,9 +205,9 @@ class TestBase:
 
         result = base.doctor("-o", "wide")
 
-        assert result.stdout.startswith("No problems found.\n"), result.stdout
-        assert CRON_JOB_NOTE in result.stdout
-        assert "\nschedulers: " in result.stdout
+        notes, _, summary = result.stdout.partition("\n\n")
+        assert notes.startswith(f"1. note [policy] {CRON_JOB_NOTE}"), result.stdout
+        assert summary.startswith("No problems found.\nschedulers: "), result.stdout
         assert "\nok: installation, crds, " in result.stdout
         assert result.exit_code == 0
 

@@ -8,6 +8,7 @@ leaves those out of the shipped preset.
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass
+from typing import Any
 
 import pytest
 import yaml
@@ -71,6 +72,9 @@ TOLD = {
     'count(rate(node_cpu_seconds_total{mode="idle"}[1m]))': 2 * len(LETTERS),
     'count(rate(container_perf_events_total{event="LLC-loads"}[1m]))': len(PODS),
 }
+MOVABLE = {"bayplan.dev/move-for-load": "true"}
+# Otherwise the load of these new pods would be assumed on top of what the recording shows.
+BOUND_LONG_AGO = {"type": "PodScheduled", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}
 # Timestamps of whole milliseconds, and windows that end between two samples.
 CLOSE = 0.005
 
@@ -82,7 +86,7 @@ class Played:
     scene: Scene
     services: Services
     nodes: dict[str, str]
-    policy: str
+    policy: dict[str, Any]
 
 
 @pytest.fixture(scope="module")
@@ -99,8 +103,12 @@ def played(scene: Scene) -> Iterator[Played]:
     nodes = dict(zip(LETTERS, scene.nodes(len(LETTERS), NodeShape(cpu="2")), strict=True))
     for app, letter in PODS.items():
         fixed = {"nodeName": nodes[letter], "schedulerName": "bayplan-scheduler"}
-        scene.create(objects.stateful_set(app, 1, PodShape(cpu="0", spec=fixed)))
+        scene.create(objects.stateful_set(app, 1, PodShape(cpu="0", annotations=MOVABLE, spec=fixed)))
     wait_until(lambda: [is_ready(pod) for pod in scene.pods()] == [True] * len(PODS), "all pods to be Ready")
+    for app in PODS:
+        path = f"/api/v1/namespaces/{scene.namespace}/pods/{app}-0/status"
+        change = {"status": {"conditions": [BOUND_LONG_AGO]}}
+        scene.api.call("PATCH", path, change, content_type="application/strategic-merge-patch+json")
     names = {f"node-{letter}": name for letter, name in nodes.items()} | {"recorded": scene.namespace}
     jobs = ("cadvisor", "node-exporter")
     with installed(plane) as services, Exporter() as exporter:
@@ -112,12 +120,12 @@ def played(scene: Scene) -> Iterator[Played]:
             yield Played(scene, services, nodes, with_recipe(prometheus.url))
 
 
-def with_recipe(url: str) -> str:
+def with_recipe(url: str) -> dict[str, Any]:
     """Return the shipped preset with the recipe's settings."""
     recipe = yaml.safe_load((DEPLOY / "recipes/hardware-counters.yaml").read_text())["policy"]
     policy = merged(recipe, on_preset(signals={"prometheus": {"url": url}}))
     policy["signals"]["resources"] |= {"memory": None, "io": None}
-    return yaml.safe_dump(policy | {"rules": {"memory": None}})
+    return policy | {"rules": {"memory": None}}
 
 
 def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) -> None:
@@ -133,7 +141,7 @@ def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) 
     found = {letter: answers[name] for letter, name in played.nodes.items()}
     for letter, expected in NODES.items():
         scores = {name: one["score"] for name, one in found[letter]["resources"].items()}
-        assert scores == pytest.approx(expected, abs=CLOSE), letter
+        assert scores == pytest.approx(expected, abs=CLOSE), found[letter]
         known = [score for score in expected.values() if score is not None]
         assert found[letter]["headroom"] == pytest.approx(1 - max(known), abs=CLOSE), letter
     assert {letter: (one["verdict"], one["contested"]) for letter, one in found.items()} == ANSWERS
@@ -144,7 +152,7 @@ def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) 
 
 
 def test_replayed_counters_name_the_pod_that_takes_most_of_what_is_contested(played: Played) -> None:
-    printed = played.services.once(played.policy)
+    printed = played.services.once(played.policy | {"enforce": []})
 
     letters = {name: letter for letter, name in played.nodes.items()}
     order: dict[str, list[str]] = {letter: [] for letter in ORDER}
