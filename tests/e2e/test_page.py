@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import yaml
 from playwright.sync_api import expect
 
 from bayplan.explain.load import describe_load, full_shares
@@ -511,7 +512,7 @@ def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
 )
 def test_live_page_says_where_bayplan_acts_and_marks_what_it_observes(page, listed, words):
     with closing(hot_cluster()) as cluster:
-        cluster.install(f"{POLICY}\nenforce: {listed}", page=True)
+        cluster.install(yaml.safe_dump(yaml.safe_load(POLICY) | {"enforce": listed}), page=True)
         cluster.run(200)
         with served(live_app(cluster.extender.service.memory, cluster.clock)) as url:
             page.goto(url)
