@@ -173,7 +173,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     """Yield the remaining evictions under each rolling limit.
 
     Each entry is for the workload, namespace or node that has used most of the limit. Evictions that were recorded but
-    not carried out count in observe mode but not in enforce mode, as in the `limits` rail. `pods` is the cluster's
+    not carried out count only against limits that are not enforced, as in the `limits` rail. `pods` is the cluster's
     size. A limit that cannot be sized counts as its `max`, and its entry has `orShare`.
     """
     sections = [("eviction", policy.eviction.limits, policy.moves_pods)]

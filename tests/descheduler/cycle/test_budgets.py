@@ -34,7 +34,7 @@ def test_fc_031_a_faster_loop_and_a_restart_do_not_evict_more(interval: float) -
     site.add("web", *["n1"] * 20)
     site.others["n1"] = 3.0
     site.place = lambda _: "n1"
-    site.policy = policy(limits=limits, readyFor="0s", destination="off", netGain="off", minPodAge="0s")
+    site.policy = policy(limits=limits, readyFor="0s", destination="off", netGain="off", minPodAge="0s", restAfter=0)
     process = site.process("first")
 
     began = site.clock.monotonic()

@@ -163,7 +163,7 @@ def test_the_event_says_why_there_is_no_plan(scattered):
 
 @pytest.mark.parametrize("form", ["dump", "snapshot", "masked"])
 def test_commands_plan_from_a_file(scattered, tmp_path, form):
-    cluster, file, policy = scattered(V2.replace("enforce", "observe")), tmp_path / "saved.json", tmp_path / "v2.yaml"
+    cluster, file, policy = scattered(V2.replace("['*']", "[]")), tmp_path / "saved.json", tmp_path / "v2.yaml"
     cluster.run(3)
     policy.write_text(V2)
     snapshot = Snapshot(cluster=list_cluster(cluster.server))

@@ -217,7 +217,10 @@ def test_scheduling_failure_is_solved_without_waiting_for_a_poll(
 
     monkeypatch.setattr(PlanRequestQueue, "take", take_without_polling)
     monkeypatch.setattr("descheduler.plans.requests.POLL", FOREVER)
-    site = Site(policy=plan_policy(trigger="scheduling-failure", mode="observe"))
+    policy = plan_policy(trigger="scheduling-failure", mode="observe")
+    # Paced plans leave one `POLL` between the first look and the next, which would be for ever here.
+    unpaced = policy.signals.model_copy(update={"calm_step": 0.0})
+    site = Site(policy=policy.model_copy(update={"signals": unpaced}))
     site.node("n1", "n2")
     site.workload("pod1", "n1", cpu=400)
     site.workload("pod2", "n2", cpu=300)

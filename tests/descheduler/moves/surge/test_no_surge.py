@@ -29,7 +29,7 @@ def annotated(annotations):
 
 
 def as_stateful_set():
-    site = single()
+    site = single(statefulSetsForLoad="always")
     deployment = site.server.find("deployments", "web")
     site.server.remove("deployments", "web")
     site.clock.advance(60)

@@ -24,7 +24,6 @@ from policies.eviction.known_load import Samples
 from policies.model.eviction import Steering
 from policies.plans.purposes.base import PlacePendingPods
 from policies.plans.purposes.registry import purpose_of
-from policies.scope import ENROLL
 from policies.values.controls import Pause
 from policies.values.evictions import RecordState, Refusal
 from policies.values.surges import Surge, SurgePhase
@@ -150,7 +149,7 @@ def test_retry_reports_its_own_refusal(site, guard):
 def begin_surge(by):
     """Return a site, a plan's evictions, and the plan's only step with its pod."""
     site = one_move()
-    site.server.put(raw_namespace("default", {ENROLL: "true"}))
+    site.server.put(raw_namespace("default"))
     deps = site.process().deps
     cluster = deps.reader.consistent()
     (pod,) = (one for one in cluster.pods.values() if one.labels.get("app") == "web")
@@ -159,7 +158,7 @@ def begin_surge(by):
     guard = PlanGuard(deps, deps.store.create(replace(plan, entries=(step,))), site.policy_hash)
     assert install(guard) is None
     # Only now, because the site's extender would not acknowledge a plan under the webhook.
-    site.policy = site.policy.model_copy(update={"steering": Steering(by=by, reserve_destination=True)})
+    site.policy = site.policy.model_copy(update={"steering": Steering(by=by)})
     return site, PlanEvictions(deps, guard.plan, site.loaded, guard=guard), step, pod
 
 
