@@ -20,6 +20,6 @@ images:
 - name: registry.k8s.io/kube-scheduler
   newTag: v1.37.2  # set this to your cluster's version; README.md lists the tested versions
 - name: bayplan-extender
-  newTag: 0.3.0  # build it from deploy/images and set newName to your registry
+  newTag: 0.4.0  # build it from deploy/images and set newName to your registry
 - name: bayplan-descheduler
-  newTag: 0.3.0
+  newTag: 0.4.0

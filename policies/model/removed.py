@@ -81,7 +81,7 @@ REMOVED_PRESETS: Final = (
 PRESET_REMEDY: Final = (
     f"write `preset: {DEFAULT_PRESET}`, which moves more kinds of pods, so start with `enforce: []` and read `bayplan "
     "status`; or keep the old rules: save what `bayplan policy preset NAME` prints in Bayplan 0.3.0, and use that as "
-    "your policy (the chart's `policyText`)"
+    "your policy (the chart's `policyText`); if `bayplan policy import` wrote the policy, import it again instead"
 )
 
 

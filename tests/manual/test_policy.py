@@ -88,7 +88,7 @@ def test_every_setting_of_the_preset_shows_the_presets_value(subtests):
 
 def test_the_built_in_default_is_shown_only_where_it_differs():
     assert CELLS["objectives.namespaces"] == '`["*"]` (built-in: `[]`)'
-    assert CELLS["eviction.statefulSetsForLoad"] == "`opt-in` (built-in: `always`)"
+    assert CELLS["plan.trigger"] == "`scheduling-failure` (built-in: `off`)"
     assert CELLS["rules.tooManyRestarts.states"] == "`[CrashLoopBackOff]` (built-in: `[]`)"
     assert CELLS["buoyancy.descheduleAfter"] == "`3m`"
 

@@ -9,7 +9,7 @@ resources:
 - deployment.yaml
 images:
 - name: bayplan-descheduler
-  newTag: 0.3.0
+  newTag: 0.4.0
 patches:
 - target: {kind: CronJob, name: bayplan-descheduler}
   patch: |-

@@ -22,6 +22,6 @@ patches:
     - {op: replace, path: /metadata/labels/pod-security.kubernetes.io~1warn, value: privileged}
 images:
 - name: bayplan-extender
-  newTag: 0.3.0
+  newTag: 0.4.0
 - name: bayplan-descheduler
-  newTag: 0.3.0
+  newTag: 0.4.0

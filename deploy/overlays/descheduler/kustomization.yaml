@@ -6,7 +6,7 @@ resources:
 - ../../common
 images:
 - name: bayplan-descheduler
-  newTag: 0.3.0
+  newTag: 0.4.0
 configMapGenerator:
 - name: bayplan-policy
   namespace: bayplan-system

@@ -18,6 +18,6 @@ generatorOptions:
   disableNameSuffixHash: true
 images:
 - name: bayplan-extender
-  newTag: 0.3.0
+  newTag: 0.4.0
 - name: bayplan-descheduler
-  newTag: 0.3.0
+  newTag: 0.4.0
