@@ -116,7 +116,7 @@ def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("names", [("w1", "w2"), ("n1", "w1")])
-@pytest.mark.expects_blind("only 0% of 2 Ready nodes")
+@pytest.mark.expects_blind("only 0% of 2 Ready nodes", "cpu.node: gave no series")
 def test_an_outage_is_blindness_and_leaves_no_node_out(names):
     with cluster_of(*names, measured=True) as cluster:
         install(cluster)

@@ -3,6 +3,7 @@
 import yaml
 
 from evaluation.stage import Stage, make_node
+from policies.model.document import parse_yaml_documents
 from policies.values.steering import STEERED_TO
 from simulator.kube.objects import merged
 from simulator.kube.rbac import rights_of
@@ -12,7 +13,7 @@ from sources.kube.custom_resources import decode_record
 from tests.manifests import DEPLOY, documents
 from webhook.routes import STEERING
 
-SHIPPED = yaml.safe_load((DEPLOY / "overlays/webhook/policy.yaml").read_text())
+SHIPPED = parse_yaml_documents((DEPLOY / "overlays/webhook/policy.yaml").read_text(), file="policy.yaml")[0].data
 ROLES = documents(DEPLOY / "overlays/webhook/rbac.yaml")
 GATE_ROLES = documents(DEPLOY / "components/steering-gates/rbac.yaml")
 GATES = {"gates": True}

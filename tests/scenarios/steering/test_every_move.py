@@ -22,12 +22,13 @@ SINGLE_MOVES = ["load", "memory", "repair", "optional"]
 PLANS = {
     "swap": {},
     "relief": {"relief": True},
-    "pending": {"trigger": "scheduling-failure"},
+    "pending": {},
     "violations": {"violations": True},
     "kept room": {"keepRoom": [{"requests": {"cpu": 7}}]},
     "consolidation": {"consolidation": {"mode": "enforce", "margin": "0%"}},
 }
-RULES = {"nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]}, "preferNoSchedule": {}}
+RULES = {"nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]}, "preferNoSchedule": {}, "evenOut": "off"}
+ONE_AT_A_TIME = {"eviction": {"victimsPerWorkload": 1}}  # or a plan would move the idle replicas instead
 SPOILERS = {
     "too busy for this pod": lambda site: site.uses("resident", 6.0),
     "too full for this pod": lambda site: site.grow("resident", "n2", gib=23),
@@ -76,7 +77,7 @@ class Site(RecommendedShop):
         """Start Bayplan in a cluster that has long been quiet, and give it its reason to move."""
         self.wait(90)
         self.cluster.clock.advance(1800)
-        self.enforce(after=0, rules=RULES, plan=PLANS.get(self.kind, {}))
+        self.enforce(after=0, rules=RULES, plan=ONE_AT_A_TIME | PLANS.get(self.kind, {}))
         if self.kind in {"repair", "violations", "optional"}:
             effect = "PreferNoSchedule" if self.kind == "optional" else "NoSchedule"
             self.edit("n1", spec={"taints": [{"key": "retiring", "effect": effect}]})

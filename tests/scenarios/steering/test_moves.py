@@ -49,7 +49,7 @@ def test_pod_leaves_a_node_that_runs_out_of_memory(site):
 def test_optional_move_is_steered(site):
     site.deploy("web", ["hot", "hot"])
 
-    (record,) = site.start(rules={"duplicates": {}}).run_until(site.finished, within=900)
+    (record,) = site.start(rules={"duplicates": {}, "evenOut": "off"}).run_until(site.finished, within=900)
 
     assert (record.rule, site.nodes_of("web"), len(site.steered())) == ("duplicates", [record.destination, "hot"], 1)
 

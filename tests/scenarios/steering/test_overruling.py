@@ -138,13 +138,15 @@ def test_repair_waits_if_the_schedulers_sample_may_hold_only_busy_nodes(site):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("namespace", "on_warm", "destinations"), [("shop", 4.4, ["warm"]), ("shop", 6, []), ("other", 4.4, ["idle"])]
+    ("scheduler", "on_warm", "destinations"),
+    [("default-scheduler", 4.4, ["warm"]), ("default-scheduler", 6, []), ("other", 4.4, ["idle"])],
 )
-def test_next_best_node_needs_headroom_and_a_pod_that_is_steered(site, namespace, on_warm, destinations):
+def test_next_best_node_needs_headroom_and_a_pod_that_is_steered(site, scheduler, on_warm, destinations):
     zones = {"hot": "a", "idle": "a", "calm": "a", "busy": "c", "warm": "c"}
     site.server.put(*(make_node(name, {ZONE: zone}) for name, zone in zones.items()))
-    site.deploy("web", ["hot"], cores=1, uses=3, namespace=namespace, spec=preferring("podAffinity", "miner", ZONE))
-    site.deploy("miner", ["busy"], cores=0.1, uses=7.5, pinned=True, namespace=namespace)
+    spec = preferring("podAffinity", "miner", ZONE) | {"schedulerName": scheduler}
+    site.deploy("web", ["hot"], cores=1, uses=3, spec=spec)
+    site.deploy("miner", ["busy"], cores=0.1, uses=7.5, pinned=True)
     site.deploy("hog", ["hot"], cores=0.1, uses=7, pinned=True)
     site.deploy("worker", ["warm"], cores=5, uses=on_warm, pinned=True)
     site.deploy("idler", ["idle"], cores=5, uses=0.5, pinned=True)

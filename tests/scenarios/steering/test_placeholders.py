@@ -88,7 +88,7 @@ def test_plan_moves_a_pod_into_the_room_of_a_placeholder(shop):
 def test_no_room_is_made_where_placeholders_hold_it(shop):
     shop.deploy("web", "n1", "n2", uses=1, requests=3)
     shop.deploy("spare", "n3", uses=0, requests=7, spec=SPARE)
-    shop.install(plan={"keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.install(eviction=ROOM, plan={"keepRoom": [{"requests": {"cpu": 7}}]})
     shop.run(90)
 
     labels = {"entry": "0", "requests": "cpu=7", "state": "kept"}
@@ -113,7 +113,7 @@ def test_plan_for_room_moves_a_placeholder_unless_its_room_counts_as_free(shop, 
 def test_pending_placeholder_does_not_delay_a_plan_for_room(shop):
     shop.deploy("web", "n1", "n2", "n3", uses=1, requests=3)
     shop.deploy("spare", None, uses=0, requests=9, spec=SPARE)
-    shop.install(plan={"keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.install(eviction=ROOM, plan={"keepRoom": [{"requests": {"cpu": 7}}]})
     shop.run(90)
 
     assert shop.evicted() == ["web"]

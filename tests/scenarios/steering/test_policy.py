@@ -37,7 +37,8 @@ def test_scheduler_names_of_the_preset_get_a_warning():
 @pytest.mark.slow
 def test_pod_that_misses_its_objective_moves_in_a_scenario():
     # The preset does not measure the memory bandwidth that is short here.
-    policy = load(policy_text(eviction={"onlyIfNodeBelow": "off", "netGain": "off"}), file="policy.yaml").policy
+    eviction = {"onlyIfNodeBelow": "off", "netGain": "off"}
+    policy = load(policy_text(enforce=["*"], rules={"objectives": "off"}, eviction=eviction), file="policy.yaml").policy
 
     (move,) = run(shipped("noisy-neighbour", policy, duration=200)).evictions
 
@@ -46,13 +47,12 @@ def test_pod_that_misses_its_objective_moves_in_a_scenario():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("enrol_all", [False, True])
 @pytest.mark.parametrize("surges", [False, True])
-def test_replay_steers_only_pods_that_count_as_enrolled(tmp_path, enrol_all, surges):
+def test_replay_steers_as_the_webhook_would(tmp_path, surges):
     recording = recordings.record(tmp_path / "r.jsonl", surging() if surges else recordings.cluster(), past=60)
     steering = {"by": "webhook", "reserveDestination": True}
     policy = recordings.policy(steering=steering, eviction={"surge": {"enabled": surges}})
-    trial = ReplayTrial(recording, policy, enrol_all=enrol_all)
+    trial = ReplayTrial(recording, policy)
 
     moves = run(trial).evictions
 
@@ -60,4 +60,4 @@ def test_replay_steers_only_pods_that_count_as_enrolled(tmp_path, enrol_all, sur
         (pod["metadata"].get("annotations") or {}).get("bayplan.dev/steered-to")
         for pod in trial.cluster.server.all("pods")
     ]
-    assert [move.destination for move in moves] == [*filter(None, marks)] == ["n2"] * enrol_all
+    assert [move.destination for move in moves] == [*filter(None, marks)] == ["n2"]

@@ -17,7 +17,7 @@ from tests.descheduler.builders import make_record
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow
-POLICY = "preset: recommended-v2\nscope: {schedulerNames: [default-scheduler], enrolment: false}\n"
+POLICY = "preset: recommended-v2\nenforce: [shop]\nscope: {schedulerNames: [default-scheduler], enrolment: false}\n"
 SPARE = {"priorityClassName": "spare", "terminationGracePeriodSeconds": 0}
 
 
