@@ -14,6 +14,7 @@ FOR_LOAD = {
     "signals": {"source": "prometheus", "resources": {"memory": None, "io": None}},
     "buoyancy": {"descheduleAfter": "30s"},
 }
+SOFT_SLO = {"objectives": "off"}  # as `rules`: leaves the entries of `slos` to the rule `soft-slo`
 SURGE = {"surge": {"enabled": True, "withoutProbe": True}}
 SHIPPED_SIGNALS = yaml.safe_load(preset_text("recommended-v2"))["signals"]
 CPU_SIGNAL = SHIPPED_SIGNALS | {"resources": {"cpu": SHIPPED_SIGNALS["resources"]["cpu"]}}

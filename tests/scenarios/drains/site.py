@@ -34,6 +34,7 @@ POLICY = {
     "kind": "Policy",
     "enforce": ["*"],
     "signals": {"source": "none"},
+    "rules": {"nodeTaints": {}},
     "drains": {"enabled": True},
 }
 

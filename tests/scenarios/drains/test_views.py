@@ -11,7 +11,7 @@ from extender.page.drains import HoldWatch
 from extender.replica_state import ReplicaState
 from policies.drains.holds import is_detached_for_drain
 from policies.drains.summary import describe_holds
-from policies.model.loading import dump
+from policies.model.loading import dump, load
 from policies.values.drains import HoldPhase
 from simulator.kube.rbac import rights_of
 from simulator.kube.server import NonBlockingApi
@@ -110,14 +110,14 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
     )
     found = run(f"assess {file} -ojson")
 
-    assert (node["whyOff"], node["withDrains"]["surges"]) == ("drains.enabled is false", 2)
+    assert (node["whyOff"], node["withDrains"]["surges"]) == ("enforce is empty", 2)
     assert all(found["drains"][key] == node[key] for key in ("withDrains", "withoutDrains"))
     headline = (
         "Draining each node: 2 pods with downtime, 1 hanging; with drain protection, 1 pod with downtime, none hanging"
     )
     for shown in (text, (tmp_path / "a.html").read_text()):
         assert all(words in shown for words in (headline, "lists their namespaces", "strategy Recreate"))
-    assert "drains: {enabled: true}" in found["policy"]
+    assert load(found["policy"], file="policy.yaml").policy.drains.enabled
 
 
 @pytest.mark.slow

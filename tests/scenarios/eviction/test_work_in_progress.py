@@ -18,6 +18,7 @@ from tests.scenarios.combinations.setups import Setup
 from tests.scenarios.consolidation.handover import QUICK, SpareNode
 from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.settings import SOFT_SLO
 
 pytestmark = pytest.mark.slow
 RAIL = "work-in-progress"
@@ -73,7 +74,7 @@ def test_soft_slo_leaves_a_busy_worker_that_misses_its_slo_until_it_opts_in():
         shop.deploy("base", "n1", uses=4.7, annotations=PINNED)
         shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
         shop.use["worker"] = replace(shop.use["worker"], latency=0.03)
-        shop.enforce(slos=[slo])
+        shop.enforce(slos=[slo], rules=SOFT_SLO)
         shop.wait(420)
         assert (shop.records(), RAIL in shop.refusals) == ([], True)
 

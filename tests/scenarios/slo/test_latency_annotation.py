@@ -12,6 +12,7 @@ from simulator.prometheus import SimulatedPrometheus
 from sources.kube.report.slo_limits import decode_tolerances
 from sources.signals.slo.latency_queries import title_of
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.settings import SOFT_SLO
 from tests.scenarios.slo.services import LINE, crowd, warnings
 
 pytestmark = pytest.mark.slow
@@ -61,14 +62,14 @@ def test_bad_lines_are_told_once_and_disable_only_themselves():
         assert shop.evicted() == ["web"]
 
 
-@pytest.mark.parametrize("policy", [{}, {"preset": "recommended-v2", "objectives": {"namespaces": ["other"]}}])
-def test_a_namespace_that_is_not_allowed_costs_no_query(policy, monkeypatch):
+@pytest.mark.parametrize("allowed", [[], ["other"]])
+def test_a_namespace_that_is_not_allowed_costs_no_query(allowed, monkeypatch):
     asked, evaluate = [], SimulatedPrometheus._evaluate
     monkeypatch.setattr(SimulatedPrometheus, "_evaluate", lambda *call: asked.append(call[1]) or evaluate(*call))
     with RecommendedShop() as shop:
         crowd(shop, LINE)
 
-        shop.enforce(**policy)
+        shop.enforce(objectives={"namespaces": allowed})
         shop.wait(60)
 
         assert "objectives.namespaces does not list shop" in warnings(shop)["web"][2]
@@ -90,11 +91,11 @@ def test_a_sensitive_pod_moves_unless_it_is_throttled(limit, moved):
 
 
 @pytest.mark.parametrize(("seconds", "moves"), [(60, 0), (135, 1)])
-def test_one_slow_window_moves_nothing_for_an_entry_in_slos(seconds, moves):
+def test_one_slow_window_moves_nothing_under_soft_slo(seconds, moves):
     slo = {"name": "p99", "selector": {}, "indicator": "latency", "age": "latency_age", "atMost": "250ms"}
     with RecommendedShop() as shop:
         crowd(shop, latency=0.005)
-        shop.enforce(slos=[slo])
+        shop.enforce(slos=[slo], rules=SOFT_SLO)
 
         for latency, lasts in ((0.05, seconds), (0.005, 75)):
             shop.use["web"] = replace(shop.use["web"], latency=latency)

@@ -8,6 +8,7 @@ from descheduler.process.service import Process
 from policies.eviction.benefit import verdict_of
 from policies.values.evictions import RecordState, Verdict
 from policies.values.pods import LATENCY
+from simulator.services import policy_file
 from sources.kube.report.slo_limits import decode_tolerances
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 from tests.scenarios.slo.services import deploy_database
@@ -70,7 +71,9 @@ def test_an_observed_cure_moves_nothing_and_does_not_delay_the_real_one():
         shop.wait(300)
         assert_only_observed(shop)
 
-        shop.policy = shop.policy.replace("observe", "enforce")
+        shop.policy = shop.policy.replace("enforce: []", "enforce: [shop]")
+        shop.cluster.kill_extender()
+        shop.cluster.install_extender(policy_file(shop.policy))
         shop.restart()
 
         assert shop.until(shop.evicted, 90), shop.refusals

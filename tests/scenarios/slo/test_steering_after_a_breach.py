@@ -17,7 +17,8 @@ def test_steering_alone_keeps_the_replacement_from_where_it_came(window, consecu
         shop.deploy("web", "n1", "n3", "n3", uses=0.5)
         shop.use["web"] = replace(shop.use["web"], latency=0.05)
         shop.deploy("noisy", "n1", uses=6, annotations=PINNED)
-        shop.install(slos=[OBJECTIVE | {"window": window}], eviction={"consecutive": consecutive})
+        signals = {"resources": {"cpu": {"history": None}}}  # so that the scores forget that n1 was busy
+        shop.install(slos=[OBJECTIVE | {"window": window}], signals=signals, eviction={"consecutive": consecutive})
         shop.run(60)
         assert shop.places("web") == {"n2": 1, "n3": 2}, shop.refusals
 

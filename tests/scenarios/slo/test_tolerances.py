@@ -6,6 +6,7 @@ from policies.eviction.benefit import verdict_of
 from policies.values.evictions import Verdict
 from sources.kube.report.slo_limits import decode_tolerances
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.settings import SOFT_SLO
 from tests.scenarios.slo.services import deploy_database
 
 pytestmark = pytest.mark.slow
@@ -33,14 +34,14 @@ def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_
         assert known.curve[-1].use == pytest.approx(0.81, abs=0.02)
 
 
-def test_recommended_moves_no_neighbour_and_sends_no_load_to_the_service():
+def test_soft_slo_moves_no_neighbour_and_sends_no_load_to_the_service():
     slo = {"name": "db", "selector": {}, "indicator": "latency", "age": "time() - timestamp(latency)", "atMost": 0.18}
     with RecommendedShop(nodes=2) as shop:
         deploy_database(shop)
         shop.deploy("encoder", "n2", uses=4.5, annotations=PINNED)
         shop.deploy("batch", "n2", uses=4, spec=pod_spec())
         shop.deploy("cron", "n1", uses=0.2, spec=pod_spec())
-        shop.enforce(slos=[slo])
+        shop.enforce(slos=[slo], rules=SOFT_SLO)
         shop.wait(45)
         assert "with a service that would not tolerate the load" in shop.refusals["no-useful-move"]
 
