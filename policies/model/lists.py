@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from policies.model.fields import Location, shown
+from policies.model.switches import OFF
 
 ADD: Final = "add"
 REPLACE: Final = "replace"
@@ -42,6 +43,8 @@ def namespaces_meant(at: Location, written: object) -> list[str] | None:
     """Return the names in a list of namespaces that is spelled as for Helm's `--set`: `{shop,search}` or `shop`."""
     if not at or at[-1] not in _NAMESPACE_LISTS:
         return None
+    if written == OFF:
+        return []
     if isinstance(written, str):
         names = re.findall(r"[^\s,{}\[\]]+", written)
     elif isinstance(written, dict) and all(value is None for value in written.values()):

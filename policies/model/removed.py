@@ -41,7 +41,8 @@ REMOVED_SETTINGS: Final = (
             {"eviction.mode": ("observe",), "enforce": _EMPTY, "drains.enforce": _EMPTY},
             {"eviction.mode": ("enforce",), "enforce": (WRITTEN,)},
         ),
-        "delete this line, and list in `enforce` the namespaces whose pods may move; `enforce: []` is a dry run",
+        "delete this line, and list in `enforce` the namespaces whose pods may move; pods then move in every listed "
+        "namespace, so write `enforce: []` for a dry run",
     ),
     _always("adaptToSingleRuns", True, "a CronJob always skips what needs a running process"),
     _always(
@@ -64,9 +65,13 @@ _WITHOUT_PATCHING: Final = (
     "delete this line; to withhold the permission to patch pods, set policy.eviction.surge.enabled and drains.enabled "
     "to false"
 )
+_WITH_EXTENDED_FENCE: Final = (
+    "delete this line, which grants the ClusterRole bayplan-surge-extended and may turn drains on; set drains.enabled "
+    "to false to keep drains off, and policy.eviction.surge.enabled too to withhold the permission to patch pods"
+)
 REMOVED_CHART_VALUES: Final = (
     RemovedKey("surge.enabled", ({"surge.enabled": (None, True)},), _WITHOUT_PATCHING),
-    RemovedKey("surge.fence", ({"surge.fence": (None, "", "extended")},), _WITHOUT_PATCHING),
+    RemovedKey("surge.fence", ({"surge.fence": (None, "", "extended")},), _WITH_EXTENDED_FENCE),
     RemovedKey("valuesVersion", ({},), "delete this line"),
 )
 
@@ -78,26 +83,29 @@ REMOVED_PRESETS: Final = (
     "recommended",
     "standalone",
 )
-PRESET_REMEDY: Final = (
-    f"write `preset: {DEFAULT_PRESET}`, which moves more kinds of pods, so start with `enforce: []` and read `bayplan "
-    "status`; or keep the old rules: save what `bayplan policy preset NAME` prints in Bayplan 0.3.0, and use that as "
-    "your policy (the chart's `policyText`); if `bayplan policy import` wrote the policy, import it again instead"
-)
 
 
 def describe_removed_preset(name: str) -> str:
     """Return the error for a preset in `REMOVED_PRESETS`."""
-    return f"the preset {name} was removed: {PRESET_REMEDY.replace('NAME', name)}"
+    return (
+        f"the preset {name} was removed: write `preset: {DEFAULT_PRESET}`, which moves more kinds of pods, so start "
+        "with `enforce: []` and read `bayplan status`; or keep the old rules: in Bayplan 0.3.0, run `bayplan policy "
+        "check FILE --effective` on the installed policy, and use its output as your policy (the chart's "
+        "`policyText`); if `bayplan policy import` wrote the policy, import it again instead"
+    )
 
 
 def drop_removed_settings(document: YamlDocument) -> Iterator[PolicyProblem]:
-    """Take the removed keys out of a policy. Yield a note for each harmless one, and give the others an error."""
+    """Take the removed keys out of a policy. Yield a note for each harmless one, and give the others an error.
+
+    `null` is harmless, because that is how Helm's users delete a key.
+    """
     for key in REMOVED_SETTINGS:
         *above, name = at = tuple(key.path.split("."))
         section = value_at(document.data, tuple(above))
         if not isinstance(section, dict) or name not in section:
             continue
-        if any(_applies(case, document.data) for case in key.harmless):
+        if section[name] is None or any(_applies(case, document.data) for case in key.harmless):
             note = document.problem(at, "was removed, and changes nothing here: delete this line")
             yield replace(note, chosen=True)
         else:

@@ -77,7 +77,7 @@ def test_an_imported_policy_becomes_a_patch_of_its_saved_preset():
 
     policy = policy_in(f"{saved_preset('metrics-server')}---\n{patch}")
 
-    assert "`bayplan policy preset metrics-server`" in error_of(text)
+    assert "`bayplan policy check FILE --effective`" in error_of(text)
     assert (policy.signals.source, policy.signals.resources["cpu"].full) == ("metrics-server", 0.85)
     assert (policy.eviction.min_ready_replicas, policy.signals.measures_pod_cpu, policy.acts) == (1, True, False)
 

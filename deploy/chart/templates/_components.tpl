@@ -68,3 +68,8 @@
   {{- end -}}
   {{- if $on }}true{{ end -}}
 {{- end -}}
+
+{{/* "true" if a policy has plans for Pending pods. Helm reads `off` as false. */}}
+{{- define "bayplan.makesRoom" -}}
+  {{- if not (has (dig "plan" "trigger" "off" . | toString) (list "off" "false")) }}true{{ end -}}
+{{- end -}}

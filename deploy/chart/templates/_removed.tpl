@@ -75,6 +75,21 @@ Helm cannot tell a default from a written value, so a deliberate change takes a 
         {{- $problems = append $problems (printf "%s: the permissions follow the policy, so this upgrade would add the ClusterRole %s. Set it to false. To grant them, turn it on in a second upgrade" .value $role) -}}
       {{- end -}}
     {{- end -}}
+
+    {{- /* Under any policy but the shipped preset, these features had fewer permissions. Writing the setting accepts more. */ -}}
+    {{- if ne $preset "recommended-v2" -}}
+      {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
+      {{- $written := .Values.policy | default dict -}}
+      {{- $features := list
+        (dict "role" "bayplan-surge-extended" "on" $policy.eviction.surge.enabled "value" "eviction.surge.enabled")
+        (dict "role" "bayplan-devices" "on" (and (include "bayplan.makesRoom" $policy) $policy.plan.trigger) "value" "plan.trigger") -}}
+      {{- range $features -}}
+        {{- $accepted := ne (include "bayplan.valueAt" (dict "in" $written "path" .value)) "null" -}}
+        {{- if and .on (not $accepted) (not (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" .role)) -}}
+          {{- $problems = append $problems (printf "policy.%s: this upgrade would add the ClusterRole %s, which the setting needs. To accept that, write `policy.%[1]s: %[3]v` into your values" .value .role .on) -}}
+        {{- end -}}
+      {{- end -}}
+    {{- end -}}
     {{- with $problems }}{{ fail (join "\n" .) }}{{ end -}}
   {{- end -}}
 {{- end -}}

@@ -14,9 +14,8 @@
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-extender-nominate" "account" "bayplan-extender" "rules" (list $rule) "namespaces" $namespaces) -}}
 {{- end -}}
 
-{{- $plans := not (has (dig "plan" "trigger" "off" $policy | toString) (list "off" "false")) -}}
-{{- /* The papers know no devices. */ -}}
-{{- if and $plans (ne (include "bayplan.preset" .) "paper") -}}
+{{- $plans := include "bayplan.makesRoom" $policy -}}
+{{- if $plans -}}
   {{- $resources := list "resourceslices" "resourceclaims" "resourceclaimtemplates" "devicetaintrules" -}}
   {{- $rule := dict "apiGroups" (list "resource.k8s.io") "resources" $resources "verbs" (list "list" "watch") -}}
   {{- include "bayplan.grant" (dict "root" . "name" "bayplan-devices" "rules" (list $rule)) -}}

@@ -82,7 +82,7 @@ spec:
               mode:
                 type: string
                 enum: [observe, enforce]
-                description: A record from observe mode shows what would have happened, and is ignored in enforce mode.
+                description: An observed record shows what would have happened, and is ignored where Bayplan acts.
               writer: {type: string, description: The process that wrote the record. Only it may refund the eviction to the limits.}
               policyHash: {type: string, description: Hash of the policy that was used.}
           status:
@@ -93,7 +93,7 @@ spec:
                 type: string
                 description: >-
                   Intent, Unknown and Denied (by a webhook) count as if the eviction had happened; Refused does not;
-                  Observed is used in observe mode. Any other value is read as Unknown.
+                  Observed is used in a dry run. Any other value is read as Unknown.
               answer: {type: string, description: What the Eviction API answered.}
               endedAt:
                 type: number
@@ -137,7 +137,7 @@ spec:
                     type: string
                     description: >-
                       Recorded, Detached, Landed, Evicting or GivingBack while it is open; then Done, Undone (the pod
-                      stays) or Abandoned (the pod ended by itself). Observed is used in observe mode.
+                      stays) or Abandoned (the pod ended by itself). Observed is used in a dry run.
                   deadline: {type: string, format: date-time, description: When the surge is given up.}
                   generation: {type: integer, description: The Deployment's at the start.}
                   plan: {type: string, description: "The plan that drives it, if one does."}

@@ -69,7 +69,7 @@ spec:
               mode:
                 type: string
                 enum: [observe, enforce]
-                description: In observe mode the eviction passes, and only its gap is measured.
+                description: In a dry run the eviction passes, and only its gap is measured.
           status:
             type: object
             description: Progress and outcome.

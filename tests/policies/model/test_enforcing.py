@@ -79,6 +79,7 @@ def test_a_name_that_could_have_no_effect_is_one_error(written, error):
         ("enforce: shop, search", '["shop", "search"]'),
         ('enforce: "{shop}"', '["shop"]'),
         ("enforce: {}", "[]"),
+        ("enforce: off", "[]"),
         ("eviction: {protectedNamespaces: {007}}", '["007"]'),
         ("scope: {namespaces: {include: shop}}", '["shop"]'),
     ],

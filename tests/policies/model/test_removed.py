@@ -27,6 +27,7 @@ def error_of(text):
         ("eviction: {mode: enforce}", "eviction.mode", "enforce: [shop]"),
         ("eviction: {mode: enforce}", "eviction.mode", "enforce: []"),
         ("eviction: {mode: enforce}", "eviction.mode", PATCH + "enforce: [shop]"),
+        ("eviction: {mode: null}", "eviction.mode", "enforce: [shop]"),
         ("adaptToSingleRuns: true", "adaptToSingleRuns", ""),
         ("signals: {countUnmeasurableNodes: false}", "signals.countUnmeasurableNodes", ""),
         ("signals: {estimatePressure: true}", "signals.estimatePressure", PATCH + "signals: {source: kubelet}"),
@@ -59,7 +60,6 @@ def test_a_harmless_key_is_dropped_with_a_note(head, line, path, beside):
         ("signals: {countUnmeasurableNodes: true}", "signals.countUnmeasurableNodes", ""),
         ("signals: {source: kubelet, estimatePressure: false}", "signals.estimatePressure", ""),
         ("steering: {sampleNodes: false}", "steering.sampleNodes", ""),
-        ("steering: {sampleNodes: null}", "steering.sampleNodes", ""),
         ("plan: {trigger: periodic, alsoFor: [resizes]}", "plan.alsoFor", ""),
     ],
 )
@@ -75,7 +75,7 @@ def test_a_removed_preset_is_an_error_with_both_ways_out(name):
     error = error_of(f"# mine\npreset: {name}")
 
     assert str(error).startswith(f"p.yaml:2: preset: the preset {name} was removed: write `preset: recommended-v2`")
-    assert f"`bayplan policy preset {name}`" in error.message
+    assert "`bayplan policy check FILE --effective`" in error.message
 
 
 def test_no_removed_name_has_come_back():
