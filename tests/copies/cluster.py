@@ -15,12 +15,12 @@ from policies.eviction.rails.order import RAILS
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
-from policies.model.loading import load_preset
+from policies.model.loading import load
+from policies.model.presets import DEFAULT_PRESET
 from policies.rules.registry import rules_for
 from policies.scope import workload_of
 from policies.values import pods as marks
 from policies.values.cluster import Cluster, NodeCondition, Pdb, Taint, Workload, WorkloadRef
-from policies.values.enrolment import ENROLL
 from policies.values.evictions import Benefit, Candidate, Landing, RecordState, Verdict
 from policies.values.health import ContainerHealth, PodCondition, PodHealth
 from policies.values.jobs import JobPhase, JobState, OnEviction
@@ -68,7 +68,7 @@ from tests.descheduler.builders import landed, make_record
 HOST, ZONE, SHOP, DRIVER = "kubernetes.io/hostname", "topology.kubernetes.io/zone", "shop", "ebs.csi.aws.com"
 OLD, FEATURE = NOW - HOUR, "VolumeBindMountOptions"
 WORKERS = [f"n{at}" for at in range(8)]
-RECOMMENDED = load_preset("recommended")
+RECOMMENDED = load(f"preset: {DEFAULT_PRESET}\nenforce: ['*']", file="policy.yaml")
 HOT = {"cpu": "n0", "memory": "n1"}
 
 
@@ -292,7 +292,7 @@ def full_snapshot(seed):
             replace(budget, desired_healthy=2, always_allows_unhealthy=True, never_allows=True),
             Pdb(namespace=SHOP, name="failing", selector=app("slow"), disruptions_allowed=None, failure="SyncFailed"),
         ),
-        namespace_labels={SHOP: {ENROLL: "true"}},
+        namespace_labels={SHOP: {"team": "shop"}},
         enrolled=frozenset({SHOP}),
         groups={str(gang): gang},
         dra_resources=frozenset({"example.org/gpu"}),
@@ -339,7 +339,7 @@ class Load:
 
 
 def decisions(snapshot, seed, *, rename=str):
-    """Return what the preset `recommended` decides about a copy of `full_snapshot(seed)`, in the original's names.
+    """Return what the shipped preset decides about a copy of `full_snapshot(seed)`, in the original's names.
 
     For each pod, that is every rail that refuses it and every node that can take it. For each of the rules' proposals,
     it is the candidates and the victim with its destination.

@@ -1,4 +1,4 @@
-"""The preset `recommended` decides alike about a cluster and about each kind of copy of it."""
+"""The shipped preset decides alike about a cluster and about each kind of copy of it."""
 
 from contextlib import closing
 from dataclasses import replace
@@ -29,8 +29,7 @@ from tests.depth import depth
 
 pytestmark = pytest.mark.hypothesis  # selects them for `make test-deep`
 PACKING = """
-eviction: {mode: enforce}
-plan: {mode: enforce, consolidation: {mode: enforce}, keepRoom: [{requests: {cpu: 12}, count: 6}]}
+plan: {consolidation: {mode: enforce}, keepRoom: [{requests: {cpu: 12}, count: 6}]}
 """
 seeds = pytest.mark.parametrize("seed", range(depth(1, 30)))
 
@@ -143,7 +142,7 @@ def test_trimmed_lists(seed):
 @pytest.mark.parametrize("more", ["", PACKING], ids=["as shipped", "with consolidation and kept room"])
 @pytest.mark.parametrize("seed", range(depth(1, 30)))
 def test_the_extenders_lean_pods_and_nodes(seed, more, monkeypatch):
-    policy = policy_file(f"preset: recommended\n{more}")
+    policy = policy_file(f"preset: recommended-v2\nenforce: [{SHOP}]\n{more}")
     lean = answers(seed, policy)
     monkeypatch.setattr("extender.caches.decode_lean_pod", decode_pod)
     monkeypatch.setattr("extender.caches.decode_lean_pod_with_protections", decode_pod)

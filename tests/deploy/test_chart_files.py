@@ -1,5 +1,6 @@
 """What the chart repeats is current. Tests that need Helm are in tests/e2e/test_chart.py."""
 
+import re
 import subprocess
 import tomllib
 
@@ -54,4 +55,4 @@ def test_every_overlay_and_the_changelog_name_this_version():
     images = [image for overlay in overlays for image in overlay.get("images", ())]
 
     assert {image["newTag"] for image in images if image["name"].startswith("bayplan-")} == {version}
-    assert (DEPLOY.parent / "CHANGELOG.md").read_text().split("\n## ")[1].split()[0] == version
+    assert re.search(r"(?m)^## (\d\S*)", (DEPLOY.parent / "CHANGELOG.md").read_text())[1] == version

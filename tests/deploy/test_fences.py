@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.manifests import DEPLOY, FOR_DRAINS, LAYOUTS, rendered
+from tests.manifests import DEPLOY, FOR_DRAINS, LAYOUTS, LOOP, rendered
 from tests.rights_page import READS, applies_to, explained, granted, is_fenced
 
 # Each component with no more than it needs, so that none leans on another's fence.
@@ -14,7 +14,7 @@ BELOW = {
 }
 COMPONENTS = sorted({path.parent.name for path in DEPLOY.glob("components/*/*rbac.yaml")} - {"page"})  # it binds nobody
 INSTALLATIONS = [
-    *((layout,) for layout in (*LAYOUTS, "overlays/webhook", "overlays/descheduler")),
+    *((layout,) for layout in (*LAYOUTS, LOOP, "overlays/webhook", "overlays/descheduler")),
     *((*BELOW.get(name, ("base",)), name) for name in COMPONENTS),
 ]
 

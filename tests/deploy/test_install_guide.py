@@ -1,7 +1,6 @@
 """The installation guide names files, commands, events and metrics that exist."""
 
 import re
-import subprocess
 
 import pytest
 import yaml
@@ -10,10 +9,8 @@ from bayplan.cli import COMMANDS
 from descheduler.reporting import decisions
 from descheduler.reporting.metrics import Metrics
 from extender.service import ExtenderService
-from policies.model.loading import load, load_preset
 from simulator.kube.server import ApiServer
-from tests import older_commands
-from tests.manifests import DEPLOY, LAYOUTS, documents
+from tests.manifests import DEPLOY, documents
 from tests.nodes import guide
 
 ROOT = DEPLOY.parent
@@ -21,8 +18,10 @@ GUIDE = "".join((ROOT / "docs" / page).read_text() for page in guide.PAGES)
 
 
 def test_every_layout_is_described() -> None:
-    for layout in LAYOUTS:
-        assert f"`deploy/{layout}`" in GUIDE
+    schema = yaml.safe_load((DEPLOY / "values.schema.yaml").read_text())
+
+    for layout in schema["properties"]["layout"]["enum"]:
+        assert f"`{layout}`" in GUIDE
 
 
 @pytest.mark.parametrize("path", sorted(set(re.findall(r"deploy/[\w./+-]*\w", GUIDE))))
@@ -56,31 +55,12 @@ def test_every_named_metric_exists(extender: tuple[ExtenderService, ApiServer]) 
 
 def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
     overlay = yaml.safe_load(guide.overlay())
-    base: dict[str, object] = documents(DEPLOY / "base" / "kustomization.yaml")[0]
+    base: dict[str, object] = documents(ROOT / overlay["resources"][0] / "kustomization.yaml")[0]
 
-    assert (ROOT / overlay["resources"][0]).is_dir()
     images = base["images"]
     assert isinstance(images, list)
     assert {image["name"] for image in overlay["images"]} == {image["name"] for image in images}
     assert overlay["configMapGenerator"][0]["name"] == "bayplan-policy"
-
-
-def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_reaches() -> None:
-    (script,) = re.findall(r"sed '([^']+)'", GUIDE)
-    enforcing = (DEPLOY / "overlays/recommended/policy.yaml").read_text().replace("mode: observe", "mode: enforce")
-    enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")
-
-    edited = subprocess.run(["/bin/sed", script], check=True, input=enforcing, text=True, capture_output=True).stdout
-    made = load(edited, file="desk.yaml").policy
-
-    assert (made.eviction.mode, made.plan.mode) == ("observe", "observe")
-    assert made.signals.prometheus.url == "http://127.0.0.1:9090"
-
-
-def test_older_overlay_has_the_preset_recommended() -> None:
-    copied = older_commands.COPY_POLICY.split()[1]
-
-    assert load((ROOT / copied).read_text(), file=copied).hash == load_preset("recommended").hash
 
 
 def test_guide_has_the_readmes_three_commands() -> None:

@@ -9,13 +9,14 @@ import yaml
 
 from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
-from bayplan.policy.command import preset_text
 from policies.model.loading import load
+from policies.model.presets import DEFAULT_PRESET
 from sources.liveness import _TERMINATION_MESSAGE
 from tests.manifests import (
     DEPLOY,
     EXTENDER_WORKLOADS,
     LAYOUTS,
+    LOOP,
     NAMESPACE,
     Container,
     containers,
@@ -29,13 +30,13 @@ from tests.manifests import (
 
 CLUSTER_WIDE = {"Namespace", "CustomResourceDefinition", "ClusterRole", "ClusterRoleBinding", "FlowSchema"}
 CLUSTER_WIDE |= {"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"}
-every_layout = pytest.mark.parametrize("layout", LAYOUTS)
+every_layout = pytest.mark.parametrize("layout", [*LAYOUTS, LOOP])
 every_container = pytest.mark.parametrize(
     "container",
-    [pytest.param(one, id=f"{layout}:{one.raw['name']}") for layout in LAYOUTS for one in containers(layout)],
+    [pytest.param(one, id=f"{layout}:{one.raw['name']}") for layout in (*LAYOUTS, LOOP) for one in containers(layout)],
 )
 WEBHOOKS_AND_PAGE = ("components/drains", "overlays/webhook", "components/page-deployment")
-with_webhooks = pytest.mark.parametrize("layout", [*LAYOUTS, *WEBHOOKS_AND_PAGE])
+with_webhooks = pytest.mark.parametrize("layout", [*LAYOUTS, LOOP, *WEBHOOKS_AND_PAGE])
 SCHEDULER_CONFIGURATIONS = sorted(DEPLOY.rglob("scheduler-configuration.yaml"))
 
 
@@ -173,25 +174,14 @@ def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:
     assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")]
 
 
-@every_layout
-def test_policy_is_valid_observes_and_names_the_scheduler_that_asks(layout: str) -> None:
+@pytest.mark.parametrize("layout", ["base", *(f"overlays/{path.name}" for path in sorted(DEPLOY.glob("overlays/*")))])
+def test_policy_is_a_dry_run_of_the_preset_and_names_the_scheduler_that_asks(layout: str) -> None:
     text = find(layout, "ConfigMap", "bayplan-policy")["data"]["policy.yaml"]
-    own = layout in {"base", "overlays/descheduler-deployment"}
 
     loaded = load(text, file="policy.yaml")
 
-    assert not loaded.policy.acts
-    assert loaded.policy.scope.scheduler_names == ("bayplan-scheduler" if own else "default-scheduler",)
-
-
-@every_layout
-def test_policy_is_the_preset_but_for_the_scheduler(layout: str) -> None:
-    preset = preset_text("kubelet-psi").splitlines()
-    text = find(layout, "ConfigMap", "bayplan-policy")["data"]["policy.yaml"].splitlines()
-
-    assert len(text) == len(preset), "run deploy/refresh-policies"
-    changed = [ours for theirs, ours in zip(preset, text, strict=True) if theirs != ours]
-    assert all(line.strip().startswith("schedulerNames: ") for line in changed), "run deploy/refresh-policies"
+    assert (loaded.preset, loaded.policy.acts, loaded.warnings) == (DEFAULT_PRESET, False, ())
+    assert loaded.policy.scope.scheduler_names[0] == ("bayplan-scheduler" if layout == "base" else "default-scheduler")
 
 
 @pytest.mark.parametrize("path", SCHEDULER_CONFIGURATIONS, ids=lambda path: path.parent.name)
@@ -271,15 +261,10 @@ def test_cron_job_ends_and_is_not_blocked_by_a_stranded_run() -> None:
 
 
 def test_loop_takes_the_place_of_the_cron_job() -> None:
-    kinds = {raw["kind"] for raw in workloads("overlays/descheduler-deployment")}
+    (container,) = pod_spec(find(LOOP, "Deployment", "bayplan-descheduler"))["containers"]
 
-    assert kinds == {"Deployment"}
-    assert (
-        "--once"
-        not in find("overlays/descheduler-deployment", "Deployment", "bayplan-descheduler")["spec"]["template"]["spec"][
-            "containers"
-        ][0]["args"]
-    )
+    assert {raw["kind"] for raw in workloads(LOOP)} == {"Deployment"}
+    assert "--once" not in container["args"]
 
 
 @with_webhooks
@@ -307,7 +292,7 @@ def test_image_holds_every_package_and_the_makefiles_uv(service: str) -> None:
     assert "USER 65532:65532" in text
 
 
-@pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.parametrize("layout", [*LAYOUTS, LOOP])
 def test_flow_schemas_cover_all_accounts_and_the_second_scheduler(layout):
     named = {(raw["kind"], raw["metadata"]["name"]): raw for raw in rendered(layout)}
     (rule,) = named["FlowSchema", "bayplan-leases"]["spec"]["rules"]

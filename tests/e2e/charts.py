@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 
 import yaml
@@ -12,10 +11,24 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.exits import Exit
 from policies.model.loading import load
+from simulator.kube.objects import merged
 from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec
 
 HELM = DEPLOY.parent / "build/helm/bin/helm"
 CHART = DEPLOY / "chart"
+RELEASE = "92ad70f0"  # 0.3.0
+# The layout base without any component, as deploy/base has it.
+BARE = {
+    "layout": "base",
+    "descheduler": {"kind": "CronJob"},
+    "page": {"enabled": False},
+    "policy": {
+        "scope": {"enrolment": False},
+        "eviction": {"surge": {"enabled": False}},
+        "drains": {"enabled": False},
+        "plan": {"trigger": "off"},
+    },
+}
 OWNERS = [
     {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet", "resource": "clonesets"},
     {"apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "resource": "clusters"},
@@ -43,6 +56,10 @@ def render(namespace=NAMESPACE, **values):
     return by_identity(helm(*arguments, values=values, namespace=namespace))
 
 
+def render_bare(namespace=NAMESPACE, **values):
+    return render(namespace, **merged(BARE, values))
+
+
 def installed_policy(objects):
     return load(objects["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]["policy.yaml"], file="policy.yaml")
 
@@ -67,16 +84,6 @@ def is_installed(folder, **values):
     result = CliRunner().invoke(main, words, env={one["name"]: one["value"] for one in container["env"]})
     assert result.exit_code in {0, Exit.BAD_POLICY}, result.output
     return result.exit_code == 0
-
-
-def copy_with_installed(chart, folder, policy):
-    """Return a copy of a chart that finds this policy installed, since `lookup` finds nothing without a cluster."""
-    copy = shutil.copytree(chart, folder / "chart")
-    lookup = 'lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy"'
-    found = f'dict "data" (dict "policy.yaml" {json.dumps(policy)})'
-    for template in copy.glob("templates/*.tpl"):
-        template.write_text(template.read_text().replace(lookup, found))
-    return copy
 
 
 def take_policy(objects, namespace=NAMESPACE):

@@ -49,26 +49,6 @@ def test_the_values_of_each_platform_render_and_the_list_alone_lets_bayplan_act(
     assert "r.example/bayplan-descheduler:" in text
 
 
-@pytest.mark.parametrize(
-    ("name", "layout", "source"),
-    [
-        ("EKS", "webhook", "kubelet"),
-        ("OpenShift", "webhook", "metrics-server"),
-        ("OpenShift", "base", "metrics-server"),
-    ],
-)
-def test_the_printed_commands_let_the_earlier_policy_act(assess, name, layout, source):  # noqa: F811
-    found = assess(PLATFORMS[name], f"--layout={layout}", "--write-policy=p.yaml")
-    assess(PLATFORMS[name], f"--layout={layout}", "--write-values=values.yaml")
-    flags = shlex.split(found["next"].splitlines()[-1].replace("NAMESPACE", "shop"))[4:]
-
-    _, objects, policy = render(found, *flags)
-
-    assert (policy.signals.source, ("Deployment", "bayplan-descheduler") in objects) == (source, True)
-    assert (policy.acts_in("shop"), policy.acts_in("search")) == (True, False)
-    assert not policy.eviction.like_rolling_update
-
-
 def test_queries_that_were_adapted_pass_through_helm_unchanged(assess, monkeypatch):  # noqa: F811
     missing = frozenset(Needed) - {Needed.POD_CPU, Needed.POD_MEMORY}
     monkeypatch.setattr("bayplan.assess.fitting.signals.find_missing", lambda *_: missing)
@@ -80,7 +60,7 @@ def test_queries_that_were_adapted_pass_through_helm_unchanged(assess, monkeypat
 @pytest.mark.parametrize("layout", Layout)
 def test_every_layout_renders_on_the_oldest_version_and_observes(assess, layout):  # noqa: F811
     of_all = nodes("v1.32.1-gke.1", {"node.openshift.io/os_id": "rhcos", ROLE: "true"})
-    options = f"--prometheus-url={URL}", f"--layout={layout}", "--write-values=v.yaml", "--write-policy=p.yaml"
+    options = f"--prometheus-url={URL}", f"--layout={layout}", "--write-values=v.yaml"
 
     text, objects, policy = render(assess([*of_all, *prometheus("web"), *single_replica()], *options))
 

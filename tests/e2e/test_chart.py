@@ -19,8 +19,10 @@ from controlplane.cluster import CRDS, ControlPlane, ControlPlaneOptions
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import RECORDS
+from policies.model.eviction import Eviction
+from policies.model.presets import preset_text
 from sources.policy_file import read_policy
-from tests.e2e.charts import CHART, OWNERS, by_identity, helm, render
+from tests.e2e.charts import BARE, CHART, OWNERS, by_identity, helm, render, render_bare, take_policy
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services
@@ -32,8 +34,9 @@ pytestmark = pytest.mark.together
 OURS = {"app.kubernetes.io/name": "bayplan"}
 LINUX = {"kubernetes.io/os": "linux"}
 MONITORING = {name: {"enabled": True} for name in ("podMonitor", "prometheusRule", "dashboard")}
+SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 API_SERVER = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": [], "ports": [{"port": 7443}]}
-EVERY_RIGHT = {"signals": {"source": "metrics-server"}, "eviction": {"mode": "enforce"}}
+METRICS_SERVER = {"signals": {"source": "metrics-server"}}
 
 
 def granted(objects, resource):
@@ -68,15 +71,14 @@ def policy_of(tmp_path):
         ("base", {}),
         ("overlays/control-plane-host", {"layout": "control-plane-host"}),
         ("overlays/service", {"layout": "service"}),
-        ("overlays/descheduler-deployment", {"descheduler": {"kind": "Deployment"}}),
         ("overlays/descheduler", {"layout": "descheduler"}),
     ],
 )
 def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, values):
     alone = values.get("layout") == "descheduler"
     expected = kustomize(folder)
-    found = render(policy={"eviction": {"mode": "enforce"}} if alone else EVERY_RIGHT, **values)
-    assert policy_of(render(**values)) == policy_of(expected)
+    found = render_bare(enforce=["*"], policy={} if alone else METRICS_SERVER, **values)
+    assert policy_of(render_bare(**values)) == policy_of(expected)
 
     policy = ("ConfigMap", NAMESPACE, "bayplan-policy")
     del expected["Namespace", None, NAMESPACE], expected[policy], found[policy]
@@ -94,18 +96,23 @@ def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, va
 @pytest.mark.parametrize(
     ("folder", "values"),
     [
-        ("components/devices", {"policy": {"plan": {"alsoFor": ["devices"]}}}),
+        ("components/devices", {"policy": {"plan": {"trigger": "periodic", "waitForAutoscaler": "0s"}}}),
         ("components/plan-keeper", {"policy": {"plan": {"keeper": True}}}),
         ("components/plan-nominate", {"policy": {"plan": {"nominate": True}}}),
         ("components/scalable-owners", {"policy": {"eviction": {"scalableOwners": OWNERS}}}),
-        ("components/plan-autoscalers", {"policy": {"plan": {"trigger": "periodic", "waitForAutoscaler": "5m"}}}),
         ("monitoring", {"monitoring": MONITORING}),
     ],
 )
 def test_option_adds_the_objects_of_kustomize(kustomize, folder, values):
-    default = render()
+    default = render_bare()
 
-    assert {key: raw for key, raw in render(**values).items() if key not in default} == kustomize(folder)
+    assert {key: raw for key, raw in render_bare(**values).items() if key not in default} == kustomize(folder)
+
+
+def test_waiting_for_autoscalers_adds_the_objects_of_kustomize(kustomize):
+    without = render(policy={"plan": {"waitForAutoscaler": "0s"}})
+
+    assert {key: raw for key, raw in render().items() if key not in without} == kustomize("components/plan-autoscalers")
 
 
 @pytest.mark.parametrize("folder", ["base", "overlays/control-plane-host", "overlays/service"])
@@ -113,9 +120,11 @@ def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path
     layout, deploy = folder.rpartition("/")[2], os.path.relpath(DEPLOY, tmp_path)
     overlay = {"resources": [f"{deploy}/{folder}"], "components": [f"{deploy}/components/page"]}
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    off, expected = render(layout=layout), kustomize(tmp_path)
+    off, expected = render_bare(layout=layout), kustomize(tmp_path)
 
-    changed = {key: raw for key, raw in render(layout=layout, page={"enabled": True}).items() if raw != off.get(key)}
+    changed = {
+        key: raw for key, raw in render_bare(layout=layout, page={"enabled": True}).items() if raw != off.get(key)
+    }
 
     assert changed == {key: expected[key] for key in changed}
     assert (str(off).count("BAYPLAN_PAGE"), str(changed).count("BAYPLAN_PAGE")) == (0, 1)
@@ -126,20 +135,20 @@ def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path
 def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_path, folder):
     deploy = os.path.relpath(DEPLOY, tmp_path)
     components = [f"{deploy}/components/{name}" for name in ("descheduler-deployment", "page", "open-diagnostics")]
-    images = yaml.safe_load((DEPLOY / "overlays/descheduler-deployment/kustomization.yaml").read_text())["images"]
+    images = yaml.safe_load((DEPLOY / "overlays/descheduler/kustomization.yaml").read_text())["images"]
     overlay = {"resources": [f"{deploy}/{folder}"], "components": components, "images": images}
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
     values = {"layout": folder.rpartition("/")[2], "descheduler": {"kind": "Deployment"}, "page": {"enabled": True}}
-    closed, expected = render(**values), kustomize(tmp_path)
+    closed, expected = render_bare(**values), kustomize(tmp_path)
 
-    changed = {key: raw for key, raw in render(**values, diagnosticsAccess="any").items() if raw != closed[key]}
+    changed = {key: raw for key, raw in render_bare(**values, diagnosticsAccess="any").items() if raw != closed[key]}
 
     assert len(changed) == 2
     assert changed == {key: expected[key] for key in changed}
 
 
 def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
-    found, surging = render(layout="descheduler"), render(layout="descheduler", preset="recommended")
+    found, surging = render_bare(layout="descheduler"), render(layout="descheduler")
 
     assert [name for kind, _, name in found if kind in {"ServiceAccount", "Deployment", "CronJob"}] == [
         "bayplan-descheduler"
@@ -155,10 +164,11 @@ def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
 def test_rights_follow_the_policy():
     policy = {
         "scope": {"namespaces": {"include": ["shop", "default"]}},
-        "eviction": {"mode": "enforce", "scalableOwners": OWNERS},
+        "enforce": ["*"],
+        "eviction": {"scalableOwners": OWNERS},
         "plan": {"nominate": True},
     }
-    default, scoped = render(), render(policyText=yaml.safe_dump(policy))
+    default, scoped = render(), render(layout="base", policyText=yaml.safe_dump(policy))
 
     for resource in ("pods/eviction", "pods/status", "clonesets/scale"):
         assert (granted(default, resource), granted(scoped, resource)) == (set(), {"shop", "default"})
@@ -172,15 +182,61 @@ def test_merging_changes_nothing_else_in_a_preset(policy_of, preset):
 
 
 def test_false_and_zero_override_too(policy_of):
-    text = (DEPLOY / "common/policy.yaml").read_text().replace("paused: false", "paused: true")
+    text = preset_text("recommended-v2").replace("paused: false", "paused: true")
 
-    policy = policy_of(render(policyText=text, policy={"eviction": {"paused": False}, "plan": {"price": 0}}))
+    policy = policy_of(
+        render(layout="base", policyText=text, policy={"eviction": {"paused": False}, "plan": {"price": 0}})
+    )
 
     assert (policy.eviction.paused, policy.plan.price) == (False, 0)
 
 
 def with_flags(*flags):
     return by_identity(helm("template", "bayplan", CHART, *flags))
+
+
+def test_null_restores_the_default_of_any_list_or_field(policy_of):
+    eviction = dict.fromkeys(("limits", "evictPodsWithClaims", "coolDown", "minPodAge"))
+    policy = {"slos": None, "eviction": eviction, "scope": {"namespaces": {"exclude": None}}}
+
+    found = policy_of(render(preset="paper", policy=policy))
+
+    assert (found.eviction.limits, found.eviction.cool_down) == (Eviction().limits, Eviction().cool_down)
+    assert (found.eviction.evict_pods_with_claims, found.eviction.min_pod_age, found.slos) == (True, 300, ())
+
+
+@pytest.mark.parametrize("namespace", [NAMESPACE, "ops"])
+@pytest.mark.parametrize("layout", ["base", "service", "descheduler", "webhook"])
+def test_what_the_chart_patches_gives_no_warning(layout, namespace):
+    assert take_policy(render(namespace, layout=layout), namespace).warnings == ()
+
+
+def test_values_add_to_lists_and_the_rights_follow():
+    text = "preset: recommended-v2\nscope: {namespaces: {include: [shop]}, schedulerNames: {add: [batch]}}"
+    policy = {
+        "scope": {"namespaces": {"include": {"add": ["blog"]}}},
+        "eviction": {"discardEmptyDirs": {"matching": {"add": [{"paths": ["/work"]}]}}},
+        "rules": {"tooManyRestarts": {"states": {"add": ["Running"]}}},
+    }
+
+    found = render(layout="service", enforce=["*"], policyText=text, policy=policy)
+
+    loaded = take_policy(found)
+    assert (len(loaded.policy.eviction.discard_empty_dirs.matching), loaded.warnings) == (5, ())
+    assert {"default-scheduler", "batch"} <= {*loaded.policy.scope.scheduler_names}
+    assert loaded.policy.scope.namespaces.include == ("shop", "blog")
+    assert granted(found, "pods/eviction") == {"shop", "blog"}
+
+
+def test_chart_adds_to_a_default_as_the_services_do(policy_of):
+    text = "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, signals: {source: none}}"
+    flags = (f"--set-literal=policyText={text}", "--set=layout=descheduler,policy.scope.namespaces.exclude.add={ops}")
+    limit = [f"--set=policy.eviction.limits.add[0].{one}" for one in ("scope=cluster", "max=50", "window=1d")]
+
+    assert len(policy_of(with_flags(*flags, *limit)).eviction.limits) == 5
+    for name in ("ops", "monitoring"):
+        with pytest.raises(RuntimeError, match=f"{name} is also in exclude"):
+            with_flags(*flags, f"--set=policy.scope.namespaces.include={{{name}}}")
 
 
 def test_what_helm_does_to_values_is_undone(policy_of, tmp_path):
@@ -201,12 +257,14 @@ def test_null_drops_a_limit_and_empties_a_list():
     lists = ("extraVolumes", "extraVolumeMounts", "networkPolicy.extraEgressPorts")
     found = with_flags(*(f"--set={key}=null" for key in (*lists, "descheduler.resources.limits.memory")))
 
-    (job,) = (raw["spec"]["jobTemplate"] for raw in found.values() if raw["kind"] == "CronJob")
-    assert "memory" not in job["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]
+    (container,) = pod_spec(found["Deployment", NAMESPACE, "bayplan-descheduler"])["containers"]
+    assert "memory" not in container["resources"]["limits"]
 
 
 def test_policy_text_is_deployed_as_written_and_may_name_a_preset(policy_of):
-    text = "# ours\npreset: recommended\nscope: {podSelector: {matchLabels: {bayplan: on}}, schedulerNames: [ours]}\n"
+    text = (
+        "# ours\npreset: recommended-v2\nscope: {podSelector: {matchLabels: {bayplan: on}}, schedulerNames: [ours]}\n"
+    )
 
     found = render(policyText=text, layout="service", policy={"eviction": {"paused": True}})
 
@@ -218,11 +276,11 @@ def test_policy_text_is_deployed_as_written_and_may_name_a_preset(policy_of):
 
 
 def test_a_rule_of_the_preset_is_changed_and_one_is_added(policy_of):
-    settings = ("tooManyRestarts.threshold=9", "failedPods=null", "old.type=podLifetime", "old.olderThan=7d")
+    settings = ("tooManyRestarts.threshold=9", "evenOut=null", "old.type=podLifetime", "old.olderThan=7d")
 
     rules = policy_of(with_flags("--set=layout=descheduler", *(f"--set=policy.rules.{one}" for one in settings))).rules
 
-    assert (rules["tooManyRestarts"].threshold, rules["old"].older_than, "failedPods" in rules) == (9, 604800, False)
+    assert (rules["tooManyRestarts"].threshold, rules["old"].older_than, "evenOut" in rules) == (9, 604800, False)
 
 
 @pytest.mark.parametrize(
@@ -230,7 +288,7 @@ def test_a_rule_of_the_preset_is_changed_and_one_is_added(policy_of):
     [
         ({"kubelets": "verified"}, False),
         ({"kubelets": "unverified"}, True),
-        ({"policyText": "preset: recommended\nsignals: {source: kubelet}"}, False),
+        ({"policyText": "preset: recommended-v2\nsignals: {source: kubelet}"}, False),
     ],
 )
 def test_one_value_reads_the_kubelets_from_a_loop(policy_of, values, insecure):
@@ -245,19 +303,14 @@ def test_one_value_reads_the_kubelets_from_a_loop(policy_of, values, insecure):
     assert (granted(found, "nodes/stats"), granted(found, "nodes/proxy")) == ({None}, set())
     (egress,) = found["NetworkPolicy", NAMESPACE, "bayplan-kubelet-stats"]["spec"]["egress"]
     assert {"port": 10250, "protocol": "TCP"} in egress["ports"]
-    assert granted(render(preset="recommended"), "nodes/stats") == set()
-
-
-@pytest.mark.parametrize(("preset", "kind"), [("recommended-v2", "Deployment"), ("recommended", "CronJob")])
-def test_metrics_server_gets_a_loop_only_where_a_history_is_kept(preset, kind):
-    found = render(preset=preset, policy={"signals": {"source": "metrics-server"}})
-
-    assert {one for one, _, name in found if name == "bayplan-descheduler"} & {"CronJob", "Deployment"} == {kind}
-    assert (granted(found, "metrics.k8s.io"), granted(found, "nodes/stats")) == ({None}, set())
+    assert granted(render(), "nodes/stats") == set()
 
 
 def test_another_source_needs_one_value(policy_of):
-    assert policy_of(render(policy=EVERY_RIGHT)).signals.source == "metrics-server"
+    found = render(policy=METRICS_SERVER)
+
+    assert policy_of(found).signals.source == "metrics-server"
+    assert (granted(found, "metrics.k8s.io"), granted(found, "nodes/stats")) == ({None}, set())
 
 
 @pytest.mark.parametrize(
@@ -288,7 +341,9 @@ def test_helm_refuses_what_the_services_would(setting, message):
 
 @pytest.mark.parametrize(("version", "tag"), [("1.35", "v1.35.0"), ("v1.36.4+k3s1", "v1.36.4")])
 def test_schedulers_tag_has_three_parts(version, tag):
-    pod = pod_spec(with_flags(f"--kube-version={version}")["Deployment", NAMESPACE, "bayplan-scheduler"])
+    pod = pod_spec(
+        with_flags(f"--kube-version={version}", "--set=layout=base")["Deployment", NAMESPACE, "bayplan-scheduler"]
+    )
 
     assert pod["containers"][0]["image"] == f"registry.k8s.io/kube-scheduler:{tag}"
 
@@ -310,11 +365,11 @@ def test_chart_is_a_dependency_with_a_condition(policy_of, tmp_path):
 def test_usual_values_reach_the_pods_and_accounts():
     affinity, proxy = {"nodeAffinity": {}}, {"name": "proxy", "image": "proxy:1"}
     found = render(
-        preset="recommended",
+        layout="base",
         commonLabels={"team": "sre"},
         podLabels={"identity": "use"},
         serviceAccount={"annotations": {"role": "reader"}},
-        descheduler={"affinity": affinity, "priorityClassName": "high"},
+        descheduler={"kind": "CronJob", "affinity": affinity, "priorityClassName": "high"},
         extraEnv=[{"name": "NODE_NAME", "value": "n"}],
         sidecars=[proxy],
     )
@@ -328,11 +383,11 @@ def test_usual_values_reach_the_pods_and_accounts():
     assert [one.get("value") for one in pod["containers"][0]["env"] if one["name"] == "NODE_NAME"] == ["n"]
     assert pod["initContainers"] == [proxy | {"restartPolicy": "Always"}]
     assert pod_spec(scheduler)["containers"][-1] == proxy
-    assert "proxy" not in str(found["Job", NAMESPACE, "bayplan-give-back"])
+    assert "proxy" not in str(found["Job", NAMESPACE, "bayplan-reattach"])
 
 
 def test_values_reach_the_objects():
-    found = render(
+    found = render_bare(
         "ops",
         image={"registry": "registry.example/team/", "tag": "7", "pullSecrets": ["pull"]},
         extender={"replicas": 1},
@@ -363,7 +418,7 @@ def test_values_reach_the_objects():
         ({"descheduler": {"replica": 1}}, "replica"),
         ({"preset": "psi"}, 'no preset "psi"'),
         ({"policyText": "policy.yaml"}, "--set-file"),
-        ({"policyText": "preset: cautious\neviction: {mod: enforce}"}, "policy.eviction.mod: unknown key"),
+        ({"policyText": "preset: paper\neviction: {mod: enforce}"}, "policy.eviction.mod: unknown key"),
         ({"podLabels": {"app.kubernetes.io/component": "mine"}}, "app.kubernetes.io/component"),
         ({"policy": {"scope": {"namespaces": ["shop"]}}}, "namespaces"),
         ({"layout": "control-plane-host", "monitoring": MONITORING}, "cannot reach the extender"),
@@ -383,12 +438,12 @@ def cluster(binaries):
 def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figures):
     def upgrade(*flags, **values):
         arguments = ("upgrade", "--install", "bayplan", CHART, *flags)
-        return helm(*arguments, values=values, kubeconfig=cluster.admin_kubeconfig)
+        return helm(*arguments, values={"layout": "base"} | values, kubeconfig=cluster.admin_kubeconfig)
 
     def crds_are_current():
         return all(
             cluster.admin.get(f"{CRDS}/{name}")["spec"]["versions"] == raw["spec"]["versions"]
-            for (kind, _, name), raw in render().items()
+            for (kind, _, name), raw in render_bare().items()
             if kind == "CustomResourceDefinition"
         )
 
@@ -402,8 +457,8 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
     released = str(DEPLOY.parent / "tests/stored/inputs/base-layout.yaml")
     cluster.kubectl("apply", "-f", released)
     assert not crds_are_current()
-    cluster.admin.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", API_SERVER)
-    notes = upgrade("--take-ownership", "--server-side=false")
+    cluster.admin.create(SLICES, API_SERVER)
+    notes = upgrade("--take-ownership", "--server-side=false", **BARE)
     assert "7443" in cluster.kubectl("-n", NAMESPACE, "get", "networkpolicy/bayplan-egress", "-o", "jsonpath={..port}")
     assert crds_are_current()
     assert not may_evict("default")
@@ -414,7 +469,7 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
         node = made.crowd()
         victim = made.pod_on("big", node)
         text = yaml.safe_dump(made.policy(limits=[{"scope": "cluster", "max": 1, "window": "10m"}]))
-        upgrade(policyText=text, descheduler={"kind": "Deployment"}, fixedUser=False, criticalPodsQuota=True)
+        upgrade(policyText=text, fixedUser=False, criticalPodsQuota=True)
         layout = Layout(cluster, "base")
         layout.wait_running("descheduler", 2)
         assert "runAsUser" not in cluster.kubectl("-n", NAMESPACE, "get", "deployments", "-o", "jsonpath={..spec}")
@@ -438,7 +493,7 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
     assert "evictionrecords.bayplan.dev" in helm("uninstall", "bayplan", kubeconfig=cluster.admin_kubeconfig)
     kinds = "deployments,clusterroles,clusterrolebindings,roles,rolebindings,flowschemas"
     assert cluster.kubectl("get", kinds, "-A", "-l", "app.kubernetes.io/name=bayplan", "-o", "name") == ""
-    upgrade()
+    upgrade(**BARE)
     assert len(cluster.admin.items(RECORDS)) == 1
     (removal,) = re.findall(r"kubectl (delete crd .*)", notes)
     assert cluster.kubectl(*removal.split(), "--wait=false").count("deleted") == 4
@@ -447,8 +502,8 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
 def test_descheduler_alone_carries_out_an_imported_policy_under_its_own_rights(cluster, tmp_path):
     (tmp_path / "old.yaml").write_text("deschedulerPolicy: {}")
     text = CliRunner().invoke(main, ["policy", "import", str(tmp_path / "old.yaml")]).stdout
-    values = {"layout": "descheduler", "policyText": text, "descheduler": {"kind": "Deployment"}}
-    values["policy"] = {"signals": {"step": "1s"}, "eviction": {"mode": "enforce", "minPodAge": "0s"}}
+    values = {"layout": "descheduler", "policyText": text, "enforce": ["*"]}
+    values["policy"] = {"signals": {"step": "1s"}, "eviction": {"minPodAge": "0s"}}
     helm("install", "bayplan", CHART, "--create-namespace", values=values, kubeconfig=cluster.admin_kubeconfig)
     check_with_doctor(cluster)
     policy = Layout(cluster, "base").config_map("bayplan-policy", "policy.yaml")
@@ -464,6 +519,35 @@ def test_descheduler_alone_carries_out_an_imported_policy_under_its_own_rights(c
             assert "forbidden" not in loop.program.tail(1000).lower()
 
 
+def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(cluster):
+    def egress(*flags):
+        options = ("--dry-run=server", "--output=json", *flags)
+        release = json.loads(helm("install", "bayplan", CHART, *options, kubeconfig=cluster.admin_kubeconfig))
+        usual, *further = by_identity(release["manifest"])["NetworkPolicy", NAMESPACE, "bayplan-egress"]["spec"][
+            "egress"
+        ]
+        return {one["port"] for one in usual["ports"]}, further
+
+    usual, port = {53, 443, 6443, 9090}, {"port": 16443, "protocol": "TCP"}
+    hosts = [{"addresses": [f"192.0.2.{number}"]} for number in (1, 2)]
+    api_server = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": hosts}
+    cluster.admin.create(SLICES, api_server | {"ports": [{"port": 443}]})
+    assert egress() == (usual, [])
+
+    cluster.admin.patch(f"{SLICES}/kubernetes", {"ports": [port]})
+    peers = [{"ipBlock": {"cidr": f"192.0.2.{number}/32"}} for number in (1, 2)]
+    assert egress() == (usual, [{"ports": [port], "to": peers}])
+    assert egress("--set-json", f"networkPolicy.extraEgressPorts=[{json.dumps(port)}]") == (usual | {16443}, [])
+
+    schema = {"openAPIV3Schema": {"type": "object"}}
+    cilium = {"group": "cilium.io", "scope": "Cluster", "names": {"plural": "ciliumnodes", "kind": "CiliumNode"}}
+    cilium["versions"] = [{"name": "v2", "served": True, "storage": True, "schema": schema}]
+    definition = {"metadata": {"name": "ciliumnodes.cilium.io"}, "spec": cilium}
+    cluster.admin.create(CRDS, definition)
+    cluster.wait_established("ciliumnodes.cilium.io")
+    assert egress() == (usual, [{"ports": [port]}])
+
+
 def check_with_doctor(cluster):
     """Run the checks of `bayplan doctor` that need no running pod."""
     skipped = (f"--skip={name}" for name in CHECKS.keys() - {"installation", "crds", "policy", "rights"})
@@ -473,7 +557,7 @@ def check_with_doctor(cluster):
 
 def check_queries(monitor, extender, scene):
     """Check that every panel has data, and that no alert but the one about latency holds for working services."""
-    objects = render(monitoring=MONITORING)
+    objects = render(layout="base", monitoring=MONITORING)
     panels = json.loads(objects["ConfigMap", NAMESPACE, "bayplan-dashboard"]["data"]["bayplan.json"])["panels"]
     panels = [one for one in panels if not one["title"].startswith("Drains")]  # see test_drains_as_shipped.py
     queries = [one["targets"][0]["expr"].replace("$__rate_interval", "1m").replace("$since", "30d") for one in panels]
@@ -495,23 +579,8 @@ def check_queries(monitor, extender, scene):
     wait_until(lambda: holding() <= {"BayplanExtenderSlow"}, "no alert", seen=holding)
 
 
-@pytest.mark.parametrize(
-    ("values", "components"),
-    [
-        ({}, set()),
-        ({"preset": "recommended"}, {"surge", "enrolment"}),
-        ({"preset": "recommended", "surge": {"enabled": False}}, {"enrolment"}),
-        ({"preset": "recommended", "layout": "service"}, {"surge"}),
-    ],
-)
-def test_the_preset_recommended_brings_its_components(values, components):
-    roles = {raw["metadata"]["name"] for raw in render(**values).values() if raw["kind"] == "ClusterRole"}
-
-    assert {name for name in ("surge", "enrolment") if f"bayplan-{name}" in roles} == components
-
-
 def test_deadline_can_be_set():
-    found = with_flags("--set=descheduler.activeDeadlineSeconds=480")
+    found = with_flags("--set=descheduler.kind=CronJob,descheduler.activeDeadlineSeconds=480")
 
     job = found["CronJob", NAMESPACE, "bayplan-descheduler"]["spec"]["jobTemplate"]["spec"]
     assert job["activeDeadlineSeconds"] == 480

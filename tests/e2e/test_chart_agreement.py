@@ -17,7 +17,7 @@ from tests.manifests import NAMESPACE, pod_spec
 
 PRESET = "recommended-v2"
 CHECK = ("Job", NAMESPACE, "bayplan-check-policy")
-EVERYTHING = {"preset": PRESET, "drains": {"enabled": True}, "consolidation": {"enabled": True}}
+EVERYTHING = {"layout": "base", "enforce": ["shop"], "consolidation": {"enabled": True}}
 CANDIDATES = {
     bool: [True, False, "off"],
     int: [0, 1, -1, 7, 100_000, 0.5],
@@ -57,9 +57,9 @@ def test_chart_and_services_agree_on_generated_values(tmp_path):
     expected = [(one, services_accept(one)) for one in patches]
 
     assert {accepted for _, accepted in expected} == {True, False}
-    for unjudged in ({"mode": "enforce"}, {"paused": True}):  # for which no hook runs
-        assert all(services_accept(merged({"eviction": unjudged}, one)) == accepted for one, accepted in expected)
-    assert [one for one in expected if is_installed(tmp_path, preset=PRESET, policy=one[0]) != one[1]] == []
+    unjudged = {"eviction": {"paused": True}}  # for which no hook runs
+    assert all(services_accept(merged(unjudged, one)) == accepted for one, accepted in expected)
+    assert [one for one in expected if is_installed(tmp_path, layout="base", policy=one[0]) != one[1]] == []
 
 
 def test_a_broken_query_stops_neither_the_services_nor_helm(tmp_path):
@@ -69,7 +69,7 @@ def test_a_broken_query_stops_neither_the_services_nor_helm(tmp_path):
     assert is_installed(tmp_path, preset=PRESET, policy=patch)
 
 
-def test_the_defaults_need_no_hook():
+def test_the_services_accept_every_default():
     layouts = ("base", "control-plane-host", "service", "webhook")
     for layout, kubelets in (("descheduler", ""), *itertools.product(layouts, ("", "verified"))):
         objects = render(layout=layout, kubelets=kubelets, drains={"enabled": True}, steering={"gates": True})
@@ -80,7 +80,7 @@ def test_the_defaults_need_no_hook():
 @pytest.mark.parametrize("blank", ["layout=", "layout=null", "scheduler.repository=", "descheduler.schedule=null"])
 def test_a_blank_is_refused_by_name(blank):
     with pytest.raises(RuntimeError, match=blank.partition("=")[0].rpartition(".")[2]):
-        helm("template", CHART, f"--set={blank}")
+        helm("template", CHART, "--set=layout=base,descheduler.kind=CronJob", f"--set={blank}")
 
 
 def test_a_section_that_the_layout_does_not_read_may_be_blank():
@@ -94,7 +94,7 @@ def test_off_reaches_a_subchart(tmp_path):
     (tmp_path / "values.yaml").write_text("""
       bayplan:
         descheduler: {resources: {limits: {memory: off}}}
-        policyText: "{preset: recommended, objectives: {latency: {shop/web: sensitive}}, rules: {memory: off}}"
+        policyText: "{preset: recommended-v2, objectives: {latency: {shop/web: sensitive}}, rules: {memory: off}}"
         policy:
           rules: {tooManyRestarts: off}
           signals: {resources: {io: "off", cpu: {pressure: off}}}
@@ -103,7 +103,7 @@ def test_off_reaches_a_subchart(tmp_path):
 
     objects = by_identity(helm("template", tmp_path))
 
-    policy, pod = policy_of(objects), pod_spec(objects["CronJob", NAMESPACE, "bayplan-descheduler"])
+    policy, pod = policy_of(objects), pod_spec(objects["Deployment", NAMESPACE, "bayplan-descheduler"])
     assert {"tooManyRestarts", "memory"}.isdisjoint(rule.name for rule in rules_for(policy))
     assert ([*policy.signals.resources], policy.signals.resources["cpu"].pressure) == (["cpu", "memory"], None)
     assert (policy.objectives.latency, pod["containers"][0]["resources"]["limits"]) == ({}, {})

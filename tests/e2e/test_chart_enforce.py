@@ -22,7 +22,7 @@ def chart(tmp_path_factory):
 
 
 def rendered(chart, sets, *flags, values=None):
-    flags = ("--kube-version=v1.37.2", f"--set=preset=recommended-v2,{sets}", *flags)
+    flags = ("--kube-version=v1.37.2", f"--set={sets}", *flags)
     return by_identity(helm("template", "bayplan", chart, *flags, values=values))
 
 
@@ -30,27 +30,30 @@ def rendered(chart, sets, *flags, values=None):
     ("sets", "values", "names", "mode"),
     [
         ("enforce={}", {"enforce": ["shop"]}, [], "observe"),
-        ("enforce=[],policy.eviction.mode=enforce", {}, [], "observe"),
+        ("", {}, [], "observe"),
+        ("enforce=[]", {"policy": {"enforce": ["shop"]}}, [], "observe"),
+        ("enforce={}", {"policyText": "preset: recommended-v2\nenforce: [shop]"}, [], "observe"),
+        ("policy.enforce={shop}", {}, ["shop"], "enforce"),
+        ("drains.enforce={shop}", {}, [], "enforce"),
         ("policy.enforce={}", {}, [], "observe"),
-        ("enforce=shop,preset=recommended", {}, ["shop"], "enforce"),
+        ("enforce=shop,preset=paper", {}, ["shop"], "enforce"),
         ('enforce=["*"],policy.plan.mode=observe', {}, ["*"], "enforce"),
         ("enforce={shop, search,2024,007}", {}, ["shop", "search", "2024", "007"], "enforce"),
         ("", {"enforce": ["20240101"]}, ["20240101"], "enforce"),
-        ("enforce={shop},policy.eviction.mode=observe", {}, ["shop"], "observe"),
         ("enforce={},drains.enforce={*,kube-system}", {}, [], "enforce"),
-        ("enforce.add={search}", {"policyText": "preset: standalone\nenforce: [shop]"}, ["shop", "search"], "enforce"),
+        ("enforce.add={search}", {"policyText": "preset: paper\nenforce: [shop]"}, ["shop", "search"], "enforce"),
         ("", {"policyText": "preset: recommended-v2\nenforce: ['2024']"}, ["2024"], "enforce"),
-        ("enforce=shop", {"policyText": "preset: standalone\neviction: {mode: observe}"}, ["shop"], "observe"),
     ],
 )
-def test_chart_and_services_agree_on_lists_and_modes(chart, sets, values, names, mode):
+def test_chart_and_services_agree_on_lists(chart, sets, values, names, mode):
     objects = rendered(chart, sets, values=values)
 
     seen, policy = json.loads(objects["ConfigMap", None, "effective"]["data"]["text"]), installed_policy(objects).policy
     assert seen["enforce"] == [*policy.enforce] == names
-    assert seen.get("drains", {}).get("enforce", []) == [*(policy.drains.enforce)]
-    assert seen["eviction"]["mode"] == policy.mode == mode
+    assert seen["drains"]["enforce"] == [*policy.drains.enforce]
+    assert policy.mode == mode
     assert seen["plan"]["mode"] == policy.plan.mode
+    assert seen["signals"]["prometheus"]["url"] == policy.signals.prometheus.url
 
 
 @pytest.mark.parametrize(
@@ -62,7 +65,6 @@ def test_chart_and_services_agree_on_lists_and_modes(chart, sets, values, names,
         ("enforce={Shop}", r"enforce\[0\]: expected"),
         ("enforce={kube-system}", "kube-system is in policy.eviction.protectedNamespaces"),
         ("enforce={pay},policy.scope.namespaces.include={shop}", "pay is not in policy.scope.namespaces.include"),
-        ("drains.enforce={shop}", "adds to enforce, which is not set"),
         ("enforce={},drains.enforce={bayplan-system}", "Bayplan's own namespace"),
         ("enforce={},drains.enforce={shop},descheduler.kind=CronJob", "drains.enforce needs a descheduler that keeps"),
         ("drains.enabled=true,descheduler.kind=CronJob", "drains.enabled needs a descheduler that keeps"),

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from simulator.kube.objects import merged
 from tests.e2e.charts import CHART, helm
 from tests.e2e.hosting.cluster import empty_cluster
 from tests.e2e.versions import ENROLMENT
@@ -12,7 +13,11 @@ from tests.manifests import NAMESPACE, pod_spec
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
 INSTALL = ("upgrade", "--install", "bayplan", CHART)
-ALONE = {"layout": "descheduler", "preset": "standalone"}
+ALONE = {
+    "layout": "descheduler",
+    "descheduler": {"kind": "CronJob"},
+    "policy": {"eviction": {"surge": {"enabled": False}}},
+}
 WRONG = {"policy": {"eviction": {"minPodAge": "40000d"}}}  # the templates let it pass
 MESSAGE = r"policy.yaml:\d+: eviction.minPodAge: "
 POLICY = f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy"
@@ -37,7 +42,7 @@ def run(plane, *arguments, **values):
 
 def rehearse(plane, **values):
     """Return whether the hook would run, and the notes."""
-    release = json.loads(run(plane, *INSTALL, "--dry-run=server", "--output=json", **ALONE, **values))
+    release = json.loads(run(plane, *INSTALL, "--dry-run=server", "--output=json", **merged(ALONE, values)))
     return any(one["name"] == "bayplan-check-policy" for one in release.get("hooks", ())), release["info"]["notes"]
 
 
@@ -62,7 +67,7 @@ def test_a_hook_that_could_not_run_is_left_out_and_the_notes_say_so(plane, value
 
 def test_helm_prints_the_loaders_error_and_changes_nothing(plane):
     with pytest.raises(RuntimeError, match=MESSAGE):
-        run(plane, *INSTALL, **ALONE, **WRONG)
+        run(plane, *INSTALL, **merged(ALONE, WRONG))
     assert plane.admin.find(POLICY) is None
 
     run(plane, *INSTALL, **ALONE)
@@ -76,10 +81,7 @@ def test_helm_prints_the_loaders_error_and_changes_nothing(plane):
 
     assert not rehearse(plane, descheduler={"schedule": "@hourly"})[0]
     assert rehearse(plane, image={"tag": "next"})[0]
-    for eviction in ({"mode": "enforce"}, {"mode": "observe"}, {"paused": True}):
-        assert not rehearse(plane, policy={"eviction": eviction})[0]
-    with pytest.raises(RuntimeError, match="mode"):
-        rehearse(plane, policy={"eviction": {"mode": "off"}})
+    assert not rehearse(plane, policy={"eviction": {"paused": True}})[0]
     run(plane, "uninstall", "bayplan")
 
 
@@ -87,7 +89,7 @@ def test_helm_prints_the_loaders_error_and_changes_nothing(plane):
 def test_a_refused_release_with_enrolment_stays_refused_and_can_be_uninstalled(plane):
     for _ in range(2):
         with pytest.raises(RuntimeError, match=MESSAGE):
-            run(plane, *INSTALL, preset="recommended", extender={"replicas": 0}, **WRONG)
+            run(plane, *INSTALL, layout="base", extender={"replicas": 0}, descheduler={"kind": "CronJob"}, **WRONG)
 
     run(plane, "uninstall", "bayplan", "--timeout=120s")
 

@@ -22,7 +22,7 @@ def images(objects):
 @pytest.mark.parametrize(
     ("values", "third"),
     [
-        ({"preset": "recommended"}, f"registry.k8s.io/kube-scheduler:v1.37.0@{DIGESTS['scheduler']}"),
+        ({"layout": "base"}, f"registry.k8s.io/kube-scheduler:v1.37.0@{DIGESTS['scheduler']}"),
         (KEEPERS | {"page": {"enabled": True}, "drains": {"enabled": True}}, f"{PAUSE}@{DIGESTS['keeper']}"),
     ],
     ids=["base", "webhook"],
@@ -37,7 +37,7 @@ def test_every_image_has_its_own_digest(values, third):
     ("image", "expected"),
     [
         ({}, f"localhost/bayplan-descheduler:7@{RELEASED}"),
-        ({"digests": None}, f"localhost/bayplan-descheduler:7@{RELEASED}"),  # as an earlier release's values
+        ({"digests": None}, f"localhost/bayplan-descheduler:7@{RELEASED}"),
         ({"digests": DIGESTS}, f"localhost/bayplan-descheduler:7@{DIGESTS['descheduler']}"),
         ({"tag": "8"}, "localhost/bayplan-descheduler:8"),
         ({"registry": "localhost/own"}, "localhost/own/bayplan-descheduler:7"),
@@ -61,7 +61,7 @@ def test_a_release_pins_only_the_image_that_it_built(tmp_path, image, expected):
 )
 def test_a_digest_that_cannot_work_is_refused(image, error):
     with pytest.raises(RuntimeError, match=error):
-        render(image=image)
+        render(layout="base", image=image)
 
 
 @pytest.mark.parametrize("registry", ["", "ghcr.io/example"])

@@ -13,18 +13,17 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
 from sources.kube.client import connect
 from tests.bayplan.status.idle_workloads import TEMPLATES, without_pods
-from tests.e2e.charts import CHART, by_identity, chart_of, copy_with_installed, helm, installed_policy
-from tests.e2e.versions import ENROLMENT, PRESSURE
+from tests.e2e.charts import CHART, by_identity, helm, installed_policy
 from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
 
-V2 = "preset=recommended-v2,layout=webhook,kubelets=verified"
-QUICK_START = "kubelets=unverified,surge.fence=extended"
-IN_SHOP = "policy.eviction.mode=enforce,policy.scope.namespaces.include={shop}"
+KUBELETS = "kubelets=verified"
+UNENROLLED = "layout=base,enrolment.enabled=false"
 QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
 UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
-SWITCH = f"{UPGRADE} --reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={{}}'"
+SWITCH = f"{UPGRADE} --reuse-values"
+NO_PROMETHEUS = "there is no Prometheus at http://prometheus.monitoring:9090"
 APPLY = f"into values.yaml, and run: {UPGRADE} --reuse-values -f values.yaml"
 LIST_IT = "Bayplan only observes. To let it act, write `enforce: [NAMESPACE]`"
 OBSERVES = f"{LIST_IT} {APPLY}"
@@ -92,21 +91,19 @@ def server(plane, small_chart):
 @pytest.mark.parametrize(
     ("values", "start"),
     [
+        ("", f"Bayplan can do nothing about load: {NO_PROMETHEUS}. To change that: {SWITCH} --set kubelets="),
+        ("layout=base,preset=paper", "Bayplan can do nothing: no pod uses bayplan-scheduler."),
+        (f"{KUBELETS},{UNENROLLED}", "Bayplan can do nothing about load: no pod uses"),
+        ("policy.signals.source=metrics-server", "Bayplan can do nothing about load: there is no metrics-server."),
+        ("layout=descheduler,preset=paper", "Bayplan can do nothing: the policy has no rule"),
+        ("layout=descheduler,enforce={shop}", "Bayplan acts in shop, and observes the other namespaces in scope.\n\n"),
+        (KUBELETS, f"{OBSERVES}\n\n"),
         (
-            "",
-            f"Bayplan can do nothing: no pod uses bayplan-scheduler. To switch to recommended-v2, observing: {SWITCH}",
+            f"{KUBELETS},enforce={{}},drains.enforce={{kube-system}}",
+            "Bayplan only protects drains, in kube-system. To let",
         ),
-        ("kubelets=verified,enrolment.enabled=false", "Bayplan can do nothing about load: no pod uses"),
-        (f"{V2},{IN_SHOP}", "Bayplan can do nothing about load: no namespace is labelled"),
-        ("layout=service", "Bayplan can do nothing: there is no Prometheus at http://prometheus.monitoring:9090."),
-        ("layout=webhook,preset=metrics-server", "Bayplan can do nothing: there is no metrics-server."),
-        ("layout=descheduler,preset=kubelet-psi", "Bayplan can do nothing: the policy has no rule"),
-        (f"layout=descheduler,{IN_SHOP}", f"Bayplan acts in shop.\nTo switch to recommended-v2, observing: {SWITCH}\n"),
-        (f"{V2},enforce={{}}", f"{OBSERVES}\n\n"),
-        (f"{V2},policy.eviction.mode=observe", f"{LIST_IT} and `mode: enforce` under `policy.eviction` {APPLY}\n"),
-        (f"{V2},enforce={{}},drains.enforce={{kube-system}}", "Bayplan only protects drains, in kube-system. To let"),
-        (f"{V2},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
-        (f"{V2},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
+        (f"{KUBELETS},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
+        (f"{KUBELETS},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
     ],
     ids=lambda text: text[-32:],
 )
@@ -122,10 +119,10 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
     "values",
     [
         "",
-        "preset=metrics-server",
-        "layout=descheduler,preset=kubelet-psi",
-        f"layout=webhook,{IN_SHOP}",
-        f"kubelets=verified,{IN_SHOP},policy.scope.schedulerNames={{bayplan-scheduler,default-scheduler}}",
+        "policy.signals.source=metrics-server",
+        "layout=descheduler,preset=paper",
+        f"{UNENROLLED},enforce={{shop}},drains.enforce={{search}}",
+        f"{KUBELETS},{UNENROLLED},policy.scope.schedulerNames={{bayplan-scheduler,default-scheduler}}",
     ],
     ids=lambda text: text[:24],
 )
@@ -147,7 +144,7 @@ def test_switch_keeps_a_scheduler_that_a_template_names(server, request, kind, o
     server.plane.admin.create(f"/apis/{raw['apiVersion']}/namespaces/shop/{kind.lower()}s", raw)
     request.addfinalizer(lambda: server.plane.kubectl("-n", "shop", "delete", kind, "web"))
 
-    assert ("--set layout=webhook" in str(server.notes("enrolment.enabled=false"))) == (owner == "Deployment")
+    assert ("--set layout=webhook" in str(server.notes(UNENROLLED))) == (owner == "Deployment")
 
 
 def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, request):
@@ -160,7 +157,7 @@ def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, re
     kubectl("-n", "monitoring", "create", "service", "clusterip", "prometheus", "--tcp=9090")
     request.addfinalizer(lambda: kubectl("-n", "monitoring", "delete", "service", "prometheus"))
 
-    assert server.notes("")[:2] == [OBSERVES, f"To switch to recommended-v2, observing: {SWITCH}"]
+    assert server.notes(UNENROLLED)[0] == OBSERVES
 
 
 def test_large_cluster_is_not_asked_for_its_pods(server, request):
@@ -168,53 +165,29 @@ def test_large_cluster_is_not_asked_for_its_pods(server, request):
     for number in range(201):
         server.plane.admin.create("/api/v1/nodes", {"metadata": {"name": f"node-{number}"}})
 
-    first = server.notes("policy.signals.prometheus.url=metrics.example")[0]
+    lines = server.notes(f"{KUBELETS},{UNENROLLED}")
 
-    assert first.startswith("Bayplan can do nothing unless pods name bayplan-scheduler. To switch")
-    assert first.endswith(SWITCH)
+    assert lines[0] == OBSERVES
+    assert "It places only pods that have spec.schedulerName: bayplan-scheduler." in lines
 
 
-@pytest.mark.parametrize("values", [f"{V2},policy.plan.consolidation.mode=observe", "layout=descheduler"])
+@pytest.mark.parametrize("values", [f"{KUBELETS},policy.plan.consolidation.mode=observe", "layout=descheduler"])
 def test_notes_say_what_a_cron_job_leaves_out(server, values):
-    release = server.upgrade(f"{values},preset=recommended-v2,descheduler.kind=CronJob", "--dry-run=server")
+    release = server.upgrade(f"{values},descheduler.kind=CronJob", "--dry-run=server")
 
     assert describe_left_out(installed_policy(by_identity(release["manifest"])).policy) in lines_of(release)
 
 
-def test_notes_follow_the_setting_for_single_runs(server):
-    text = str(server.notes(f"{V2},descheduler.kind=CronJob,policy.adaptToSingleRuns=false"))
+def test_printed_commands_lead_from_a_plain_installation_to_one_that_acts(server, tmp_path):
+    first = server.upgrade("image.registry=registry.example/us")
 
-    assert ("leaves out" in text, "its Job, and runs fail" in text) == (False, True)
-    assert "A CronJob leaves out" in str(server.notes("layout=descheduler,policy.adaptToSingleRuns=true"))
-
-
-def test_notes_say_that_the_installed_preset_was_kept(server, tmp_path):
-    copy = copy_with_installed(server.small_chart, tmp_path, "preset: standalone")
-
-    text = "\n".join(server.notes("valuesVersion=null,preset=kubelet-psi,layout=descheduler", copy))
-
-    assert "installed with the preset standalone" in text
-    assert "name kubelet-psi. To get that one, upgrade with --reset-then-reuse-values --set preset=kubelet-psi" in text
-
-
-@pytest.mark.parametrize("values", ["", f"{QUICK_START},{IN_SHOP}"], ids=["plain", "quick start"])
-def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(server, tmp_path, values):
-    first = server.upgrade(f"image.registry=registry.example/us,{values}", chart=chart_of("7c76374b", tmp_path))
-    upgraded = server.upgrade("", "--reuse-values")
-    old, new = (by_identity(one["manifest"]) for one in (first, upgraded))
-    assert (installed_policy(new).hash, evicting(new)) == (installed_policy(old).hash, evicting(old))
-    assert {key for key in old.keys() ^ new.keys() if key[0] in {"Deployment", "CronJob"}} == set()
-    with pytest.raises(RuntimeError, match="use --reset-then-reuse-values in place of --reuse-values"):
-        server.upgrade("preset=recommended-v2", "--reuse-values")
-
-    switched = server.follow(lines_of(upgraded)[0])
+    switched = server.follow(lines_of(first)[0])
 
     objects = by_identity(switched["manifest"])
     loaded = installed_policy(objects)
     assert (lines_of(switched)[0], loaded.preset, evicting(objects)) == (OBSERVES, "recommended-v2", set())
     assert (loaded.policy.mode, loaded.policy.signals.source) == ("observe", "kubelet")
-    assert (loaded.policy.enrols, loaded.policy.steers_by_webhook) == (ENROLMENT.present, not ENROLMENT.present)
-    assert loaded.policy.signals.estimate_pressure or PRESSURE.present
+    assert loaded.policy.steers_by_webhook
     assert ("Role", NAMESPACE, "bayplan-page") in objects
     for name in ("bayplan-descheduler", "bayplan-webhook"):
         running = server.plane.admin.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
@@ -229,13 +202,11 @@ def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(ser
     assert (evicting(objects), installed_policy(objects).policy.holds_drains_in("shop")) == ({"shop"}, True)
 
 
-def test_forgotten_list_is_named_and_never_widens(server):
+def test_forgotten_list_is_named(server):
     server.upgrade("layout=descheduler,enforce={shop}")
 
     assert "This upgrade took shop off enforce." in str(server.notes("layout=descheduler,enforce={}"))
-    assert server.notes(f"layout=descheduler,{IN_SHOP}", CHART)[0] == "Bayplan acts in shop."
-    with pytest.raises(RuntimeError, match=r"act in every namespace .* Add --set 'enforce=\{shop\}'"):
-        server.upgrade("layout=descheduler,policy.eviction.mode=enforce")
+    assert "This upgrade took shop off enforce." in str(server.notes("layout=descheduler"))
 
 
 def test_namespace_that_was_deleted_stops_no_upgrade(server):
@@ -275,9 +246,9 @@ def test_no_hook_stands_in_the_way_of_a_narrower_list(server):
         return any(one["kind"] == "Job" and "pre-upgrade" in one["events"] for one in release.get("hooks", ()))
 
     def text(names):
-        return f"--set-literal=policyText=preset: standalone\nenforce: [{names}]\n"
+        return f"--set-literal=policyText=preset: recommended-v2\nenforce: [{names}]\n"
 
-    upgrade(f"layout=descheduler,{IN_SHOP}")
+    upgrade("layout=descheduler,enforce={shop}")
     assert not waits("--set=enforce={}")
 
     upgrade("layout=descheduler", text("shop, search"))
@@ -285,7 +256,7 @@ def test_no_hook_stands_in_the_way_of_a_narrower_list(server):
     assert not waits("--set=enforce={},policy.eviction.paused=true")
     assert waits(text("'*'"))
 
-    upgrade("layout=descheduler,preset=recommended-v2,enforce={*},drains.enforce={kube-system}")
+    upgrade("layout=descheduler,enforce={*},drains.enforce={kube-system}")
     assert not waits("--set=enforce={shop}")
     assert not waits("--set=drains.enforce={}")
     assert waits("--set=enforce={shop},policy.eviction.minPodAge=1m")

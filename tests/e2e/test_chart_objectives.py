@@ -9,7 +9,7 @@ from policies.model.loading import load
 from tests.e2e.charts import is_installed, render
 from tests.manifests import NAMESPACE, pod_spec
 
-QUICK_START = {"kubelets": "unverified", "surge": {"fence": "extended"}}
+QUICK_START = {"kubelets": "unverified"}
 PROMETHEUS = {"url": "http://thanos.metrics:10902", "bearerTokenFile": "/etc/prometheus/token"}
 TOKEN = {"name": "token", "mountPath": "/etc/prometheus"}
 SLO = {"name": "p99", "selector": {}, "indicator": "p99", "age": "age", "atMost": "250ms"}
@@ -24,8 +24,8 @@ def policy_of(objects):
     [
         ({}, {"slos": [SLO]}),
         ({}, {"objectives": {"latency": {"shop/web": "p99 <= 250ms"}}}),
-        ({"preset": "recommended-v2"}, {}),
-        ({"preset": "recommended-v2", "layout": "webhook"}, {"slos": {"add": [SLO]}}),
+        ({"layout": "base"}, {}),
+        ({}, {"slos": {"add": [SLO]}}),
     ],
 )
 def test_quick_start_with_an_objective_can_reach_prometheus_and_spares_it(values, policy):

@@ -1,4 +1,4 @@
-"""The recipes for a managed Prometheus change no preset, and only the files for default series change the queries."""
+"""Each recipe of chart values changes only what it is for."""
 
 import re
 import subprocess
@@ -7,11 +7,13 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from policies.model.loading import load_preset
 from policies.rules.registry import rules_for
 from tests.e2e.charts import CHART, by_identity, helm, installed_policy
 from tests.samples import samples_in
 
 CLOUDS = ["azure", "google"]
+COUNTED = {"llc", "memory-bandwidth"}
 
 
 def policy_of(sets, *recipes):
@@ -21,7 +23,9 @@ def policy_of(sets, *recipes):
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)
-@pytest.mark.parametrize("sets", ["layout=descheduler", "preset=paper", "preset=metrics-server", "kubelets=verified"])
+@pytest.mark.parametrize(
+    "sets", ["layout=descheduler", "preset=paper", "policy.signals.source=metrics-server", "kubelets=verified"]
+)
 def test_a_recipe_only_says_where_prometheus_is(cloud, sets):
     without = policy_of(sets).model_dump()
     with_recipe = policy_of(sets, f"{cloud}-prometheus").model_dump()
@@ -39,6 +43,17 @@ def test_the_default_series_give_the_load_whatever_assess_chose(cloud):
     assert (signals.source, signals.resources["cpu"].full) == ("prometheus", 0.85)
 
 
+def test_hardware_counters_add_the_papers_two_resources_to_the_preset():
+    without = policy_of("").model_dump()
+    paper = load_preset("paper").policy.signals.resources
+
+    policy = policy_of("", "hardware-counters")
+
+    assert policy.model_dump(exclude={"signals": {"resources": COUNTED}}) == without
+    assert all(policy.signals.resources[name] == paper[name] for name in COUNTED)
+    assert policy_of("kubelets=verified", "hardware-counters").signals.resources == policy.signals.resources
+
+
 def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
     page = (CHART.parents[1] / "docs/tasks/migrate-from-descheduler.md").read_text()
     old_values = tmp_path / "old-values.yaml"
@@ -46,7 +61,7 @@ def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
     imported = CliRunner().invoke(main, ["policy", "import", str(old_values)])
     (append,) = [sample.command for sample in samples_in(page) if "policyText" in sample.command]
     values = tmp_path / "values.yaml"
-    values.write_text("preset: recommended-v2\nlayout: descheduler\nenforce: [shop]\n")
+    values.write_text("preset: recommended-v2\nlayout: descheduler\nenforce: []\n")
     (tmp_path / "policy.yaml").write_text(imported.stdout)
 
     def installed():
@@ -55,9 +70,9 @@ def test_the_printed_command_puts_an_imported_policy_into_the_values(tmp_path):
 
     subprocess.run(["bash", "-c", append], cwd=tmp_path, check=True)  # noqa: S607
     observing = installed()
-    values.write_text(values.read_text().replace("    mode: observe\n", ""))
+    values.write_text(values.read_text().replace("enforce: []", "enforce: [shop]", 1))
     acting = installed()
 
     assert append.replace("policy.yaml", "FILE") in imported.stderr
-    assert (observing.eviction.mode, acting.eviction.mode) == ("observe", "enforce")
+    assert (observing.mode, acting.mode) == ("observe", "enforce")
     assert [rule.name for rule in rules_for(acting)] == ["tooManyRestarts"]

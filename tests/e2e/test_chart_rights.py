@@ -10,7 +10,7 @@ NOMINATE = {"preset": "recommended-v2", "layout": "control-plane-host", "extende
 IN_SCOPE = {"scope": {"namespaces": {"include": ["shop", "blog"]}}}
 EVERYTHING = (
     NOMINATE | {"enforce": ["*"]},
-    {"kubelets": "verified", "page": ON, "policy": {"eviction": {"mode": "enforce"}, "plan": {"nominate": True}}},
+    {"layout": "base", "kubelets": "verified", "enforce": ["*"], "policy": {"plan": {"nominate": True}}},
     {"layout": "webhook", "steering": {"gates": True}, "drains": ON, "consolidation": ON, "page": ON},
 )
 
@@ -19,7 +19,7 @@ def test_chart_grants_only_what_the_page_lists():
     listed, found = documented(), granted([raw for values in EVERYTHING for raw in render(**values).values()])
 
     assert {(account, right) for account, rights in found.items() for right in rights - listed[account]} == set()
-    assert set().union(*(found[hook] for hook in HOOKS)) == listed["bayplan-give-back"]
+    assert set().union(*(found[hook] for hook in HOOKS)) == listed["bayplan-reattach"]
 
 
 @pytest.mark.parametrize(
@@ -31,9 +31,7 @@ def test_chart_grants_only_what_the_page_lists():
         ({"enforce": ["*"], "policy": IN_SCOPE}, {"shop", "blog"}),
         ({"enforce": []}, set()),
         ({"enforce": [], "drains": {"enforce": ["*"]}}, set()),
-        ({"enforce": ["shop"], "policy": {"eviction": {"mode": "observe"}}}, set()),
         ({"policy": IN_SCOPE}, set()),
-        ({"policy": IN_SCOPE | {"eviction": {"mode": "enforce"}}}, {"shop", "blog"}),
         ({"enforce": ["shop"], "extender": {}}, set()),
         ({"enforce": ["shop"], "layout": "webhook"}, set()),
         ({"enforce": ["shop"], "layout": "base"}, set()),

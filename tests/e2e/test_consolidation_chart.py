@@ -8,7 +8,8 @@ from controlplane import configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
 from policies.values.cluster import CLOSED_TAINT
-from tests.e2e.charts import CHART, by_identity, helm, render
+from simulator.kube.objects import merged
+from tests.e2e.charts import BARE, CHART, by_identity, helm, render
 from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
@@ -17,8 +18,8 @@ ON = {"consolidation": {"enabled": True}}
 
 
 def test_only_the_value_grants_the_right_to_patch_nodes():
-    enforcing = {"eviction": {"mode": "enforce"}, "plan": {"consolidation": {"mode": "enforce"}}}
-    without, with_it = render(preset="recommended", policy=enforcing), render(preset="metrics-server", **ON)
+    enforcing = {"enforce": ["*"], "plan": {"consolidation": {"mode": "enforce"}}}
+    without, with_it = render(policy=enforcing), render(**ON)
 
     assert not [key for key in without if "consolidation" in key[2] or "open-nodes" in key[2]]
     assert ("ValidatingAdmissionPolicy", None, "bayplan-consolidation") in with_it
@@ -26,19 +27,20 @@ def test_only_the_value_grants_the_right_to_patch_nodes():
         "Deployment"
     ]
     with pytest.raises(RuntimeError, match="needs another layout"):
-        render(layout="descheduler", preset="standalone", **ON)
+        render(layout="descheduler", **ON)
 
 
 def test_uninstalling_opens_a_closed_node(binaries):
     with ControlPlane(binaries, ControlPlaneOptions(nodes=1, scheduler=configs.without_extender())) as cluster:
         admin, config = cluster.admin, cluster.admin_kubeconfig
-        helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
+        values = merged(BARE, ON | {"descheduler": {"kind": "Deployment"}})
+        helm("install", "bayplan", CHART, "--create-namespace", values=values, kubeconfig=config)
         (name,) = (node["metadata"]["name"] for node in admin.items("/api/v1/nodes"))
         cluster.kubectl("taint", "node", name, f"{CLOSED_TAINT.key}:NoSchedule", "other=yes:NoSchedule")
 
         # KWOK only pretends to run a hook's Job, so its command is run here, with the hook's rights alone.
         hooks = helm("get", "hooks", "bayplan", kubeconfig=config)
-        helm("upgrade", "bayplan", CHART, "--reset-values", "--no-hooks", kubeconfig=config)
+        helm("upgrade", "bayplan", CHART, "--no-hooks", values=BARE, kubeconfig=config)
         assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
         helm("uninstall", "bayplan", kubeconfig=config)
         cluster.kubectl("apply", "-f", "-", given=hooks)

@@ -9,7 +9,7 @@ import yaml
 from policies.model.loading import load
 from sources.kube.decode.fields import label_selector
 from sources.kube.surge.fence import FENCE, is_extended
-from tests.e2e.charts import by_identity, render
+from tests.e2e.charts import by_identity, render, render_bare
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, pod_spec
 
 ON = {"enabled": True}
@@ -24,11 +24,11 @@ POLICY = ("ConfigMap", NAMESPACE, "bayplan-policy")
         {"layout": "descheduler"},
         {"layout": "service", "extender": {"replicas": 1}},
         {"layout": "control-plane-host", "policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"},
-        {"kubelets": "verified"},
+        {"layout": "base", "kubelets": "verified"},
     ],
 )
 def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values):
-    off, on = render(**values), render(drains=ON, **values)
+    off, on = render(drains={"enabled": False}, **values), render(drains=ON, **values)
 
     before, after = (load(one[POLICY]["data"]["policy.yaml"], file="").policy for one in (off, on))
     assert (before.drains.enabled, after.drains.enabled) == (False, True)
@@ -51,9 +51,9 @@ def test_value_adds_the_objects_of_the_components(binaries, tmp_path, more):
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
     text = subprocess.check_output([binaries.path("kubectl"), "kustomize", tmp_path], text=True)
     expected = by_identity(text.replace("\n\n", "\n"))  # Kustomize adds blank lines to folded expressions
-    usual = {*render(), ("Namespace", None, NAMESPACE)}
+    usual = {*render_bare(), ("Namespace", None, NAMESPACE)}
 
-    found = render(drains=ON | {"certManager": bool(more)}, image={"tag": "1"})
+    found = render_bare(drains=ON | {"certManager": bool(more)}, descheduler={"kind": "Deployment"}, image={"tag": "1"})
 
     added = {key: raw for key, raw in found.items() if key not in usual and "bayplan-reattach" not in key[2]}
     assert added == {key: raw for key, raw in expected.items() if key not in usual}
@@ -106,9 +106,8 @@ def test_webhook_takes_its_own_values_and_no_credentials_for_signals():
 @pytest.mark.parametrize(
     ("values", "message"),
     [
-        ({"preset": "recommended", "surge": {"enabled": False}}, "the policy's rules would use too"),
         ({"drains": ON | {"hostNetwork": True}}, "free on the nodes, such as 10270, got 10250"),
-        ({"policyText": "preset: cautious\ndrains: {namespaceSelector: {matchLabels: {a: on}}}"}, "put it in quotes"),
+        ({"policyText": "preset: paper\ndrains: {namespaceSelector: {matchLabels: {a: on}}}"}, "put it in quotes"),
     ],
 )
 def test_contradictions_are_refused(values, message):

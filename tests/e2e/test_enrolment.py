@@ -26,8 +26,8 @@ from tests.manifests import DEPLOY, NAMESPACE
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"
 PODS = "/api/v1/namespaces/shop/pods"
-POLICY = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "scope": {"enrolment": True}}
-VALUES = {"enrolment": {"enabled": True}, "policyText": json.dumps(POLICY)}
+POLICY = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "enforce": ["shop"], "scope": {"enrolment": True}}
+VALUES = {"layout": "base", "descheduler": {"kind": "CronJob"}, "policyText": json.dumps(POLICY)}
 
 
 class Site:
@@ -55,9 +55,9 @@ class Site:
         config = self.plane.admin_kubeconfig if admin else self.plane.kubeconfig("descheduler", self.token)
         return CliRunner().invoke(main, [*words, f"--kubeconfig={config}"], catch_exceptions=False).output
 
-    def run(self):
-        """Run the descheduler once, observing, and return the Enrolment's status."""
-        file = self.plane.run.write("policy.yaml", json.dumps(POLICY))
+    def run(self, **changes):
+        """Run the descheduler once, and return the Enrolment's status."""
+        file = self.plane.run.write("policy.yaml", json.dumps(POLICY | changes))
         command = [BAYPLAN, "descheduler", "run", "--once", f"--policy={file}"]
         command.append(f"--kubeconfig={self.plane.kubeconfig('descheduler', self.token)}")
         with self.plane.run.program(Command(name="enrolling-run", arguments=command, environment=DIRECT)) as program:
@@ -126,8 +126,8 @@ def overlay(tmp_path):
 
 def test_the_chart_adds_the_component_and_a_hook(plane, overlay):
     component = by_identity(plane.kubectl("kustomize", overlay))
-    plain = render()
-    added = {key: raw for key, raw in render(**VALUES).items() if key not in plain}
+    plain = render(**VALUES, enforce=["*"], enrolment={"enabled": False})
+    added = {key: raw for key, raw in render(**VALUES, enforce=["*"]).items() if key not in plain}
     hook = added.pop(("Job", NAMESPACE, "bayplan-enrolment-stop"))
 
     assert added == {key: raw for key, raw in component.items() if "enrolment" in key[2]}
@@ -138,12 +138,11 @@ def test_the_chart_adds_the_component_and_a_hook(plane, overlay):
 
 
 @pytest.mark.needs(ENROLMENT)
-def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
+def test_from_the_list_to_uninstalling_with_kustomize(site, overlay):
     kubectl = site.plane.kubectl
     site.make(objects.deployment("old", 1), STOCK)
     kubectl("apply", "-k", overlay)
     site.installed()
-    kubectl("label", "namespace", "shop", "kube-system", f"{ENROLL}=true")
     site.until_it_works()
 
     # Enrolled, and not.
@@ -156,8 +155,7 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
     assert site.scheduler_of_a_new_pod("kube-system") == STOCK
     assert "is placed by bayplan-scheduler, now default-scheduler" in explain(site, "old")
     assert "its workload opts out" in explain(site, "declines")
-    assert "has no effect on kube-system" in (findings := site.doctor())
-    assert "error" not in findings
+    assert "error" not in site.doctor()
 
     # The descheduler may delete no other pod.
     with site.plane.connect(site.token) as descheduler:
@@ -165,7 +163,7 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
             with pytest.raises(ApiRefusedError, match="only enrolled pods that have no node"):
                 descheduler.call("DELETE", f"{PODS}/{name_of(site, app)}")
 
-    # The scheduler dies while the descheduler observes and is paused.
+    # The scheduler dies while the descheduler is paused.
     site.bayplan("pause", admin=True)
     running = name_of(site, "web")
     site.plane.programs.pop(OURS).kill()
@@ -182,10 +180,10 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
     site.until_it_works()
     assert site.scheduler_of_a_new_pod() == OURS
 
-    kubectl("label", "namespace", "shop", f"{ENROLL}-")
-    wait_until(lambda: site.scheduler_of_a_new_pod() == STOCK, "the label's removal to take effect")
-    kubectl("label", "namespace", "shop", f"{ENROLL}=true")
-    wait_until(lambda: site.scheduler_of_a_new_pod() == OURS, "the label to take effect")
+    site.run(enforce=["default"])
+    wait_until(lambda: site.scheduler_of_a_new_pod() == STOCK, "the namespace to leave the list")
+    site.run()
+    wait_until(lambda: site.scheduler_of_a_new_pod() == OURS, "the namespace to return")
 
     # Uninstalled without `enrolment stop`, which still frees the pod afterwards.
     site.plane.programs.pop(OURS).kill()
@@ -198,7 +196,6 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
 @pytest.mark.needs(ENROLMENT)
 def test_helms_hook_leaves_no_pod_pending(site):
     config = site.plane.admin_kubeconfig
-    site.plane.kubectl("label", "namespace", "shop", f"{ENROLL}=true")
     helm("install", "bayplan", CHART, "--create-namespace", values=VALUES, kubeconfig=config)
     site.installed()
     site.until_it_works()

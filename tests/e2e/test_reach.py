@@ -50,10 +50,10 @@ PATCHES = {
 }
 EVERYTHING, UNDOING = {*PATCHES, "evict"}, {"give back", "lift", "unsteer"}
 ALL_RIGHTS = (
-    "--set=layout=webhook,steering.gates=true,surge.fence=extended,consolidation.enabled=true",
+    "--set=layout=webhook,steering.gates=true,consolidation.enabled=true",
     "--set=policy.plan.nominate=true,policy.plan.keeper=true,policy.signals.prometheus.url=http://thanos.metrics:9090",
 )
-ENFORCE = "--set=policy.eviction.mode=enforce"
+ENFORCE = "--set=enforce={*}"
 
 
 @pytest.fixture(scope="module")
@@ -127,7 +127,7 @@ def test_chart_lets_it_act_only_while_it_enforces_and_never_in_protected_namespa
             expect(steering, namespace, {"lift", "unsteer"})
         check_only_nominations(api)
 
-        install(*ALL_RIGHTS, "--set=policy.plan.consolidation.mode=enforce")  # which acts only with eviction.mode
+        install(*ALL_RIGHTS, "--set=policy.plan.consolidation.mode=enforce")  # which acts only with a list
         expect(api, "shop", UNDOING | {"cheapen", "withdraw"})
         expect(api, "kube-system", UNDOING)
         install(*ALL_RIGHTS)
@@ -164,7 +164,7 @@ def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, i
 
 @pytest.mark.parametrize(("listed", "placed"), [([], set()), (["shop"], {"shop"}), (["*"], {"shop", "blog"})])
 @pytest.mark.parametrize("layout", ["base", "webhook"])
-def test_selectors_follow_the_lists_and_need_no_label(layout, listed, placed):
+def test_selectors_follow_the_lists(layout, listed, placed):
     found = render(preset="recommended-v2", layout=layout, enforce=listed, drains={"enforce": ["kube-system"]})
 
     def selected(entry):
@@ -199,27 +199,24 @@ def check_only_nominations(api):
         assert "only nominatedNodeName" in refusal(api, f"{pods}/waiting/status", NOMINATE | more)
 
 
-@pytest.mark.parametrize("fence", ["basic", "extended"])
-def test_return_to_observing_in_mid_surge_costs_only_the_replacement(cluster, install, fence):
-    admin, pods, extended = cluster.admin, "/api/v1/namespaces/default/pods", fence == "extended"
-    values = f"--set=layout=descheduler,surge.enabled=true,surge.fence={fence}"
+def test_return_to_observing_in_mid_surge_costs_only_the_replacement(cluster, install):
+    admin, pods = cluster.admin, "/api/v1/namespaces/default/pods"
+    values = "--set=layout=descheduler,drains.enabled=false"
     install(values, ENFORCE)
-    web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment(fence, 1))
+    web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
 
     def ready():
-        found = admin.items(pods, labelSelector=f"app={fence}")
+        found = admin.items(pods, labelSelector="app=web")
         return [pod["metadata"] for pod in found if is_active_pod(pod) and is_ready(pod)]
 
     (old,) = wait_until(ready, "the pod")
     path, owners = f"{pods}/{old['name']}", [old["ownerReferences"][0] | {"controller": False}]
-    # Only the extended fence can turn a ReplicaSet's choice against the replacement.
-    admin.patch(path, {"metadata": {"annotations": {DELETION_COST: "-1" if extended else "1"}}})
-    owners += [
-        OWNER | {"apiVersion": "apps/v1", "kind": "Deployment", "name": fence, "uid": web["metadata"]["uid"]}
-    ] * extended
-    labels = {TEMPLATE_HASH: None, DEPLOYMENT.mark if extended else DETACHED: old["labels"][TEMPLATE_HASH]}
+    # The ReplicaSet would rather delete this pod than its replacement.
+    admin.patch(path, {"metadata": {"annotations": {DELETION_COST: "-1"}}})
+    owners.append(OWNER | {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": web["metadata"]["uid"]})
+    labels = {TEMPLATE_HASH: None, DEPLOYMENT.mark: old["labels"][TEMPLATE_HASH]}
     with acting_as(cluster, "descheduler") as api:
-        undoing = {"give back", "lift", *["cheapen"] * extended}
+        undoing = {"give back", "lift", "cheapen"}
         expect(api, "shop", undoing | {"detach", "evict"})
         time.sleep(1)  # without a record, the replacement is known by its age
         api.patch(path, {"metadata": {"labels": labels, "ownerReferences": owners}})
@@ -227,7 +224,7 @@ def test_return_to_observing_in_mid_surge_costs_only_the_replacement(cluster, in
         install(values)
         expect(api, "shop", undoing)
 
-    config = cluster.kubeconfig(fence, cluster.service_account_token(NAMESPACE, "bayplan-descheduler"))
+    config = cluster.kubeconfig("descheduler", cluster.service_account_token(NAMESPACE, "bayplan-descheduler"))
     with cluster_connection(config) as own:
         result = reattach(own, decode_pod(admin.get(path)), move="", record=None, now=time.time, leads=lambda: True)
 
@@ -273,10 +270,8 @@ def test_components_narrow_an_overlay_and_one_without_them_keeps_its_reach(clust
         (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
         cluster.kubectl("apply", "-k", str(tmp_path))
 
-    apply("observing", "protected-namespaces")
+    apply("protected-namespaces")
     with acting_as(cluster, "descheduler") as api:
-        expect(api, "shop", UNDOING)
-        apply("protected-namespaces")
         expect(api, "shop", EVERYTHING)
         expect(api, "kube-system", UNDOING)
         apply()

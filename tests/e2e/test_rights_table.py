@@ -2,7 +2,6 @@
 
 import os
 import re
-import subprocess
 
 import pytest
 import yaml
@@ -10,7 +9,7 @@ import yaml
 from controlplane.waiting import wait_until
 from extender.waiting.requeue import ANNOTATION
 from simulator.kube.objects import merged
-from tests.e2e.charts import CHART, helm
+from tests.e2e.charts import CHART, RELEASE, chart_of, helm
 from tests.e2e.rights.rows import DEVICE_ROWS, OWN, ROWS, SHOP, Row
 from tests.e2e.rights.samples import ADMISSION, named
 from tests.e2e.rights.server import rights_server
@@ -19,40 +18,38 @@ from tests.manifests import DEPLOY, NAMESPACE
 
 pytestmark = pytest.mark.together
 
-RELEASE = "7c76374b"
 TABLE = ROWS | (DEVICE_ROWS if DEVICES.present else {})
-ENFORCE = "policy.eviction.mode=enforce"
+ENFORCE = "enforce={*}"
 IN_SHOP = f"{ENFORCE},policy.scope.namespaces.include={{shop}}"
-ALL = "kubelets=verified,drains.enabled=true,consolidation.enabled=true,policy.plan.nominate=true"
+ALL = "layout=base,kubelets=verified,consolidation.enabled=true,policy.plan.nominate=true"
 OF_ALL = "extends kubelets surge enrolment drains self-signed consolidation nominate"
-GATES = "layout=webhook,steering.gates=true,page.enabled=true"
+OF_V2 = "surge drains self-signed"
+NO_DRAINS = "drains.enabled=false"
 # The values, and the traits by which the table's rows tell installations apart.
 BY_HELM = {
-    "defaults": ("", "extends everywhere"),
-    "quick start": ("kubelets=unverified,surge.fence=extended", "extends kubelets surge enrolment everywhere"),
-    "all, observing": (ALL, f"{OF_ALL} everywhere"),
+    "defaults": ("", OF_V2),
+    "paper": ("layout=base,preset=paper", "extends"),
+    "all, observing": (ALL, OF_ALL),
     "all, enforcing": (f"{ALL},{ENFORCE},policy.plan.consolidation.mode=enforce", f"{OF_ALL} enforce everywhere"),
-    "service, scoped": (f"layout=service,preset=recommended,{IN_SHOP}", "extends surge enforce"),
-    "control-plane-host": ("layout=control-plane-host", "extends everywhere"),
-    "descheduler, enforcing": (f"layout=descheduler,{ENFORCE}", "enforce everywhere"),
-    "webhook, cert-manager": ("layout=webhook,steering.certManager=true", "surge everywhere"),
-    "webhook, gates, scoped": (f"{GATES},{IN_SHOP}", "surge gates self-signed enforce"),
+    "service, scoped": (f"layout=service,{NO_DRAINS},{IN_SHOP}", "extends surge enforce"),
+    "control-plane-host": ("layout=control-plane-host", f"{OF_V2} extends"),
+    "descheduler, enforcing": (
+        f"layout=descheduler,{NO_DRAINS},policy.eviction.surge.enabled=false,{ENFORCE}",
+        "enforce everywhere",
+    ),
+    "webhook, cert-manager": (f"steering.certManager=true,{NO_DRAINS}", "surge"),
+    "webhook, gates, scoped": (f"steering.gates=true,{NO_DRAINS},{IN_SHOP}", "surge gates self-signed enforce"),
 }
-OF_V2 = "surge drains self-signed"
-V2 = "preset=recommended-v2,layout=webhook"
-SAMPLES = "preset=recommended-v2,layout=control-plane-host,extender.nominate=true"
+SAMPLES = "layout=control-plane-host,extender.nominate=true"
 OF_SAMPLES = f"{OF_V2} extends samples"
 BY_LIST = {
     "samples, empty": (f"{SAMPLES},enforce={{}}", OF_SAMPLES),
     "samples, one": (f"{SAMPLES},enforce={{shop}}", f"{OF_SAMPLES} enforce"),
-    "samples, everywhere": (f"{SAMPLES},enforce={{*}}", f"{OF_SAMPLES} enforce everywhere"),
-    "samples, no list": (f"{SAMPLES},{ENFORCE}", f"{OF_SAMPLES} enforce everywhere"),
-    "empty": (f"{V2},enforce={{}}", OF_V2),
+    "samples, everywhere": (f"{SAMPLES},{ENFORCE}", f"{OF_SAMPLES} enforce everywhere"),
     "one": (f"{ALL},enforce={{shop}}", f"{OF_ALL} enforce"),
-    "everywhere": (f"{V2},enforce={{*}}", f"{OF_V2} enforce everywhere"),
-    "only drains": (f"{ALL},enforce={{}},drains.enforce={{*}}", f"{OF_ALL} drains-everywhere"),
-    "add-ons, scoped": (f"{V2},{IN_SHOP},enforce={{*}},drains.enforce={{kube-system}}", f"{OF_V2} enforce add-ons"),
-    "held back": (f"{V2},enforce={{shop}},drains.enforce={{kube-system}},policy.eviction.mode=observe", OF_V2),
+    "everywhere": (ENFORCE, f"{OF_V2} enforce everywhere"),
+    "only drains": (f"{ALL},drains.enforce={{*}}", f"{OF_ALL} drains-everywhere"),
+    "add-ons, scoped": (f"{IN_SHOP},drains.enforce={{kube-system}}", f"{OF_V2} enforce add-ons"),
 }
 WIDE = "enforce everywhere unprotected"
 COMPONENTS = (
@@ -60,13 +57,13 @@ COMPONENTS = (
 )
 BY_KUSTOMIZE = {
     "all": (f"base {COMPONENTS}", f"{OF_ALL} {WIDE}"),
-    "all, observing": (f"base {COMPONENTS} observing protected-namespaces", f"{OF_ALL} everywhere"),
+    "all, protecting": (f"base {COMPONENTS} protected-namespaces", f"{OF_ALL} enforce everywhere"),
     "service": ("overlays/service protected-namespaces", "extends enforce everywhere"),
     "v2": ("overlays/recommended-v2", OF_V2),
     "v2, service": ("overlays/recommended-v2-service enforce", f"{OF_V2} extends"),
     "v2, samples": ("overlays/recommended-v2-control-plane-host extender-nominate enforce", OF_SAMPLES),
     "descheduler": ("overlays/descheduler", WIDE),
-    "webhook": ("overlays/webhook steering-gates", f"surge gates self-signed {WIDE}"),
+    "webhook": ("overlays/webhook surge-extended steering-gates", f"surge gates self-signed {WIDE}"),
 }
 
 
@@ -78,10 +75,7 @@ def server(binaries):
 
 @pytest.fixture(scope="module")
 def released_chart(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("released")
-    archive = subprocess.check_output(["git", "archive", RELEASE, "deploy/chart"], cwd=DEPLOY.parent)  # noqa: S607
-    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)  # noqa: S607
-    return folder / "deploy/chart"
+    return chart_of(RELEASE, tmp_path_factory.mktemp("released"))
 
 
 def by_helm(values, chart=CHART, *, hook=None):
@@ -116,9 +110,8 @@ def test_helm_grants_what_the_table_says_and_no_more_than_the_last_release(serve
 
     allowed = check_table(server, by_helm(values), traits)
 
-    server.install(by_helm(values, released_chart))
-    gained = {row for account, row in allowed if server.ask(account, TABLE[row])}
-    assert gained <= {"get a token for kubelets"}  # which reads only what its requester could
+    server.install(by_helm(f"preset=recommended-v2,layout=webhook,enforce={{}},{values}", released_chart))
+    assert {row for account, row in allowed if server.ask(account, TABLE[row])} == set()
 
 
 @pytest.mark.parametrize("name", BY_LIST)
@@ -128,7 +121,7 @@ def test_rights_follow_the_list(server, name):
     check_table(server, by_helm(values), traits)
 
 
-@pytest.mark.parametrize("values", ["preset=recommended", f"{ALL},{ENFORCE}", BY_LIST["add-ons, scoped"][0]])
+@pytest.mark.parametrize("values", ["", f"{ALL},{ENFORCE}", BY_LIST["add-ons, scoped"][0]])
 def test_hooks_can_only_undo(server, values):
     # The extended fence has one rule for the descheduler and its hook.
     rows = TABLE.keys() - {"rescue an enrolled pod"}
@@ -143,7 +136,7 @@ def test_kustomize_grants_what_the_table_says(server, tmp_path, name):
     check_table(server, by_kustomize(server, tmp_path, parts), traits)
 
 
-@pytest.mark.parametrize("name", ["all, observing", "webhook"])
+@pytest.mark.parametrize("name", ["all, protecting", "webhook"])
 def test_renamed_accounts_stay_fenced(server, tmp_path, name):
     parts, traits = BY_KUSTOMIZE[name]
     renamed = by_kustomize(server, tmp_path, parts, namePrefix="our-", nameSuffix="-blue")
@@ -236,7 +229,7 @@ def test_merged_managed_fields_hide_no_label(server):
 
 
 def test_token_of_no_pod_is_kept_to_heartbeats_and_its_accounts_pods(server):
-    server.install(by_helm(""))
+    server.install(by_helm("layout=base"))
     rows = ("wake pods", "renew its extender heartbeat", "change its image", "end a pause")
 
     with server.plane.connect(server.plane.service_account_token(NAMESPACE, "bayplan-scheduler")) as api:

@@ -15,44 +15,32 @@ from controlplane.waiting import wait_until
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
+from simulator.kube.objects import merged
 from sources.kube.surge.fence import FENCE, is_extended
-from tests.e2e.charts import CHART, by_identity, helm, render
+from tests.e2e.charts import BARE, CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
 from tests.e2e.refusals import patch_refusal
 from tests.e2e.scenes import is_ready
-from tests.manifests import NAMESPACE, pod_spec
+from tests.manifests import DEPLOY, NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
 PODS = "/api/v1/namespaces/default/pods"
 VETO, OWN_VETO = "karpenter.sh/do-not-disrupt", f"300{OWN_DURATION}"
-ENFORCE = "--set=policy.eviction.mode=enforce"
-ON = {"surge": {"enabled": True}}
-EXTENDED = {"surge": {"enabled": True, "fence": "extended"}}
+OFF = BARE | {"enforce": ["*"]}
+ON = merged(OFF, {"policy": {"eviction": {"surge": {"enabled": True}}}})
 
 
-def test_extended_fence_comes_only_by_its_value_and_its_rights_follow_the_scope():
-    scope = {"scope": {"namespaces": {"include": ["shop"]}}}
-    basic, extended, off = render(**ON), render(policy=scope, **EXTENDED), render(surge={"fence": "extended"})
+def test_extended_fence_comes_with_surges_and_the_rights_follow_the_scope():
+    off, on = render(**OFF), render(**ON)
+    scoped = render(**merged(ON, {"policy": {"scope": {"namespaces": {"include": ["shop"]}}}}))
 
-    assert [is_extended(one.get(("ValidatingAdmissionPolicy", None, FENCE))) for one in (basic, extended, off)] == [
-        False,
-        True,
-        False,
-    ]
-    assert not [key for key in (*basic, *off) if "extended" in key[2] or "reattach" in key[2]]
-    assert extended["ClusterRole", None, "bayplan-surge-extended"]["rules"] == []
-    assert [key[2] for key in extended if key[0] == "Job"] == ["bayplan-reattach"]
-
-
-def test_rights_follow_the_scope():
-    default, scoped = render(), render(policy={"scope": {"namespaces": {"include": ["shop"]}}}, **ON)
-
-    assert not [key for key in default if "surge" in key[2] or "give-back" in key[2]]
-    assert scoped["ClusterRole", None, "bayplan-surge"]["rules"] == []
-    assert (
-        scoped["Role", "shop", "bayplan-surge"]["rules"] == render(**ON)["ClusterRole", None, "bayplan-surge"]["rules"]
-    )
+    assert not [key for key in off if "surge" in key[2] or "reattach" in key[2]]
+    assert is_extended(on["ValidatingAdmissionPolicy", None, FENCE])
+    assert [key[2] for key in on if key[0] == "Job"] == ["bayplan-reattach"]
+    for name in ("bayplan-surge", "bayplan-surge-extended"):
+        assert scoped["ClusterRole", None, name]["rules"] == []
+        assert scoped["Role", "shop", name]["rules"] == on["ClusterRole", None, name]["rules"]
 
 
 @pytest.fixture
@@ -87,9 +75,10 @@ def run_hook(cluster, hooks, name):
     return CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={config}"])
 
 
-def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
+def test_basic_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
-    helm("install", "bayplan", CHART, "--create-namespace", ENFORCE, values=ON, kubeconfig=config)
+    helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
+    cluster.kubectl("apply", "-f", str(DEPLOY / "components/surge/fence.yaml"))  # which only Kustomize installs
     admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
     wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
     (pod,) = admin.items(PODS)
@@ -134,10 +123,10 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
         api.patch(path, {"metadata": detach})
 
     hooks = helm("get", "hooks", "bayplan", kubeconfig=config)
-    helm("upgrade", "bayplan", CHART, "--reset-values", "--no-hooks", kubeconfig=config)
+    helm("upgrade", "bayplan", CHART, "--no-hooks", values=OFF, kubeconfig=config)
     assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
     helm("uninstall", "bayplan", kubeconfig=config)
-    result = run_hook(cluster, hooks, "bayplan-give-back")
+    result = run_hook(cluster, hooks, "bayplan-reattach")
 
     assert result.exit_code == 0, result.output
     wait_until(lambda: is_controlled() and len(admin.items(PODS)) == 1, "the old pod to be the only one")
@@ -145,7 +134,7 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
 
 def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_the_replacement(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
-    helm("install", "bayplan", CHART, "--create-namespace", ENFORCE, values=EXTENDED, kubeconfig=config)
+    helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
     web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 2))
 
     def ready():
@@ -198,7 +187,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
         api.patch(path, {"metadata": veto("99s0ns")})
     wait_until(lambda: len(ready()) == 3, "the replacement")
 
-    helm("upgrade", "bayplan", CHART, "--no-hooks", values=ON, kubeconfig=config)
+    helm("upgrade", "bayplan", CHART, "--no-hooks", values=OFF, kubeconfig=config)
     result = run_hook(cluster, helm("get", "hooks", "bayplan", kubeconfig=config), "bayplan-reattach")
 
     assert result.exit_code == 0, result.output

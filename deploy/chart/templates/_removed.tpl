@@ -81,7 +81,7 @@ Helm cannot tell a default from a written value, so a deliberate change takes a 
       {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
       {{- $written := .Values.policy | default dict -}}
       {{- $features := list
-        (dict "role" "bayplan-surge-extended" "on" $policy.eviction.surge.enabled "value" "eviction.surge.enabled")
+        (dict "role" "bayplan-surge-extended" "on" (dig "eviction" "surge" "enabled" false $policy) "value" "eviction.surge.enabled")
         (dict "role" "bayplan-devices" "on" (and (include "bayplan.makesRoom" $policy) $policy.plan.trigger) "value" "plan.trigger") -}}
       {{- range $features -}}
         {{- $accepted := ne (include "bayplan.valueAt" (dict "in" $written "path" .value)) "null" -}}

@@ -1,6 +1,6 @@
 # Cluster-wide, because a claim in any namespace takes devices.
 #
-# Installed with `plan.trigger`, as in the preset. `paper` does without.
+# Installed with `plan.trigger`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -11,4 +11,3 @@ steering:
   by: webhook
 scope:
   schedulerNames: [default-scheduler, gke.io/optimize-utilization-scheduler]  # add any that honours preferred node affinity
-  enrolment: false

@@ -83,7 +83,7 @@ _CLOSED = {"taints": [{"key": "status-taint.cluster-autoscaler.kubernetes.io/bay
 _BACK = {"labels": {"pod-template-hash": "abc", "bayplan.dev/detached": None}}
 _EXTENDED = {"annotations": {"resource.kubernetes.io/extended-resource-claim": "true"}}
 _NOMINATORS = "descheduler nominate enforce, extender samples enforce"
-_GIVERS = "descheduler surge, give-back, reattach"
+_GIVERS = "descheduler surge, reattach"
 
 _OWN_PODS = {
     "wake pods": _patch(EXTENDERS, f"{OWN}/pods/SELF", metadata=_WOKEN),
@@ -168,8 +168,8 @@ _MOVES = {
     "delete an add-on": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/web"),
     "give back": _patch(_GIVERS, f"{SHOP}/pods/detached", metadata=_BACK),
     f"lift {GATE}": _patch(f"{_GIVERS}, steering gates", f"{SHOP}/pods/gated", spec={"schedulingGates": []}),
-    # Drains bring the extended fence, which admits this with or without enrolment.
-    "rescue an enrolled pod": Row("descheduler enrolment, descheduler drains", "DELETE", f"{SHOP}/pods/waiting"),
+    # The fence of surges admits this with or without enrolment.
+    "rescue an enrolled pod": Row("descheduler enrolment, descheduler surge", "DELETE", f"{SHOP}/pods/waiting"),
     "delete a pod": Row(NOBODY, "DELETE", f"{SHOP}/pods/web"),
     "label a pod": _patch(NOBODY, f"{SHOP}/pods/web", metadata=_LABELLED),
     "change a pod's image": _patch(NOBODY, f"{SHOP}/pods/web", spec=_IMAGE),
@@ -202,9 +202,7 @@ for _name, _path in (
     }
 _JOB = named("bayplan-keeper-a", spec={"template": {"spec": pod("", restartPolicy="Never")["spec"]}})
 _ESCALATIONS = {
-    "list pods": Row(
-        "descheduler, scheduler, extender, webhook, steering gates, give-back, reattach", "GET", f"{SYSTEM}/pods"
-    ),
+    "list pods": Row("descheduler, scheduler, extender, webhook, steering gates, reattach", "GET", f"{SYSTEM}/pods"),
     "read Secrets": Row(NOBODY, "GET", f"{OWN}/secrets"),
     "create a pod": Row(NOBODY, "POST", f"{OWN}/pods", pod("new")),
     "run a program as a keeper": Row(NOBODY, "POST", f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs", _JOB),
