@@ -30,9 +30,11 @@ LOAD_ALONE: Final[Raw] = {
     "drains": {"enabled": False},
     "plan": {"trigger": "off"},
 }
-# The paper's rule `buoyancy` in place of `expectedOverload`: plain evictions, and no chosen destination.
+# The paper's rule `buoyancy` in place of `expectedOverload`, with plain evictions and no chosen destination.
+# It knows neither a workload's history nor the memory in use.
 _BY_BUOYANCY: Final[Raw] = {
-    "rules": {"expectedOverload": "off"},
+    "signals": {"resources": {"cpu": {"history": "off"}, "memory": "off"}},
+    "rules": {"expectedOverload": "off", "memory": "off"},
     "eviction": {"surge": {"enabled": False}, "restAfter": 0},
     "steering": {"reserveDestination": False},
 }
