@@ -1,4 +1,4 @@
-"""A seeded cluster in which every field of every object is set somewhere, and what `recommended` decides about it."""
+"""A seeded cluster in which every field of every object is set somewhere, and what the preset decides about it."""
 
 import random
 from contextlib import nullcontext
