@@ -184,8 +184,8 @@ def test_bayplan_is_no_worse_and_saves_gaps():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 7))
-def test_v2_is_no_worse(seed):
-    assert judge_seed(seed, "recommended-v2").findings == ()
+def test_the_whole_preset_is_no_worse(seed):
+    assert judge_seed(seed, whole_preset=True).findings == ()
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """Short runs of `make test-soak`, and what its comparison of two policies notices."""
 
 from collections import Counter
+from functools import partial
 
 import pytest
 
@@ -22,7 +23,8 @@ from simulator.services import policy_file
 @pytest.mark.parametrize(("seed", "holds"), [(23, False), (20, True)])  # one for each fence; both consolidate
 def test_all_features_together_keep_their_promises(seed, holds):
     # In so short a run, every drained pod has a sibling that serves.
-    pair = SoakPair(run(seed, minutes=8, full_capacity=True), run(seed, minutes=8, optional=False))
+    play = partial(run, seed, minutes=8, waiting=False)
+    pair = SoakPair(play(full_capacity=True), play(optional=False))
 
     found = [*pair.findings, *pair.setbacks()]
     assert not found, "\n".join((*pair.story, *found))
@@ -33,7 +35,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
 
 @pytest.mark.slow
 @pytest.mark.timeout(300)
-def test_all_features_keep_their_promises_under_v2():
+def test_all_features_keep_their_promises_while_pods_wait():
     found = run(1, minutes=12)  # long enough for a plan that no crash ends
 
     assert not found.findings, "\n".join((*found.story, *found.findings))

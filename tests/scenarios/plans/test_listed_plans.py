@@ -281,7 +281,7 @@ def test_commands_name_the_list_and_neither_label_nor_mode(teams, tmp_path, list
     def ask(words):
         result = CliRunner().invoke(main, f"{words} {tmp_path / 'dump'} --policy {teams.path}")
         assert result.exit_code == 0, result.output
-        assert not [one for one in ("bayplan.dev/enroll", "eviction.mode", "plan.mode") if one in result.output]
+        assert not [one for one in ("bayplan.dev/enroll", "plan.mode") if one in result.output]
         return result.stdout
 
     needs = f"that needs {', '.join(missing)} in the list enforce"

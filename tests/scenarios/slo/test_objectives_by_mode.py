@@ -1,4 +1,4 @@
-"""The rule `objectives` in observe mode, and in the single runs of a CronJob."""
+"""The rule `objectives` in a dry run, and in the single runs of a CronJob."""
 
 from dataclasses import replace
 

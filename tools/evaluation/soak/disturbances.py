@@ -72,8 +72,11 @@ class Disturbances:
         """Whether all disturbances have begun and ended."""
         return self._stage.clock.monotonic() > self._passed_at
 
-    def schedule(self, dice: random.Random, *, first: float, last: float) -> None:
-        """Schedule the disturbances that begin between `first` and `last` seconds from now."""
+    def schedule(self, dice: random.Random, *, first: float, last: float, waiting: bool) -> None:
+        """Schedule the disturbances that begin between `first` and `last` seconds from now.
+
+        `waiting` adds those of `WaitingPods`.
+        """
         kinds: Sequence[Callable[[random.Random], None]] = (
             *[self._roll_out, self._scale] * 2,
             self._add_load,
@@ -84,7 +87,7 @@ class Disturbances:
             self._spoil_node,
             self._kill_descheduler,
             self._kill_extender,
-            *WaitingPods(self._stage, later=self._later, tell=self._tell).kinds,
+            *(WaitingPods(self._stage, later=self._later, tell=self._tell).kinds if waiting else ()),
         )
         while first < last:
             span = min(_STORM, last - first)

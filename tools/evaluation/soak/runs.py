@@ -146,10 +146,12 @@ def run(
     optional: bool = True,
     steering: str = "extender",
     full_capacity: bool = False,
+    waiting: bool = True,
 ) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
 
     Every fourth seed has the basic fence, under which drains cannot be held.
+    `waiting` adds the disturbances of `WaitingPods`.
     """
     extended = (seed + 1) % 4 != 0
     holding, unlisted = optional and extended, unlisted_in(seed)
@@ -165,7 +167,7 @@ def run(
             stage.server.faults.add(log, user=user, times=math.inf)
         apps = populate(stage, dice)
         disturbances = Disturbances(stage, apps, drainer)
-        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
+        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes, waiting=waiting)
         for app in dice.sample(apps, _AUTOSCALED):
             autoscalers.add(stage.namespaces[app], app, phase=dice.random())
         add_crowded_apps(stage, dice)
