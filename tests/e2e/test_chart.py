@@ -90,6 +90,9 @@ def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, va
             raw["metadata"].setdefault("annotations", {})["helm.sh/resource-policy"] = "keep"
         if raw["kind"] == "NetworkPolicy":
             raw["spec"]["podSelector"].setdefault("matchLabels", {}).update(OURS)
+    for raw in (*found.values(), *expected.values()):
+        if "config.yaml" in raw.get("data", {}):  # only the chart lets the second scheduler sample
+            raw["data"]["config.yaml"] = re.sub("percentageOfNodesToScore:.*", "", raw["data"]["config.yaml"])
     assert found == expected
 
 
