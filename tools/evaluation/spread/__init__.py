@@ -20,6 +20,6 @@ differ, spread and preferences are compared in a further run without those delay
 
 Seed 7 is known to fail. One new pod avoids a node at risk and gives up a zone, which a safe node would have kept.
 
-Seed 23 is known to fail too. Its cluster peaks at 50%, but `MostAllocated` fills the only node of the second zone to 91%.
+Seed 23 is known to fail. Its cluster peaks at 50%, but `MostAllocated` fills the only node of the second zone to 91%.
 Bayplan keeps new pods off that node, so three workloads end in one zone, where only one does without Bayplan.
 """
