@@ -152,7 +152,7 @@ def test_former_defaults_must_be_written_out_and_can_then_be_changed(release):
 
     release.upgrade(f"{GUIDE},layout=base")
     assert "Deployment in place of the CronJob" in release.notes
-    assert ("Deployment", NAMESPACE, "bayplan-steering") in release.plan("")
+    assert ("Deployment", NAMESPACE, "bayplan-steering") in release.plan(GUIDE)
 
 
 def test_release_that_acted_without_a_list_needs_one(release):
