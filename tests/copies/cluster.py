@@ -68,7 +68,9 @@ from tests.descheduler.builders import landed, make_record
 HOST, ZONE, SHOP, DRIVER = "kubernetes.io/hostname", "topology.kubernetes.io/zone", "shop", "ebs.csi.aws.com"
 OLD, FEATURE = NOW - HOUR, "VolumeBindMountOptions"
 WORKERS = [f"n{at}" for at in range(8)]
-RECOMMENDED = load(f"preset: {DEFAULT_PRESET}\nenforce: ['*']", file="policy.yaml")
+_ACTING = f"preset: {DEFAULT_PRESET}\nenforce: ['*']\n"
+RECOMMENDED = load(_ACTING, file="policy.yaml")
+WITHOUT_EVENING = load(_ACTING + "rules: {evenOut: off}", file="policy.yaml")
 HOT = {"cpu": "n0", "memory": "n1"}
 
 
@@ -338,13 +340,13 @@ class Load:
         return {self._rename(str(pod)): self._rename(pod.node) for pod in self._pods}
 
 
-def decisions(snapshot, seed, *, rename=str):
+def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
     """Return what the shipped preset decides about a copy of `full_snapshot(seed)`, in the original's names.
 
     For each pod, that is every rail that refuses it and every node that can take it. For each of the rules' proposals,
     it is the candidates and the victim with its destination.
     """
-    original, cluster, loaded = full_snapshot(seed).cluster, snapshot.cluster, RECOMMENDED
+    original, cluster = full_snapshot(seed).cluster, snapshot.cluster
     names = {rename(name): name for name in (*original.nodes, *(pod.name for pod in original.pods.values()))}
     scraper = Scraper(server=ApiServer(), loads=DemandModel(), replayed=Load(original, seed, rename))
     signals = CycleSignals(

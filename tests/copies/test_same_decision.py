@@ -23,7 +23,7 @@ from sources.recordings.format import apply_change, change_between, for_recordin
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, dump_snapshot, snapshot_of
 from tests.builders import NOW, make_cluster, make_pod
-from tests.copies.cluster import SHOP, Load, decisions, full_snapshot
+from tests.copies.cluster import SHOP, WITHOUT_EVENING, Load, decisions, full_snapshot
 from tests.copies.fields import Filler, differences, set_fields
 from tests.depth import depth
 
@@ -105,9 +105,10 @@ def test_a_file(copy, seed):
 @pytest.mark.slow
 @seeds
 def test_a_masked_snapshot(seed):
-    found = decisions(mask(full_snapshot(seed), salt="salt"), seed, rename=name_masker("salt"))
+    """evenOut breaks ties by the names of nodes and pods, which masking changes."""
+    decide = partial(decisions, seed=seed, loaded=WITHOUT_EVENING)
 
-    assert differing(found, seed) == {}
+    assert decide(mask(full_snapshot(seed), salt="salt"), rename=name_masker("salt")) == decide(full_snapshot(seed))
 
 
 def test_a_masked_pod_is_measured_under_the_masked_name_of_its_workload():
