@@ -105,7 +105,7 @@ def test_a_file(copy, seed):
 @pytest.mark.slow
 @seeds
 def test_a_masked_snapshot(seed):
-    """evenOut breaks ties by the names of nodes and pods, which masking changes."""
+    """The rule evenOut breaks ties by the names of nodes and pods, which masking changes."""
     decide = partial(decisions, seed=seed, loaded=WITHOUT_EVENING)
 
     assert decide(mask(full_snapshot(seed), salt="salt"), rename=name_masker("salt")) == decide(full_snapshot(seed))
