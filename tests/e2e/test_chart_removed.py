@@ -191,8 +191,16 @@ def test_permission_that_was_withheld_is_not_granted_unasked(release, settings, 
     ],
 )
 def test_wider_permission_of_a_feature_must_be_accepted(release, settings, accepting, role):
-    old = release.install("preset=recommended-v2,layout=descheduler", policyText=json.dumps(WHOLE | settings))
+    old = release.install("layout=descheduler,descheduler.kind=Deployment", policyText=json.dumps(WHOLE | settings))
 
     with pytest.raises(RuntimeError, match=f"add the ClusterRole {role}.* write `{accepting.replace('=', ': ')}`"):
         release.plan("", "--reuse-values")
     assert ("ClusterRole", None, role) in release.plan(accepting, "--reuse-values").keys() - old.keys()
+
+
+def test_cron_job_does_not_become_a_deployment_unasked(release):
+    old = release.install("layout=descheduler", policyText=json.dumps(WHOLE))
+
+    with pytest.raises(RuntimeError, match="Write `kind: CronJob` under `descheduler`"):
+        release.plan("", "--reuse-values")
+    assert release.plan("descheduler.kind=CronJob", "--reuse-values").keys() == old.keys()

@@ -58,6 +58,10 @@ Helm cannot tell a default from a written value, so a deliberate change takes a 
       {{- $problems = append $problems "layout: base is installed, and the default is webhook. Write `layout: base`. To change the layout, do that in a second upgrade" -}}
     {{- end -}}
 
+    {{- if and (eq $installed $preset) (not (include "bayplan.singleRuns" .)) (lookup "batch/v1" "CronJob" .Release.Namespace "bayplan-descheduler") -}}
+      {{- $problems = append $problems "descheduler.kind: a CronJob is installed, and the default is Deployment. Write `kind: CronJob` under `descheduler`. To change the kind, do that in a second upgrade" -}}
+    {{- end -}}
+
     {{- $acted := or (eq (toString ($was.eviction).mode) "enforce") (lookup "v1" "ServiceAccount" .Release.Namespace "bayplan-extender") -}}
     {{- $lists := (include "bayplan.listsAndRest" (include "bayplan.policy" .) | fromJson).lists -}}
     {{- if and $acted (not (hasKey $was "enforce")) (not (hasKey $lists "enforce")) -}}

@@ -13,8 +13,7 @@ kind: ClusterRole
 metadata:
   name: bayplan-kubelet-stats
 rules:
-# To read load from the kubelets. Unlike `nodes/proxy`, this runs no commands. The services' own accounts need it only
-# during an upgrade.
+# To read load from the kubelets. Unlike `nodes/proxy`, this runs no commands.
 - apiGroups: [""]
   resources: [nodes/stats]
   verbs: [get]
@@ -26,10 +25,6 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-kubelet-stats}
 subjects:
 - {kind: ServiceAccount, name: bayplan-kubelet-stats, namespace: bayplan-system}
-# Earlier images read with their own accounts, and run on during an upgrade.
-- {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}
-- {kind: ServiceAccount, name: bayplan-extender, namespace: bayplan-system}
-- {kind: ServiceAccount, name: bayplan-scheduler, namespace: bayplan-system}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole  # bound in one namespace only; name-references.yml says why it is no Role
