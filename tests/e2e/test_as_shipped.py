@@ -161,7 +161,7 @@ def checking_placement(installation, way, subtests):
     installation.checkout.run("bayplan pause")
     yield
     with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
-        check_placement(installation)
+        check_placement(installation, way)
     installation.checkout.run("bayplan resume")
 
 
@@ -219,9 +219,9 @@ def check_fresh(installation, way):
     assert installation.report()["lastRun"]["troubles"] == {}
 
 
-def check_placement(installation):
+def check_placement(installation, way):
     cluster = installation.cluster
-    cluster.deploy(SHOP, "new", 1, objects.PodShape(annotations=uses(cores=0.1)))
+    cluster.deploy(SHOP, "new", 1, objects.PodShape(annotations=uses(cores=0.1), scheduler=way.scheduler))
     wait_until(lambda: any(cluster.nodes_of(SHOP, "new")), "the new pod to be placed")
     (pod,) = cluster.pods(SHOP, "new")
 

@@ -29,7 +29,6 @@ from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import never, wait_until
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
-from simulator.kube.objects import merged
 from sources.kube.client import connect
 from sources.kube.custom_resources import decode_record, encode_record, encode_record_status, records_path
 from sources.kube.listing import list_raw
@@ -37,7 +36,7 @@ from tests import manifests
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene
 from tests.e2e.shipped import Layout
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
 
 COMPONENTS = {
     "base": {"scheduler": 2},
@@ -125,7 +124,7 @@ def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPla
         cluster.admin.get(f"/api/v1/namespaces/{NAMESPACE}")
 
 
-@pytest.mark.parametrize("name", COMPONENTS)
+@pytest.mark.parametrize("name", LAYOUTS)
 def test_kubectl_renders_what_the_unit_tests_read(cluster: ControlPlane, name: str) -> None:
     text = cluster.kubectl("kustomize", str(DEPLOY / name))
     shown = list(yaml.safe_load_all(re.sub(r"(bayplan-scheduler-configuration)-[a-z0-9]{10}", r"\1", text)))
@@ -315,8 +314,8 @@ def ask_without_certificate(port: int, authority: Path) -> bytes:
 
 def offline(policy: str, **sections: object) -> str:
     """Return the policy with a Prometheus that nobody is, so that no test waits for a name to be resolved."""
-    changes = {"signals": {"prometheus": {"url": "http://127.0.0.1:1"}}, **sections}
-    return yaml.safe_dump(merged(yaml.safe_load(policy), changes))
+    patch = {"kind": "PolicyPatch", "signals": {"prometheus": {"url": "http://127.0.0.1:1"}}, **sections}
+    return f"{policy}---\n{yaml.safe_dump(patch)}"
 
 
 LEASES = f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases"

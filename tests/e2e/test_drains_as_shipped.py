@@ -55,7 +55,7 @@ def installation(cluster, tmp_path):
 
 def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(installation, subtests):
     installation.checkout.run(INSTALL, command("5.", "rollout status"))
-    wait_for_probe(installation, "observe")
+    wait_for_probe(installation, "enforce is empty")
     assert findings(installation, "error", "warning", "unchecked") == []
 
     with keeping_certificates(installation.api):
@@ -85,13 +85,17 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         installation.checkout.run(UNINSTALL)
 
 
-def test_helm_turns_drains_off_during_a_hold(installation):
-    installation.checkout.run(f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1")
+@pytest.mark.parametrize("surges", [True, False], ids=["the descheduler gives back", "a hook gives back"])
+def test_helm_turns_drains_off_during_a_hold(installation, surges):
+    apply = f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1,policy.eviction.surge.enabled={surges}"
+    installation.checkout.run(apply)
     turning_off = steps_in(sections_in(section(DRAIN))["Turn it off"])[0]
     (installation.checkout.folder / "off.yaml").write_text(turning_off.text)
 
     with removing_during_hold(installation):
-        installation.checkout.run(f"{ENFORCE} -f off.yaml")
+        installation.checkout.run(f"{apply} -f off.yaml")
+        if surges:  # the descheduler keeps its right to patch pods
+            installation.wait(lambda: not installation.api.items(PODS, labelSelector=DEPLOYMENT.mark), "the rollback")
 
     installation.checkout.run(UNINSTALL)
 
