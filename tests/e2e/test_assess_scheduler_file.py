@@ -52,7 +52,7 @@ def test_the_printed_file_adds_the_extender_and_changes_nothing_else(plane):
 
     before = settings_in_force(plane, flags)
     after = settings_in_force(plane, with_file)
-    assert {key for key in after if after[key] != before.get(key)} == {"extenders", "percentageOfNodesToScore"}
+    assert {key for key in after if after[key] != before.get(key)} == {"extenders"}
     assert (after["enableProfiling"], after["clientConnection"]["qps"]) == (False, 75.5)
 
     port = plane.run.port("hardened")
