@@ -158,7 +158,7 @@ def _lacking(installation: InstallationReader, reason: str) -> _Idle:
 
 
 def _in_own_policy(reason: str) -> _Idle:
-    return _Idle(reason, "--reuse-values --set-file policyText=FILE", "Change that in your policy, and run")
+    return _Idle(reason, "--reset-then-reuse-values --set-file policyText=FILE", "Change that in your policy, and run")
 
 
 def _switch(installation: InstallationReader, *settings: str) -> str:
@@ -171,7 +171,7 @@ def _switch(installation: InstallationReader, *settings: str) -> str:
 
 
 def _flags(*settings: str) -> str:
-    return " --set ".join(("--reuse-values", *settings))
+    return " --set ".join(("--reset-then-reuse-values", *settings))
 
 
 def _known(fact: Callable[[InstallationReader], bool], installation: InstallationReader) -> bool:

@@ -135,6 +135,8 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     pods = [pod for pod in _live(installation) if pod.node]
     if policy.observes_others:
         pods = [pod for pod in pods if policy.acts_in(pod.namespace)]
+    elif policy.moves_pods:  # "*" also asks about the namespaces that the scope leaves out
+        pods = [pod for pod in pods if pod.namespace not in policy.eviction.protected_namespaces]
     # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]

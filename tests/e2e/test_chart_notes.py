@@ -22,7 +22,7 @@ KUBELETS = "kubelets=verified"
 UNENROLLED = "layout=base,enrolment.enabled=false"
 QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
 UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
-SWITCH = f"{UPGRADE} --reuse-values"
+SWITCH = f"{UPGRADE} --reset-then-reuse-values"
 NO_PROMETHEUS = "there is no Prometheus at http://prometheus.monitoring:9090"
 APPLY = f"into values.yaml, and run: {UPGRADE} --reuse-values -f values.yaml"
 LIST_IT = "Bayplan only observes. To let it act, write `enforce: [NAMESPACE]`"

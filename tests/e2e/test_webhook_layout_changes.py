@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
 RELEASE = f"bayplan deploy/chart -n {NAMESPACE}"
 INSTALL = f"helm upgrade --install {RELEASE} --create-namespace --set image.registry={REGISTRY},kubelets=unverified"
-SWITCH = f"helm upgrade {RELEASE} --reuse-values --set layout=webhook"
+SWITCH = f"helm upgrade {RELEASE} --reset-then-reuse-values --set layout=webhook"
 GATES_ON = "--set steering.gates=true"
 GATES_OFF = "--set steering.gates=false"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"

@@ -61,7 +61,7 @@ to end that. `bayplan status` and `bayplan doctor` print the same.
   {{- else if not (or $measures (include "bayplan.worksUnaided" .)) -}}
     {{- $reasons = append $reasons "the policy has no rule that works in this layout" -}}
   {{- end -}}
-  {{- $command := print (include "bayplan.upgrade" $root) " --reuse-values" -}}
+  {{- $command := print (include "bayplan.upgrade" $root) " --reset-then-reuse-values" -}}
   {{- $remedy := printf "To change that: %s --set %s" $command (join " --set " $sets) -}}
   {{- /* The chart adapts only a preset to these values. */ -}}
   {{- if not (include "bayplan.preset" $root) -}}

@@ -28,7 +28,7 @@ function duration(seconds) {
 }
 
 function elapsed(seconds) {
-  const whole = Math.floor(Math.abs(seconds));
+  const whole = Math.floor(Math.abs(seconds) + 0.001); // the difference of two times may be 14.9999
   const [hours, minutes] = [Math.floor(whole / 3600), Math.floor(whole / 60) % 60];
   const two = (value) => String(value).padStart(2, "0");
   return `${seconds <= -1 ? "−" : ""}${hours ? `${hours}:${two(minutes)}` : minutes}:${two(whole % 60)}`;

@@ -264,10 +264,10 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
     [
         ({"eviction": {"minPodAge": "2h"}}, "eviction", "No problems found."),
         ({"scope": {"schedulerNames": ["x"]}}, "eviction", "note [eviction] only pods of other schedulers"),
-        ({"scope": {"schedulerNames": ["x"]}, **ACTING}, "eviction", "error [eviction] 0 of 4"),
+        ({"scope": {"schedulerNames": ["x"]}, **ACTING}, "eviction", "error [eviction] 0 of 3"),
         ({"eviction": {"paused": True}}, "eviction", "note [eviction] evictions are paused"),
         ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
-        (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 4 pods could ever be evicted"),
+        (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 3 pods could ever be evicted"),
         ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `plan.maxGrace`"),
         ({"scope": {"excludeNodes": [{"matchExpressions": [NOT_IN_A_POOL]}]}}, "eviction", "narrow `scope.exclu"),
         (

@@ -20,7 +20,7 @@ from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod
 
-SWITCH = "--reuse-values"
+SWITCH = "--reset-then-reuse-values"
 V2 = {"preset": "recommended-v2", "signals": {"source": "kubelet"}}
 NO_RULES = {"signals": {"resources": {"cpu": {"node": "q", "age": "q"}}}}
 STEERED = V2 | {"steering": {"by": "webhook"}}
