@@ -127,9 +127,11 @@ def with_queries(policy: Policy) -> Policy:
 
 def _placeholder_queries(signals: Signals, resource: str) -> dict[str, str]:
     if signals.is_plain_usage(resource):
-        prefix, measured = _PLAIN_USAGE_PREFIX, ["node", "pod"]
+        prefix = _PLAIN_USAGE_PREFIX
+        measured = ["node", "pod"]
     else:
-        prefix, measured = _PREFIXES[signals.source], [*signals.resources[resource].queries()]
+        prefix = _PREFIXES[signals.source]
+        measured = [*signals.resources[resource].queries()]
     return {field: f"{prefix}_{resource}_{field}" for field in (*measured, "age", "pod_age")}
 
 

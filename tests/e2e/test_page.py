@@ -248,7 +248,10 @@ def test_the_live_page_opens_with_what_bayplan_is_waiting_for(page, memory, widt
 def test_a_file_lists_what_needs_attention_then_the_nodes_then_the_totals(page, show, recording):
     show(recording)
     expect(panel(page, "Needs attention")).to_contain_text(
-        re.compile(r"shop/frontend misses its objective: [\d.]+ s against.*n0 is overloaded: its cpu load is \d+%")
+        re.compile(
+            r"shop/frontend misses its objective: \S+ [\d,]+ ms against 250"
+            r".*n0 is overloaded: its cpu load is \d+%"
+        )
     )
     names = ("Needs attention", "Nodes", "Key figures", "Whole run")
     tops = [panel(page, name).bounding_box()["y"] for name in names]
