@@ -11,7 +11,7 @@ with_harmful_settings = pytest.mark.parametrize(
     ("settings", "remedy"),
     [
         pytest.param({"preset": "kubelet-psi"}, "write `preset: recommended-v2`", id="preset"),
-        pytest.param({"eviction": {"mode": "observe"}}, "`enforce: []` is a dry run", id="mode"),
+        pytest.param({"eviction": {"mode": "observe"}}, "write `enforce: []` for a dry run", id="mode"),
     ],
 )
 
