@@ -8,6 +8,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.explain.inputs import LiveInputs
+from simulator.kube.writes import NAMESPACES
 from simulator.prometheus import SimulatedPrometheus
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.extender_proxy import AdminPage
@@ -15,7 +16,7 @@ from tests.bayplan.status.installation import DEPLOYMENT, listed
 from tests.scenarios.steering.page_process import service_pod
 from tests.scenarios.steering.site import SteeredSite, policy_text
 
-_POLICY = {"preset": "recommended-v2", "enforce": ["shop"]}
+_POLICY = {"enforce": ["shop"], "plan": {"trigger": "scheduling-failure"}, "drains": {"enabled": True}}  # as shipped
 _COMMANDS = ("status.command", "explain.command", "report.command", "controls.pause", "cluster.access")
 _DESCHEDULER = DEPLOYMENT | {"status": {"readyReplicas": 2}}
 _ACCOUNT = {"metadata": {"name": "bayplan-descheduler", "namespace": "bayplan-system"}}
@@ -28,6 +29,9 @@ class OperatedShop(SteeredSite):
     def __init__(self, monkeypatch, **changes):
         super().__init__(nodes=[f"node-{number}" for number in range(1, 6)])
         self.is_tenant = False
+        with self.server.writing() as writer:  # the pages' pod names and UIDs count the writes before them
+            writer.add_namespace("shop")
+            writer.patch(NAMESPACES, ("", "shop"), {"metadata": {"labels": {"team": "shop"}}})
         self.deploy("encoder", ["node-1"], uses=3)
         self.deploy("search", ["node-1"], cores=2, uses=4.7, pinned=True)
         self.deploy("mail-worker", ["node-3"], cores=1, uses=1.8)
