@@ -75,4 +75,4 @@ def check_crds(installation: InstallationReader) -> Iterator[Finding]:
 
 
 if __name__ == "__main__":
-    OUTLINES.write_text(render(Path("deploy/common/crds")), encoding="utf-8")
+    OUTLINES.write_text(render(Path("deploy/chart/files/common/crds")), encoding="utf-8")

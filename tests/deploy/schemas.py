@@ -3,7 +3,7 @@
 from typing import Any
 
 from simulator.kube.objects import Raw
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 
 _TYPES: dict[str, type | tuple[type, ...]] = {
     "string": str,
@@ -16,7 +16,7 @@ _TYPES: dict[str, type | tuple[type, ...]] = {
 
 
 def crd(plural: str) -> Raw:
-    (raw,) = documents(DEPLOY / "common" / "crds" / f"{plural}.yaml")
+    (raw,) = documents(FILES / "common" / "crds" / f"{plural}.yaml")
     return raw
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from tests.promtool import run_promtool
 
 RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheus-rule.yaml").read_text())
@@ -57,7 +57,7 @@ def test_the_webhooks_state_fires_the_alert(alert, series, values, tmp_path):
     ],
 )
 def test_the_layout_webhook_alerts_without_an_extender_and_beside_drains(alert, series, values, tmp_path):
-    steps = documents(DEPLOY / "components/steering-alerts/patch.yaml")[0]
+    steps = documents(FILES / "components/steering-alerts/patch.yaml")[0]
     by_path = {step["path"]: step["value"] for step in steps}
     (expression,) = (by_path[path.replace("/alert", "/expr")] for path, value in by_path.items() if value == alert)
     healthy = ("bayplan_descheduler_leader", 'bayplan_webhook_ready{container="webhook"}')

@@ -18,10 +18,10 @@ from policies.values.signals import Freshness
 from policies.values.totals import Figure
 from tests.backfilled import prometheus_with
 from tests.builders import NOW
-from tests.manifests import DEPLOY
+from tests.manifests import FILES
 from tests.reported_totals import month, report_with
 
-PANELS = json.loads((DEPLOY / "monitoring/dashboard.json").read_text())["panels"]
+PANELS = json.loads((FILES / "monitoring/dashboard.json").read_text())["panels"]
 REPORT = report_with(month(NOW))
 
 

@@ -9,12 +9,12 @@ from tests.rights_page import READS, applies_to, explained, granted, is_fenced
 BELOW = {
     "surge-extended": ("base", "surge"),
     "drains": ("base", *FOR_DRAINS[:-1]),
-    "steering-gates": ("overlays/webhook",),
-    "page-deployment": ("overlays/webhook",),
+    "steering-gates": ("webhook",),
+    "page-deployment": ("webhook",),
 }
 COMPONENTS = sorted({path.parent.name for path in DEPLOY.glob("components/*/*rbac.yaml")} - {"page"})  # it binds nobody
 INSTALLATIONS = [
-    *((layout,) for layout in (*LAYOUTS, LOOP, "overlays/webhook", "overlays/descheduler")),
+    *((layout,) for layout in (*LAYOUTS, LOOP, "webhook", "descheduler")),
     *((*BELOW.get(name, ("base",)), name) for name in COMPONENTS),
 ]
 

@@ -19,6 +19,7 @@ from tests.manifests import (
     LOOP,
     NAMESPACE,
     Container,
+    component,
     containers,
     documents,
     find,
@@ -35,7 +36,7 @@ every_container = pytest.mark.parametrize(
     "container",
     [pytest.param(one, id=f"{layout}:{one.raw['name']}") for layout in (*LAYOUTS, LOOP) for one in containers(layout)],
 )
-WEBHOOKS_AND_PAGE = ("components/drains", "overlays/webhook", "components/page-deployment")
+WEBHOOKS_AND_PAGE = ("components/drains", "webhook", "components/page-deployment")
 with_webhooks = pytest.mark.parametrize("layout", [*LAYOUTS, LOOP, *WEBHOOKS_AND_PAGE])
 SCHEDULER_CONFIGURATIONS = sorted(DEPLOY.rglob("scheduler-configuration.yaml"))
 
@@ -73,7 +74,7 @@ def test_no_service_of_the_namespace_can_set_a_variable_of_ours(layout: str) -> 
 
 @every_layout
 def test_only_the_control_plane_host_needs_the_hosts_network(layout: str) -> None:
-    expected = layout == "overlays/control-plane-host"
+    expected = layout == "control-plane-host"
 
     uses = any(pod_spec(workload).get("hostNetwork", False) for workload in workloads(layout))
     level = find(layout, "Namespace", NAMESPACE)["metadata"]["labels"]["pod-security.kubernetes.io/enforce"]
@@ -168,7 +169,7 @@ def test_webhooks_and_page_agree_with_their_commands(folder: str) -> None:
 
 def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:
     (entry,) = find("components/drains", "ValidatingWebhookConfiguration", "bayplan-drains")["webhooks"]
-    budgets = [raw["spec"] for raw in rendered("components/drains") if raw["kind"] == "PodDisruptionBudget"]
+    budgets = [raw["spec"] for raw in component("drains") if raw["kind"] == "PodDisruptionBudget"]
 
     assert (entry["failurePolicy"], entry["sideEffects"], entry["timeoutSeconds"]) == ("Ignore", "NoneOnDryRun", 3)
     assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")]
@@ -224,7 +225,7 @@ def test_each_value_of_the_extender_has_its_reason(path: Path) -> None:
     assert all("  # " in line for line in lines)
 
 
-@pytest.mark.parametrize("layout", ["base", "overlays/control-plane-host", "overlays/service"])
+@pytest.mark.parametrize("layout", ["base", "control-plane-host", "service"])
 def test_scheduler_calls_the_port_that_the_extender_listens_on(layout: str) -> None:
     (configuration,) = documents(DEPLOY / layout / "scheduler-configuration.yaml")
     kind, name = EXTENDER_WORKLOADS[layout]
@@ -234,7 +235,7 @@ def test_scheduler_calls_the_port_that_the_extender_listens_on(layout: str) -> N
     scheme, host, port = re.fullmatch(r"(https?)://([\d.]+):(\d+)/v1", url).groups()  # type: ignore[union-attr]  # or the test fails
 
     assert port == container.arguments["--port"]
-    if layout == "overlays/service":
+    if layout == "service":
         service = find(layout, "Service", "bayplan-extender")
         assert (scheme, host) == ("https", service["spec"]["clusterIP"])
         assert {"--tls-certificate", "--tls-key", "--tls-client-ca"} <= container.arguments.keys()
@@ -243,7 +244,7 @@ def test_scheduler_calls_the_port_that_the_extender_listens_on(layout: str) -> N
         assert container.arguments["--host"] == "127.0.0.1"
 
 
-@pytest.mark.parametrize("layout", ["overlays/control-plane-host", "overlays/service"])
+@pytest.mark.parametrize("layout", ["control-plane-host", "service"])
 def test_kubeadm_is_told_of_the_configuration(layout: str) -> None:
     (fragment,) = documents(DEPLOY / layout / "kubeadm-scheduler.yaml")
     (argument,) = fragment["scheduler"]["extraArgs"]

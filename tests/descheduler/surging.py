@@ -10,7 +10,7 @@ from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Grant, Rights, rights_of
 from simulator.kube.writes import is_ready
 from tests.descheduler.site import Site, policy
-from tests.manifests import DEPLOY, NAMESPACE, documents, rights
+from tests.manifests import FILES, NAMESPACE, documents, rights
 
 PROBE = {"readinessProbe": {"tcpSocket": {"port": 80}}}
 
@@ -56,7 +56,7 @@ def as_rollout(raw: Raw) -> tuple[Raw, Raw]:
 
 def extend_fence(site: Site) -> Site:
     """Install the component `surge-extended` for the processes that start from now on."""
-    folder = DEPLOY / "components/surge-extended"
+    folder = FILES / "components/surge-extended"
     site.server.put(documents(folder / "fence.yaml")[0])
     more = rights_of(documents(folder / "rbac.yaml"), namespace=NAMESPACE, account="bayplan-descheduler")
     site.rights = Rights((*site.rights.grants, *more.grants))

@@ -80,7 +80,7 @@ def test_upgrade_takes_the_same_values_as_the_installation_and_nothing_else():
 
 def test_schedulers_lines_are_those_that_are_shipped_and_that_assess_prints():
     shown = yaml.safe_load(readme_yaml("KubeSchedulerConfiguration"))
-    shipped = yaml.safe_load((DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml").read_text())
+    shipped = yaml.safe_load((DEPLOY / "recipes/control-plane-host/scheduler-configuration.yaml").read_text())
 
     assert shown == yaml.safe_load(CONFIGURATION)
     assert shown.pop("clientConnection").items() <= shipped["clientConnection"].items()

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
 from tests.e2e.placing import granted
-from tests.manifests import DEPLOY
+from tests.manifests import FILES
 
 _RIGHTS = {
     "surge": {"verb": "patch", "resource": "pods"},
@@ -30,7 +30,7 @@ def is_allowed(plane, account, **attributes):
 def _on_top_of_surge(plane, name):
     folder = plane.run.folder / name
     folder.mkdir(exist_ok=True)
-    components = [os.path.relpath(DEPLOY / "components" / one, folder) for one in ("surge", name)]
+    components = [os.path.relpath(FILES / "components" / one, folder) for one in ("surge", name)]
     (folder / "kustomization.yaml").write_text(f"components: {components}")
     return folder
 
@@ -42,7 +42,7 @@ def component(plane, name):
     def has_right():
         return is_allowed(plane, "bayplan-descheduler", **_RIGHTS[name])
 
-    folder = str(_on_top_of_surge(plane, name) if name == "surge-extended" else DEPLOY / "components" / name)
+    folder = str(_on_top_of_surge(plane, name) if name == "surge-extended" else FILES / "components" / name)
     granted(plane, "descheduler")
     plane.kubectl("apply", "-k", folder)
     try:

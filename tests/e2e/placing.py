@@ -23,10 +23,10 @@ from launching.cluster_objects import OWN
 from launching.services import Policy
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Extender, Services
-from tests.manifests import DEPLOY
+from tests.manifests import FILES
 
 SCHEDULER = "bayplan-scheduler"
-SHIPPED = DEPLOY / "base/scheduler-configuration.yaml"
+SHIPPED = FILES / "kube-scheduler.yaml"
 SHIPPED_TIMEOUT = yaml.safe_load(SHIPPED.read_text())["extenders"][0]["httpTimeout"]
 _FOR_OURS_ONLY = NodeShape(taints=({"key": "bayplan.dev/own", "effect": "NoSchedule"},))
 
@@ -211,7 +211,7 @@ def granted(plane: ControlPlane, service: str) -> Path:
     """Return a kubeconfig of a service's shipped ServiceAccount; its shipped roles are applied once a control plane."""
     account = f"bayplan-{service}"
     if plane.admin.find(f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{account}") is None:
-        plane.kubectl("apply", "-f", str(DEPLOY / f"common/{service}-rbac.yaml"))
+        plane.kubectl("apply", "-f", str(FILES / f"common/{service}-rbac.yaml"))
     return plane.kubeconfig(account, plane.service_account_token(OWN, account))
 
 

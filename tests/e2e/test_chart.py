@@ -27,7 +27,7 @@ from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services
 from tests.e2e.shipped import Layout
-from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec, rendered
+from tests.manifests import DEPLOY, FILES, NAMESPACE, identity, pod_spec, rendered
 
 pytestmark = pytest.mark.together
 
@@ -69,9 +69,9 @@ def policy_of(tmp_path):
     ("folder", "values"),
     [
         ("base", {}),
-        ("overlays/control-plane-host", {"layout": "control-plane-host"}),
-        ("overlays/service", {"layout": "service"}),
-        ("overlays/descheduler", {"layout": "descheduler"}),
+        ("control-plane-host", {"layout": "control-plane-host"}),
+        ("service", {"layout": "service"}),
+        ("descheduler", {"layout": "descheduler"}),
     ],
 )
 def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, values):
@@ -118,7 +118,7 @@ def test_waiting_for_autoscalers_adds_the_objects_of_kustomize(kustomize):
     assert {key: raw for key, raw in render().items() if key not in without} == kustomize("components/plan-autoscalers")
 
 
-@pytest.mark.parametrize("folder", ["base", "overlays/control-plane-host", "overlays/service"])
+@pytest.mark.parametrize("folder", ["base", "control-plane-host", "service"])
 def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path, folder):
     layout, deploy = folder.rpartition("/")[2], os.path.relpath(DEPLOY, tmp_path)
     overlay = {"resources": [f"{deploy}/{folder}"], "components": [f"{deploy}/components/page"]}
@@ -134,11 +134,11 @@ def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path
     assert (granted(off, "pods/portforward"), granted(changed, "pods/portforward")) == (set(), {NAMESPACE})
 
 
-@pytest.mark.parametrize("folder", ["base", "overlays/control-plane-host", "overlays/service"])
+@pytest.mark.parametrize("folder", ["base", "control-plane-host", "service"])
 def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_path, folder):
     deploy = os.path.relpath(DEPLOY, tmp_path)
     components = [f"{deploy}/components/{name}" for name in ("descheduler-deployment", "page", "open-diagnostics")]
-    images = yaml.safe_load((DEPLOY / "overlays/descheduler/kustomization.yaml").read_text())["images"]
+    images = yaml.safe_load((FILES / "layouts/descheduler/kustomization.yaml").read_text())["images"]
     overlay = {"resources": [f"{deploy}/{folder}"], "components": components, "images": images}
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
     values = {"layout": folder.rpartition("/")[2], "descheduler": {"kind": "Deployment"}, "page": {"enabled": True}}

@@ -40,9 +40,9 @@ from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
 
 COMPONENTS = {
     "base": {"scheduler": 2},
-    "overlays/control-plane-host": {"extender": 1},
-    "overlays/service": {"extender": 2},
-    "overlays/webhook": {"steering": 2, "descheduler": 2},
+    "control-plane-host": {"extender": 1},
+    "service": {"extender": 2},
+    "webhook": {"steering": 2, "descheduler": 2},
 }
 CONTROL_PLANE_ROLE = {"node-role.kubernetes.io/control-plane": ""}
 MERGE = "application/merge-patch+json"
@@ -71,7 +71,7 @@ def base(cluster: ControlPlane) -> Iterator[Layout]:
 @pytest.fixture
 def looping(cluster: ControlPlane) -> Iterator[Layout]:
     """A layout whose descheduler is a loop."""
-    layout = Layout(cluster, "overlays/webhook")
+    layout = Layout(cluster, "webhook")
     layout.apply()
     yield layout
     layout.remove()
@@ -264,12 +264,12 @@ def test_extender_and_descheduler_work_with_their_shipped_arguments_and_rights(b
 def test_kube_scheduler_reaches_the_extender_over_tls_with_its_own_certificate(
     cluster: ControlPlane, base: Layout, tmp_path: Path
 ) -> None:
-    subprocess.run([DEPLOY / "overlays/service/make-certificates", tmp_path], check=True, capture_output=True)
-    layout = Layout(cluster, "overlays/service", certificates=tmp_path)
+    subprocess.run([DEPLOY / "recipes/service/make-certificates", tmp_path], check=True, capture_output=True)
+    layout = Layout(cluster, "service", certificates=tmp_path)
     extender = layout.container("bayplan-extender", "extender")
     pod, _ = base.wait_running("scheduler", 2)
     address = f"127.0.0.1:{extender.port('--port')}"
-    configuration = yaml.safe_load((DEPLOY / "overlays/service/scheduler-configuration.yaml").read_text())
+    configuration = yaml.safe_load((DEPLOY / "recipes/service/scheduler-configuration.yaml").read_text())
     webhook = configuration["extenders"][0]
     webhook["urlPrefix"] = re.sub(r"//[\d.:]+/", f"//{address}/", webhook["urlPrefix"])
     webhook["tlsConfig"] = {key: layout.here(value) for key, value in webhook["tlsConfig"].items()}

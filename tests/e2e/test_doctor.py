@@ -30,7 +30,7 @@ from tests.e2e.charts import OWNERS, render
 from tests.e2e.isolated import POD_IP, Kubelet, serving
 from tests.e2e.services import Services
 from tests.e2e.shipped import Layout
-from tests.manifests import documents
+from tests.manifests import FILES, documents
 
 pytestmark = pytest.mark.together
 
@@ -81,7 +81,7 @@ class DoctorCluster:
             self.apply_chart(policyText=policy)
         else:
             Layout(self.plane, layout).apply()
-            (protect,) = documents(DEPLOY / "components/protected-namespaces/kustomization.yaml")[0]["patches"]
+            (protect,) = documents(FILES / "components/protected-namespaces/kustomization.yaml")[0]["patches"]
             self.plane.kubectl(
                 "patch", "validatingadmissionpolicy/bayplan-reach", "--type=json", "-p", protect["patch"]
             )
@@ -437,7 +437,7 @@ class TestBase:
 
 def test_service_layout_needs_the_schedulers_file(cluster):
     given = f"--scheduler-config={DEPLOY}/overlays/service/scheduler-configuration.yaml"
-    with cluster.installed("overlays/service", "extender", 2, scope=pods_of("default-scheduler")):
+    with cluster.installed("service", "extender", 2, scope=pods_of("default-scheduler")):
         without, healthy = cluster.doctor(), cluster.findings(given)
         with cluster.without_right("bayplan-extender", "pods"):
             lacking = cluster.errors("rights")
@@ -449,7 +449,7 @@ def test_service_layout_needs_the_schedulers_file(cluster):
 
 
 def test_extender_on_a_hosts_loopback_is_reached_through_its_kubelet_or_unchecked(cluster):
-    layout = "overlays/control-plane-host"
+    layout = "control-plane-host"
     given = f"--scheduler-config={DEPLOY}/{layout}/scheduler-configuration.yaml"
     isolated.add_address(POD_IP)
     with cluster.installed(layout, "extender", 1, scope=pods_of("default-scheduler")):

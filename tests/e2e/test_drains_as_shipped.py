@@ -19,7 +19,7 @@ from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
-from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
+from tests.manifests import FILES, FOR_DRAINS, NAMESPACE
 from tests.nodes.guide import DRAIN, REGISTRY, Checkout, command, section
 from tests.samples import sections_in, steps_in
 from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, commands
@@ -210,7 +210,7 @@ def scraping(cluster):
     jobs = [
         scrape(pod.name, f"{pod.address}:{ports[name]}") for name in ports for pod in cluster.kubelets.running(name)
     ]
-    panels = json.loads((DEPLOY / "monitoring/dashboard.json").read_text())["panels"]
+    panels = json.loads((FILES / "monitoring/dashboard.json").read_text())["panels"]
     queries = [one["targets"][0]["expr"] for one in panels if one["title"].startswith("Drains")]
     assert queries
     with PrometheusProcess(cluster.plane.run, jobs, interval="1s") as prometheus:

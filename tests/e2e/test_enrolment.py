@@ -22,7 +22,7 @@ from sources.kube.enrolment import NAME, enrolments_path
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.shipped import Layout
 from tests.e2e.versions import ENROLMENT
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import DEPLOY, FILES, NAMESPACE
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"
 PODS = "/api/v1/namespaces/shop/pods"
@@ -116,7 +116,7 @@ def overlay(tmp_path):
     policy = {"name": "bayplan-policy", "namespace": NAMESPACE, "behavior": "replace", "files": ["policy.yaml"]}
     kustomization = {
         "resources": [os.path.relpath(DEPLOY / "base", tmp_path)],
-        "components": [os.path.relpath(DEPLOY / "components/enrolment", tmp_path)],
+        "components": [os.path.relpath(FILES / "components/enrolment", tmp_path)],
         "configMapGenerator": [policy],
         "generatorOptions": {"disableNameSuffixHash": True},
     }

@@ -12,7 +12,7 @@ from sources.kube.api import Forbidden, may, who_am_i
 from sources.kube.client import connect
 from sources.kubelet.tokens import StatsTokens
 from tests.e2e.charts import render
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import FILES, NAMESPACE
 
 SERVICES = ("descheduler", "extender", "scheduler")
 
@@ -20,7 +20,7 @@ SERVICES = ("descheduler", "extender", "scheduler")
 @pytest.fixture
 def renamed(scene, tmp_path):
     """The component in another namespace, with a prefix and a suffix. Returns that namespace."""
-    shutil.copytree(DEPLOY / "components/kubelet-stats", tmp_path / "component")
+    shutil.copytree(FILES / "components/kubelet-stats", tmp_path / "component")
     for name in SERVICES:
         metadata = {"name": f"bayplan-{name}", "namespace": NAMESPACE}
         (tmp_path / name).write_text(json.dumps({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}))

@@ -18,7 +18,7 @@ from tests.e2e.charts import by_identity, render
 from tests.e2e.rights.rows import ROWS
 from tests.e2e.rights.samples import ADMISSION, OWNER, pod
 from tests.e2e.rights.server import rights_server
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import DEPLOY, FILES, NAMESPACE
 
 pytestmark = pytest.mark.together
 
@@ -138,7 +138,7 @@ def test_recipes_patches_and_quota_fit_an_overlay(server, write):
 
 @pytest.mark.parametrize("layout", ["webhook", "control-plane-host", "service"])
 def test_overlay_has_the_charts_objects_and_policy(server, layout):
-    folder = DEPLOY / f"overlays/recommended-v2-{layout}".removesuffix("-webhook")
+    folder = FILES / f"layouts/recommended-v2-{layout}".removesuffix("-webhook")
     ours = by_identity(server.plane.kubectl("kustomize", str(folder)))
     charts = render(
         preset="recommended-v2", layout=layout, enforce=[], drains={"enforce": []}, hooks={"cleanUp": False}

@@ -62,7 +62,7 @@ BY_KUSTOMIZE = {
     "v2": ("overlays/recommended-v2", OF_V2),
     "v2, service": ("overlays/recommended-v2-service enforce", f"{OF_V2} extends"),
     "v2, samples": ("overlays/recommended-v2-control-plane-host extender-nominate enforce", OF_SAMPLES),
-    "descheduler": ("overlays/descheduler", WIDE),
+    "descheduler": ("descheduler", WIDE),
     "webhook": ("overlays/webhook surge-extended steering-gates", f"surge gates self-signed {WIDE}"),
 }
 

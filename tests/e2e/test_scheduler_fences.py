@@ -10,7 +10,7 @@ from tests.e2e.rights.rows import CLAIMS, SHOP
 from tests.e2e.rights.samples import named, pod
 from tests.e2e.rights.server import rights_server
 from tests.e2e.versions import DEVICES
-from tests.manifests import DEPLOY, NAMESPACE, rendered
+from tests.manifests import FILES, NAMESPACE, rendered
 from tests.rights_page import READS, explained, is_fenced
 
 pytestmark = pytest.mark.together
@@ -40,7 +40,7 @@ def api(binaries):
         plane.admin.delete(leases_path(NAMESPACE, SCHEDULER))
         plane.admin.create("/apis/scheduling.k8s.io/v1/priorityclasses", objects.priority_class("high", 1000))
         plane.admin.patch("/api/v1/nodes/calm/status", {"status": {"allocatable": {"pods": "100"}}})
-        configuration = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())
+        configuration = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())
         del configuration["extenders"]
         plane.start_scheduler(SCHEDULER, configuration, token=server.caller(SCHEDULER).token)
         yield plane.admin

@@ -21,7 +21,7 @@ from tests.e2e.charts import BARE, CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
 from tests.e2e.refusals import patch_refusal
 from tests.e2e.scenes import is_ready
-from tests.manifests import DEPLOY, NAMESPACE, pod_spec
+from tests.manifests import FILES, NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
@@ -78,7 +78,7 @@ def run_hook(cluster, hooks, name):
 def test_basic_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
     helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
-    cluster.kubectl("apply", "-f", str(DEPLOY / "components/surge/fence.yaml"))  # which only Kustomize installs
+    cluster.kubectl("apply", "-f", str(FILES / "components/surge/fence.yaml"))  # which only Kustomize installs
     admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
     wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
     (pod,) = admin.items(PODS)

@@ -7,7 +7,7 @@ from controlplane.waiting import wait_until
 from policies.values.steering import GATE, STEERED_TO
 from sources.kube.leases import PAUSE, leases_path
 from tests.e2e.refusals import refusal
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import DEPLOY, FILES, NAMESPACE
 
 pytestmark = pytest.mark.together
 
@@ -35,7 +35,7 @@ MORE_THAN_LIFTING = (
 @pytest.fixture(scope="module")
 def cluster(binaries):
     with ControlPlane(binaries, ControlPlaneOptions(kwok=False)) as plane:
-        for folder in ("overlays/webhook", "components/steering-gates"):
+        for folder in ("webhook", "components/steering-gates"):
             plane.kubectl("apply", "-k", str(DEPLOY / folder))
         wait_until(lambda: plane.admin.find("/api/v1/namespaces/default/serviceaccounts/default"), "the account")
         for name, steered, spec in (
@@ -124,7 +124,7 @@ def test_webhook_may_nominate_only_the_checked_node_of_a_steered_and_unbound_pod
 
 @pytest.mark.parametrize(("fence", "words"), [("surge", "bayplan.dev/detached"), ("surge-extended", "its own marks")])
 def test_descheduler_may_lift_only_our_gate(cluster, fence, words):
-    cluster.kubectl("apply", "-f", str(DEPLOY / "components" / fence / "fence.yaml"))
+    cluster.kubectl("apply", "-f", str(FILES / "components" / fence / "fence.yaml"))
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         wait_until(lambda: words in refusal(api, f"{PODS}/gated", {"metadata": METADATA[0]}), "the fence")

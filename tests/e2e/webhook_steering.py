@@ -17,9 +17,9 @@ from tests.e2e.placing import granted, resource, use_of
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services, installed
 from tests.e2e.surging import name_of
-from tests.manifests import DEPLOY
+from tests.manifests import FILES
 
-SHIPPED = yaml.safe_load((DEPLOY / "overlays/recommended-v2/policy.yaml").read_text())
+SHIPPED = yaml.safe_load((FILES / "layouts/recommended-v2/policy.yaml").read_text())
 _PODS = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
 _CPU = resource("cpu", **_PODS) | dict.fromkeys(("pressure", "gate", "workload", "history"))
 

@@ -9,7 +9,7 @@ from tests.builders import NOW, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered
 
 
-@pytest.mark.parametrize("layout", ["base", "overlays/service"])
+@pytest.mark.parametrize("layout", ["base", "service"])
 @pytest.mark.parametrize(
     ("cordoned", "other", "steps_down"),
     [

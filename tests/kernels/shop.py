@@ -131,7 +131,7 @@ class Shop:
         self.plane.kubectl("apply", *(f"--filename={DEPLOY / name}" for name in _MANIFESTS))
         folder = self.plane.run.subfolder("components")
         names = ("enrolment", "surge", "surge-extended", "devices", "plan-autoscalers")
-        components = [os.path.relpath(DEPLOY / "components" / name, folder) for name in names]
+        components = [os.path.relpath(FILES / "components" / name, folder) for name in names]
         (folder / "kustomization.yaml").write_text(f"components: {components}")
         self.plane.kubectl("apply", "-k", str(folder))
         self.plane.wait_established()

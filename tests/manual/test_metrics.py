@@ -6,7 +6,6 @@ import pytest
 
 from descheduler.reporting import event_reasons
 from manual.descriptions import described_members, source_files
-from manual.manifests import DEPLOY
 from manual.metrics.exported import metrics_by_service
 from manual.pages import FOLDER
 from policies.values.evictions import Scope
@@ -62,7 +61,7 @@ def test_no_event_has_a_reason_of_its_own():
 
 
 def test_every_alert_is_described():
-    alerts = re.findall(r"- alert: (\w+)", (DEPLOY / "monitoring/prometheus-rule.yaml").read_text())
+    alerts = re.findall(r"- alert: (\w+)", (FILES / "monitoring/prometheus-rule.yaml").read_text())
 
     assert re.findall(r"(?m)^\* \*\*`(Bayplan\w+)`", PAGE) == alerts
 

@@ -4,7 +4,7 @@ from base64 import b64decode
 
 from simulator.kube.rbac import rights_of
 from simulator.services import OWN
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from webhook.routes import DRAINS
 
 HOST = f"bayplan-webhook.{OWN}.svc"
@@ -13,7 +13,7 @@ EMPTY_SECRET, NO_BUNDLE = "certificates-secret", "webhook-configuration"
 
 
 def shipped(*names):
-    return [one for name in names for one in documents(DEPLOY / f"components/drains/{name}.yaml")]
+    return [one for name in names for one in documents(FILES / f"components/drains/{name}.yaml")]
 
 
 RIGHTS = rights_of(shipped("rbac", "certificates-rbac"), namespace=OWN, account="bayplan-webhook")

@@ -5,11 +5,11 @@ from contextlib import closing
 import pytest
 
 from simulator.services import OWN
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from tests.scenarios.drains.site import DrainSite
 from webhook.drains.budget import OwnBudget
 
-(PDB,) = documents(DEPLOY / "components/drains/budget.yaml")
+(PDB,) = documents(FILES / "components/drains/budget.yaml")
 LABELLED = {"spec": {"template": {"metadata": {"labels": PDB["spec"]["selector"]["matchLabels"]}}}}
 WAITING = {"drains": {"waitForNodes": True, "deadline": "30s"}}
 

@@ -23,7 +23,7 @@ from demo import load, observations
 from demo.load import SCHEDULER, Feeder
 from demo.observations import DemoObservation
 from launching import cluster_objects
-from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT, SECOND_SCHEDULER
+from launching.cluster_objects import OWN, RECORDS, REPORT, SECOND_SCHEDULER
 from launching.services import Kind, Launch, ServiceProcess
 from policies.model.loading import load as load_policy
 from policies.model.presets import DEFAULT_PRESET, preset_text
@@ -120,7 +120,7 @@ def policy(prometheus: str, *, enforce: Sequence[str] = ()) -> str:
 
 def scheduler_configuration(url: str) -> dict[str, Any]:
     """Return the shipped configuration of the base layout, for an extender at this URL."""
-    shipped: dict[str, Any] = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())
+    shipped: dict[str, Any] = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())
     shipped["extenders"][0]["urlPrefix"] = url
     return shipped
 

@@ -15,7 +15,7 @@ SLOTS: Final = f"{_GROUP}/planslots"
 LEASES: Final = f"/apis/coordination.k8s.io/v1/namespaces/{OWN}/leases"
 PODS: Final = f"/api/v1/namespaces/{OWN}/pods"
 # The manifests of this checkout.
-DEPLOY: Final = Path(__file__).parents[2] / "deploy"
+FILES: Final = Path(__file__).parents[2] / "deploy/chart/files"
 # The layout `base` with what the preset needs, as a Kustomize overlay.
 SECOND_SCHEDULER: Final = Path(__file__).with_name("second-scheduler")
 
@@ -27,7 +27,7 @@ def install(plane: ControlPlane) -> None:
     """Apply the shipped CRDs, wait until they are served, and make the namespace; what is there already stays."""
     names = [f"{kind}.bayplan.dev" for kind in KINDS]
     if not all(plane.admin.find(f"{CRDS}/{name}") for name in names):
-        plane.kubectl("apply", "-f", str(DEPLOY / "common/crds"))
+        plane.kubectl("apply", "-f", str(FILES / "chart/files/common/crds"))
     plane.wait_established(*names)
     if plane.admin.find(f"{_NAMESPACES}/{OWN}") is None:
         plane.admin.create(_NAMESPACES, {"metadata": {"name": OWN}})

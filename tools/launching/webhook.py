@@ -15,7 +15,7 @@ from controlplane.api import Api, ApiRefusedError
 from controlplane.cluster import ControlPlane
 from controlplane.waiting import wait_until
 from launching import cluster_objects
-from launching.cluster_objects import DEPLOY, OWN
+from launching.cluster_objects import OWN
 from launching.forwarder import Forwarder
 from launching.services import Kind, Launch, Policy, ServiceProcess
 
@@ -56,8 +56,8 @@ class Shipped:
         return [self.folder / f"{name}.yaml" for name in names]
 
 
-DRAINS: Final = Shipped("webhook", DEPLOY / "components/drains", _probe_drains)
-STEERING: Final = Shipped("steering", DEPLOY / "overlays/webhook", _probe_steering)
+DRAINS: Final = Shipped("webhook", FILES / "components/drains", _probe_drains)
+STEERING: Final = Shipped("steering", FILES / "layouts/webhook", _probe_steering)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +108,7 @@ def drains_installed(plane: ControlPlane) -> Iterator[None]:
 @contextmanager
 def steering_installed(plane: ControlPlane, *, gates: bool) -> Iterator[None]:
     """Within the block, the steering webhook has its shipped rights and fences."""
-    for_gates = [DEPLOY / f"components/steering-gates/{name}.yaml" for name in ("fence", "rbac") if gates]
+    for_gates = [FILES / f"components/steering-gates/{name}.yaml" for name in ("fence", "rbac") if gates]
     with _applied(plane, STEERING.files("leases-fence", "flow-schema", *_RIGHTS) + for_gates):
         yield
 

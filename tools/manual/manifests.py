@@ -1,4 +1,4 @@
-"""Finds the objects of the manifests in deploy/, each with its text."""
+"""Finds the objects of the chart's manifests, each with its text."""
 
 import re
 from dataclasses import dataclass
@@ -10,8 +10,8 @@ import yaml
 
 from manual.descriptions import ROOT
 
-DEPLOY: Final = ROOT / "deploy"
-_FOLDERS: Final = ("common", "base", "overlays", "components")  # the chart has copies of these
+FILES: Final = ROOT / "deploy/chart/files"
+_FOLDERS: Final = ("common", "layouts", "components")
 _KIND: Final = re.compile(r"(?m)^kind: (\w+)")
 
 
@@ -34,7 +34,7 @@ def of_kind(*kinds: str) -> tuple[Manifest, ...]:
     """Return the objects of some kinds, with those that every layout has first."""
     found: list[Manifest] = []
     for folder in _FOLDERS:
-        for path in sorted((DEPLOY / folder).rglob("*.yaml")):
+        for path in sorted((FILES / folder).rglob("*.yaml")):
             for text in path.read_text(encoding="utf-8").split("\n---\n"):
                 kind = _KIND.search(text)
                 if kind and kind[1] in kinds:

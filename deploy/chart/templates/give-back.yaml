@@ -7,7 +7,7 @@ A hook runs afterwards, when the descheduler has lost the right, so it brings it
 {{- $_ := set $records "namespaces" (list .Release.Namespace) -}}
 {{- $nodes := dict "rules" (list $rules.cluster.nodes) -}}
 {{- $pods := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.replicaSets) -}}
-{{- $surge := dict "component" "surge" "folder" "surge-extended" "name" "bayplan-reattach" "args" (list "give-back") -}}
+{{- $surge := dict "component" "surge" "name" "bayplan-reattach" "args" (list "give-back") -}}
 {{- $_ := set $surge "grants" (list $pods $records) -}}
 {{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}
 {{- $consolidation := dict "component" "consolidation" "name" "bayplan-open-nodes" "args" (list "give-back" "--only=nodes") "grants" (list $nodes) -}}
@@ -28,7 +28,7 @@ A hook runs afterwards, when the descheduler has lost the right, so it brings it
 
   {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
   {{- include "bayplan.hookReach" (dict "root" $ "policy" (include "bayplan.effectivePolicy" $ | fromJson) "account" .name "annotations" $first) -}}
-  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" (.folder | default .component)) | replace $role .name | splitList "\n---\n" -}}
+  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $role .name | splitList "\n---\n" -}}
     {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}
 

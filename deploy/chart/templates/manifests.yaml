@@ -7,7 +7,7 @@
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkListed" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkParent" . -}}
-{{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
+{{- $folders := list "common" (print "layouts/" .Values.layout) -}}
 {{- $omitted := list -}}{{/* kinds */}}
 {{- $skipped := list -}}{{/* the beginnings of paths */}}
 {{- $kubelets := eq (dig "signals" "source" "" $policy) "kubelet" -}}
@@ -25,7 +25,7 @@
 {{- if and $steers (.Values.steering).certManager -}}
   {{- $folders = append $folders "components/steering-cert-manager" -}}
   {{- if (.Values.steering.issuerRef).name }}{{ $skipped = append $skipped "components/steering-cert-manager/authority" }}{{ end -}}
-  {{- $skipped = append $skipped "overlays/webhook/certificates-" -}}
+  {{- $skipped = append $skipped "layouts/webhook/certificates-" -}}
 {{- end -}}
 {{- if include "bayplan.gates" . }}{{ $folders = append $folders "components/steering-gates" }}{{ end -}}
 {{- if dig "plan" "keeper" false $policy }}{{ $folders = append $folders "components/plan-keeper" }}{{ end -}}
@@ -54,7 +54,7 @@
 {{- end -}}
 {{- if or $alone $steers }}{{ $skipped = append $skipped "common/extender-" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
-{{- if include "bayplan.surge" . }}{{ $folders = concat $folders (list "components/surge" "components/surge-extended") }}{{ end -}}
+{{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 
 {{- range $folders -}}
@@ -96,7 +96,7 @@
         {{- $_ := merge $object.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
       {{- end -}}
       {{- include "bayplan.print" (dict "root" $ "object" $object) -}}
-      {{- if and (eq $path "files/base/scheduler.yaml") (eq $object.kind "Deployment") (not $.Values.scheduler.tag) -}}
+      {{- if and (eq $path "files/layouts/base/scheduler.yaml") (eq $object.kind "Deployment") (not $.Values.scheduler.tag) -}}
         {{- print "# kube-scheduler must match the cluster's version: pass --kube-version to `helm template`, or set scheduler.tag.\n" -}}
       {{- end -}}
     {{- end -}}

@@ -97,7 +97,7 @@ def test_the_schedulers_lines_are_printed_and_are_the_shipped_ones(write):
 
     assert all(line in screen for line in CONFIGURATION.splitlines())
     assert "KubeSchedulerConfiguration" in Path("report.html").read_text()
-    shipped = yaml.safe_load((DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml").read_text())
+    shipped = yaml.safe_load((DEPLOY / "recipes/control-plane-host/scheduler-configuration.yaml").read_text())
     printed = yaml.safe_load(CONFIGURATION)
     assert printed.pop("clientConnection").items() <= shipped["clientConnection"].items()
     assert printed.items() <= shipped.items()

@@ -25,7 +25,7 @@ class FaultyInstallation(FakeInstallation):
 
     def __init__(self, folder, service="extender"):
         if service == "steering":
-            super().__init__("overlays/webhook", steering={"by": "webhook", "reserveDestination": True})
+            super().__init__("webhook", steering={"by": "webhook", "reserveDestination": True})
         else:
             super().__init__()
         if service == "webhook":

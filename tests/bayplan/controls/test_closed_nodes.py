@@ -25,7 +25,7 @@ from tests.bayplan.controls.closed_nodes import FINE, autoscaler, closed, node_p
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.status.installation import REPORT, status
 from tests.builders import NOW
-from tests.manifests import LOOP, rendered
+from tests.manifests import LOOP, component
 from tests.raw import raw_object
 from tests.scenarios.consolidation.handover import POLICY, SpareNode, rights_with
 
@@ -140,7 +140,7 @@ class Consolidating(FakeInstallation):
 
     def __init__(self, *, mode="enforce", layout=LOOP, without=(), node=None, more=()):
         super().__init__(layout, enforce=["*"], plan={"consolidation": {"mode": mode}})
-        self.objects += [*(raw for raw in rendered("components/consolidation") if raw["kind"] not in without), *more]
+        self.objects += [*(raw for raw in component("consolidation") if raw["kind"] not in without), *more]
         pool = {"metadata": {"labels": {"karpenter.sh/nodepool": "general"}}}
         self.named("Node", "n1").update(merged(self.named("Node", "n1"), merged(pool, node or {})))
 

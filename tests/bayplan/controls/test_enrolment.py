@@ -14,7 +14,7 @@ from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.explain.commands import explain
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW, make_cluster, make_node, make_pod
-from tests.manifests import NAMESPACE, rendered
+from tests.manifests import NAMESPACE, component
 from tests.raw import raw_lease, raw_namespace, raw_object, raw_workload
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
@@ -35,7 +35,7 @@ class Enrolled(FakeInstallation):
         self.objects += raw_workload(nodes=["n1"] * 3, scheduler_name="default-scheduler")
         del self.named("ReplicaSet", "web-rs")["spec"]["template"]["spec"]["schedulerName"]
         lease = raw_lease("bayplan-scheduler", namespace=NAMESPACE, renewTime=rfc3339(NOW), leaseDurationSeconds=15)
-        self.objects = [lease, *self.objects, *rendered("components/enrolment"), merged(SWITCH, {})]
+        self.objects = [lease, *self.objects, *component("enrolment"), merged(SWITCH, {})]
         self.objects.append(raw_namespace("default"))
 
     def drop(self, kind):

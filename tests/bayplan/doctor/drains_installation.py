@@ -17,12 +17,12 @@ class Draining(FakeInstallation):
 
     def __init__(self, *, without=None, more=(), reply=None, evicts_in=("default", "shop"), entry=(), **policy):
         usual = REPAIRS | ACTING | {"drains": {"enabled": True}}
-        super().__init__("overlays/descheduler", **usual | policy)
+        super().__init__("descheduler", **usual | policy)
         self.reply, self.evicts_in, self.probed = reply or answer("evictions are held"), evicts_in, []
         self.pod["metadata"]["labels"] = {}
         labels = {"app.kubernetes.io/name": "bayplan", "app.kubernetes.io/component": "webhook"}
         found = [
-            *rendered("overlays/descheduler", *(name for name in (*FOR_DRAINS, *more) if name != without)),
+            *rendered("descheduler", *(name for name in (*FOR_DRAINS, *more) if name != without)),
             *(raw for raw in self.objects if raw["kind"] != "CronJob"),
             *map(raw_namespace, ("default", "shop", "kube-system", NAMESPACE)),
             raw_pod("webhook", namespace=NAMESPACE, labels=labels),

@@ -17,7 +17,7 @@ from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
 from tests.bayplan.fake_installation import ACTING, FRESH, NONE_ALLOWED, PLANS, REFUSED, REPAIRS, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, LAYOUTS, LOOP, NAMESPACE
+from tests.manifests import FILES, LAYOUTS, LOOP, NAMESPACE
 from tests.raw import owner_reference, raw_lease, raw_object, raw_pod
 
 LEFT_OUT = "A CronJob leaves out what needs a living process"
@@ -62,7 +62,7 @@ def test_descheduler_alone_is_a_healthy_installation_unless_its_policy_needs_the
 
 
 def test_crd_outlines_are_current():
-    assert crds.OUTLINES.read_text() == crds.render(DEPLOY / "common/crds"), "run `make docs`"
+    assert crds.OUTLINES.read_text() == crds.render(FILES / "common/crds"), "run `make docs`"
 
 
 def test_the_help_describes_every_check():
@@ -93,7 +93,7 @@ def test_options_ask_for_their_own_rights():
     owner = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet", "resource": "clonesets"}
     policy = ACTING | {"eviction": {"scalableOwners": [owner]}, "plan": PLANS["plan"] | {"nominate": True}}
 
-    report = FakeInstallation("overlays/service", **policy).report("rights")
+    report = FakeInstallation("service", **policy).report("rights")
 
     assert "patch pods/status cluster-wide\n     get clonesets.apps.kruise.io/scale cluster-wide" in report
 

@@ -2,7 +2,7 @@
 
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.devices import asking, raw_claimant, raw_class, raw_slice
-from tests.manifests import rendered
+from tests.manifests import component
 
 
 def test_the_rights_are_missed_only_once_a_pod_claims_devices():
@@ -12,7 +12,7 @@ def test_the_rights_are_missed_only_once_a_pod_claims_devices():
     site.objects += [raw_class(), raw_slice("n1"), *raw_claimant("model", asking(), "n1", [0])]
     assert "add deploy/components/devices" in site.report("eviction")
 
-    site.objects += rendered("components/devices")
+    site.objects += component("devices")
     assert "DRA" not in site.report("eviction")
 
 

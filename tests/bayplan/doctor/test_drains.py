@@ -15,7 +15,7 @@ from sources.kube.holds import encode_hold
 from tests.bayplan.doctor.drains_installation import CONFIGURATION, Draining, answer
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, NAMESPACE, documents
+from tests.manifests import FILES, NAMESPACE, documents
 
 CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
 
@@ -120,7 +120,7 @@ def test_karpenter_that_ignores_the_veto_is_reported(version, warns):
 @pytest.mark.parametrize("enabled", [False, True])
 def test_policy_that_only_serves_drains_need_not_evict(enabled):
     policy = {"signals": {"source": "none"}, "enforce": ["*"], "scope": {"schedulerNames": ["other"]}}
-    installation = FakeInstallation("overlays/descheduler", drains={"enabled": enabled}, **policy)
+    installation = FakeInstallation("descheduler", drains={"enabled": enabled}, **policy)
 
     assert ("could ever be evicted" in installation.report("eviction")) != enabled
 
@@ -128,7 +128,7 @@ def test_policy_that_only_serves_drains_need_not_evict(enabled):
 @pytest.mark.parametrize(("enabled", "severity"), [(False, "error"), (True, "warning")])
 def test_rules_that_can_move_no_pod_are_no_error_beside_drains(enabled, severity):
     policy = {"signals": {"source": "none"}, "rules": {"nodeTaints": {}}, "eviction": {"minReadyReplicas": 9}}
-    installation = FakeInstallation("overlays/descheduler", drains={"enabled": enabled}, **policy)
+    installation = FakeInstallation("descheduler", drains={"enabled": enabled}, **policy)
 
     assert f"{severity} [eviction] 0 of" in installation.report("eviction")
 
@@ -192,7 +192,7 @@ def test_a_named_protected_namespace_must_reach_the_webhook():
     ],
 )
 def test_webhook_must_see_a_protected_namespace_only_if_it_is_named(named, seen, expected):
-    patches = documents(DEPLOY / "components/recommended-v2/kustomization.yaml")[0]["patches"]
+    patches = documents(FILES / "components/recommended-v2/kustomization.yaml")[0]["patches"]
     (patch,) = (one["patch"] for one in patches if one["target"]["name"] == CONFIGURATION[1])
     spared, condition = (step["value"] for step in yaml.safe_load(patch))
     condition["expression"] = condition["expression"].replace("' '", f"'[{seen}]'")

@@ -15,12 +15,12 @@ def findings(fake):
 
 
 def with_account(name):
-    fake = FakeInstallation("overlays/descheduler")
+    fake = FakeInstallation("descheduler")
     pod_spec(fake.named("CronJob", "bayplan-descheduler"))["serviceAccountName"] = name
     return fake
 
 
-@pytest.mark.parametrize("layout", [*LAYOUTS, "overlays/descheduler", "overlays/webhook"])
+@pytest.mark.parametrize("layout", [*LAYOUTS, "descheduler", "webhook"])
 def test_shipped_layout_has_its_fences(layout):
     assert findings(FakeInstallation(layout)) == []
 

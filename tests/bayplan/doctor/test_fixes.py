@@ -16,7 +16,7 @@ from bayplan.doctor.sampling import check_sampling
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from tests.bayplan.fake_installation import ACTING, FRESH, NONE_ALLOWED, PLANS, FakeInstallation
-from tests.manifests import DEPLOY, NAMESPACE, documents, identity, rendered
+from tests.manifests import DEPLOY, FILES, NAMESPACE, component, documents, identity, rendered
 from tests.raw import raw_node, raw_pdb, raw_workload
 
 RESERVING = {"plan": {"violations": True}, "rules": {"podAntiAffinity": {}}}
@@ -98,7 +98,7 @@ class Operator(FakeInstallation):
 
     def add_loop(self):
         """Add the descheduler's Deployment with a running pod; `kubectl apply` leaves the CronJob."""
-        self.apply(documents(DEPLOY / "components/descheduler-deployment/deployment.yaml"))
+        self.apply(documents(FILES / "components/descheduler-deployment/deployment.yaml"))
         pod = merged(self.pod, {"metadata": {"name": "loop", "labels": {"app.kubernetes.io/component": "descheduler"}}})
         self.objects.append(merged(pod, {"metadata": {"uid": "loop"}, "spec": {"containers": [{"name": "loop"}]}}))
 
@@ -125,7 +125,7 @@ STEPS = {
     r"a urlPrefix that ends in (\S+);": lambda it, end: it.set_scheduler("urlPrefix", f"http://127.0.0.1{end}"),
     r"restart the extender": lambda it: setattr(it, "metrics", FRESH + QUICK_CALL),
     r"apply the manifests|apply -f deploy/common/crds": lambda it: it.apply(rendered(it.layout)),
-    r"add deploy/components/plan-nominate": lambda it: it.apply(rendered("components/plan-nominate")),
+    r"add deploy/components/plan-nominate": lambda it: it.apply(component("plan-nominate")),
     r"descheduler continuously": Operator.add_loop,
     r"delete (cronjob)/(\S+)": Operator.delete,
     r"scale deployment/(\S+) --replicas=2": lambda it, name: it.named("Deployment", name)["spec"].update(replicas=2),
@@ -156,7 +156,7 @@ SCOPES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("scope", SCOPES)
-@pytest.mark.parametrize(("layout", "extended"), [("base", OURS), ("overlays/service", STOCK)])
+@pytest.mark.parametrize(("layout", "extended"), [("base", OURS), ("service", STOCK)])
 def test_fixes_for_scope_agree_with_each_other(layout, extended, scope):
     for names, used, enforce in itertools.product(([OURS], [STOCK], [STOCK, OURS]), (OURS, STOCK), ([], ["*"])):
         if names == [extended] == [used] and scope in {"all", "covered"}:
@@ -199,7 +199,7 @@ def test_reserved_room_is_at_risk_only_while_enforcing(enforce, severity):
 
 
 def test_unknown_scheduler_configuration_gives_both_ways():
-    operator = Operator("overlays/service", **ACTING)
+    operator = Operator("service", **ACTING)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
 
     assert "fix: if default-scheduler calls the extender, set `scope.schedulerNames" in operator.report("eviction")

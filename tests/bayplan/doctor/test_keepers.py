@@ -1,7 +1,7 @@
 """What `doctor` says about `plan.keeper`."""
 
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.manifests import rendered
+from tests.manifests import component
 
 
 class _Installation(FakeInstallation):
@@ -11,7 +11,7 @@ class _Installation(FakeInstallation):
 
 
 def test_the_right_and_its_fence_are_asked_for():
-    site, component = _Installation(plan={"keeper": True}), rendered("components/plan-keeper")
+    site, component = _Installation(plan={"keeper": True}), component("plan-keeper")
     assert "may not create or delete Jobs" in site.report("eviction")
 
     site.objects += [raw for raw in component if "Role" in raw["kind"]]

@@ -5,15 +5,15 @@ import copy
 import pytest
 
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 
 STATS, TOKENS = "bayplan-kubelet-stats", "bayplan-kubelet-tokens"
 
 
 @pytest.fixture
 def fake():
-    made = FakeInstallation("overlays/service", preset="recommended-v2", signals={"source": "kubelet"})
-    made.objects += copy.deepcopy(documents(DEPLOY / "components/kubelet-stats/rbac.yaml"))
+    made = FakeInstallation("service", preset="recommended-v2", signals={"source": "kubelet"})
+    made.objects += copy.deepcopy(documents(FILES / "components/kubelet-stats/rbac.yaml"))
     return made
 
 

@@ -15,7 +15,7 @@ from tests.bayplan.fake_installation import FakeInstallation
 from tests.raw import raw_pod
 
 
-@pytest.mark.parametrize(("layout", "races"), [("base", True), ("overlays/service", False)])
+@pytest.mark.parametrize(("layout", "races"), [("base", True), ("service", False)])
 def test_pods_that_a_kubelet_failed_for_lack_of_room_are_counted(layout, races):
     fake = FakeInstallation(layout)
     for at, reason in enumerate(("OutOfcpu", "OutOfcpu", "OutOfnvidia.com/gpu", "Evicted")):

@@ -6,7 +6,7 @@ from bayplan.doctor.rights import descheduler_rights
 from policies.model.loading import load
 from sources.kube.surge.fence import REACH
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.manifests import pod_spec, rendered
+from tests.manifests import component, pod_spec
 from tests.raw import raw_namespace, raw_workload
 
 
@@ -43,7 +43,7 @@ def test_disagreement(enforce, variables, expected):
 )
 def test_binding_that_does_not_deny(binding, expected):
     fake = FakeInstallation(plan={"nominate": True})
-    fake.objects += rendered("components/plan-nominate")
+    fake.objects += component("plan-nominate")
     assert expected not in fake.report("eviction")
 
     fake.named("ValidatingAdmissionPolicyBinding", binding)["spec"]["validationActions"] = ["Warn"]
@@ -63,7 +63,7 @@ def test_fence_is_found_under_a_prefix():
 
 def test_user_who_may_not_read_fences_gets_a_note():
     fake = FakeInstallation(plan={"nominate": True})
-    fake.objects += rendered("components/plan-nominate")
+    fake.objects += component("plan-nominate")
     fake.forbidden.add("validatingadmissionpolicies")
 
     assert "note [eviction] you may not read the admission policy" in fake.report("eviction")

@@ -8,7 +8,7 @@ from bayplan.assess.own_scheduler import CONFIGURATION
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.sampling import check_fence, check_sampling
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.manifests import NAMESPACE, rendered
+from tests.manifests import NAMESPACE, component
 from tests.raw import raw_node, raw_object
 
 pytestmark = pytest.mark.slow
@@ -16,11 +16,11 @@ SCOPE = {"schedulerNames": ["default-scheduler"], "enrolment": False}
 
 
 def installation(*, nodes=300, has_right=False, enforce=("shop",)):
-    fake = FakeInstallation("overlays/control-plane-host", preset="recommended-v2", scope=SCOPE, enforce=[*enforce])
+    fake = FakeInstallation("control-plane-host", preset="recommended-v2", scope=SCOPE, enforce=[*enforce])
     fake.objects += [raw_node(f"more-{number}") for number in range(nodes - 1)]
     fake.objects.append(raw_object("v1", "Namespace", "shop"))
     if has_right:
-        fake.objects += copy.deepcopy(rendered("components/extender-nominate"))
+        fake.objects += copy.deepcopy(component("extender-nominate"))
     return fake
 
 

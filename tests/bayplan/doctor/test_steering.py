@@ -157,7 +157,7 @@ def test_reader_is_told_that_no_pod_was_tried():
 
 
 def test_configuration_that_keeps_the_webhook_from_being_last_is_named():
-    other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": "zzzz-policies"}})
+    other = merged(find("webhook", *CONFIGURATION), {"metadata": {"name": "zzzz-policies"}})
 
     assert "note [steering] zzzz-policies may change pods after" in Steered(objects=[other]).report("steering")
 

@@ -9,11 +9,11 @@ from sources.kube.decode.fields import rfc3339
 from sources.kube.surge.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, NAMESPACE, documents, rendered
+from tests.manifests import FILES, NAMESPACE, component, documents
 from tests.raw import raw_pod
 
 GROUP = {"kind": "APIResourceList"}
-EXTENDED = {FENCE_PATH: documents(DEPLOY / "components/surge-extended/fence.yaml")[0]}
+EXTENDED = {FENCE_PATH: documents(FILES / "components/surge/fence.yaml")[0]}
 REFUSED = {
     "pod": "shop/web",
     "message": "its replacement cannot start first: a dry run of the patch failed: 403 cannot set an ownerRef",
@@ -27,7 +27,7 @@ class Surging(FakeInstallation):
     def __init__(self, *, enabled=True, enforce=("*",), without=(), served=(), **surge):
         super().__init__(enforce=[*enforce], eviction={"surge": {"enabled": enabled, **surge}})
         self.served = dict(served)
-        self.objects += [raw for raw in rendered("components/surge") if raw["kind"] not in without]
+        self.objects += [raw for raw in component("surge") if raw["kind"] not in without]
 
     def request(self, method, path, **options):
         """Answer as the fake does, which forms every plural with an s."""

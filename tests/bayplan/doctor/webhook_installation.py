@@ -23,11 +23,11 @@ class Steered(FakeInstallation):
     """The layout with `more` components and `objects`, and `without` one object by kind and name."""
 
     def __init__(self, *, without=None, more=(), objects=(), entry=(), probe=PROBE_ANSWERED, **policy):
-        super().__init__("overlays/webhook", **merged(POLICY, policy))
+        super().__init__("webhook", **merged(POLICY, policy))
         self.probe, self.fresh = probe, 1
         self.admit, self.may_create = lambda pod: pod, True
         found = [
-            *rendered("overlays/webhook", "kubelet-stats", *more),
+            *rendered("webhook", "kubelet-stats", *more),
             *(raw for raw in self.objects if raw is not self.pod),
             *workload(nodes=["n1"] * 3),
             *map(service_pod, ("steering", "descheduler", "page")),

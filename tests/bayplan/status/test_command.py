@@ -25,7 +25,7 @@ from tests.bayplan.explain.commands import OWN
 from tests.bayplan.fake_installation import REFUSED
 from tests.bayplan.status.installation import ALONE, CRON_JOB, DEPLOYMENT, REPORT, listed, status, wide_status
 from tests.builders import NOW
-from tests.manifests import DEPLOY, documents, rendered
+from tests.manifests import FILES, documents, rendered
 from tests.policies.rules.worlds import make_record
 from tests.raw import raw_lease, raw_namespace, raw_workload
 from tests.recordings import cluster, policy, policy_text, record
@@ -344,7 +344,7 @@ def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
     text += "steering: {by: webhook, reserveDestination: true, gates: true}"
     api.answers |= {
         "configmaps": {"data": {"policy.yaml": text}},
-        "deployments": listed(*documents(DEPLOY / "overlays/webhook/deployment.yaml")),
+        "deployments": listed(*documents(FILES / "layouts/webhook/deployment.yaml")),
         "accessreviews": lambda body: {"status": {"allowed": body["spec"]["user"].endswith(account)}},
     }
 

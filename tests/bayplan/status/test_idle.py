@@ -88,9 +88,9 @@ def test_the_switch_keeps_a_scheduler_that_a_template_names(kind, owner):
     ("layout", "policy", "remedy"),
     [
         ("base", NO_RULES, "Change that in your policy, and run: "),
-        ("overlays/descheduler", {"signals": {"source": "none"}}, " --set-file policyText=FILE"),
+        ("descheduler", {"signals": {"source": "none"}}, " --set-file policyText=FILE"),
         (
-            "overlays/descheduler",
+            "descheduler",
             {"preset": "paper", "signals": {"source": "none"}, "plan": {"trigger": "off"}},
             "a rule under `policy.rules`",
         ),
@@ -126,7 +126,7 @@ def test_what_cannot_be_read_is_no_reason():
         ("base", {"preset": "recommended-v2"}, " about load: there is no Prometheus at"),
         ("base", V2 | {"signals": {"source": "metrics-server"}}, " about load: there is no metrics-server"),
         ("base", V2 | {"enforce": ["shpo"]}, ": no listed namespace exists (shpo)"),
-        ("overlays/descheduler", {"signals": {"source": "none"}}, ": the policy has no rule"),
+        ("descheduler", {"signals": {"source": "none"}}, ": the policy has no rule"),
     ],
 )
 def test_each_reason(layout, policy, said):
@@ -146,7 +146,7 @@ def test_kubelets_are_a_reason_only_if_none_is_read():
 
 
 def test_a_scheduler_is_said_not_to_call_only_once_it_has_placed_a_pod():
-    fake = Fake("overlays/control-plane-host", **V2, enforce=["*"], scope={"schedulerNames": ["default-scheduler"]})
+    fake = Fake("control-plane-host", **V2, enforce=["*"], scope={"schedulerNames": ["default-scheduler"]})
     assert find_idle(fake.reader()) is None
     assert "has not called the extender yet" in next(next_steps(fake.reader()))
 
@@ -190,7 +190,7 @@ def test_it_is_the_first_line_and_its_command_reaches_the_same_cluster(command, 
     ],
 )
 def test_the_list_is_shown_or_advised(command, names, said, monkeypatch):
-    fake = Fake("overlays/webhook", **STEERED, enforce=names)
+    fake = Fake("webhook", **STEERED, enforce=names)
     fake.objects.append(raw_namespace("default"))
 
     text = run(command, fake, monkeypatch, *["-owide"] * (command == "status"))

@@ -20,7 +20,7 @@ from tests.descheduler.cycles import refusals
 from tests.descheduler.plans import site as plans
 from tests.descheduler.plans.under_way import released, started
 from tests.descheduler.site import OWN, Process, Site, policy
-from tests.manifests import DEPLOY, documents, rendered, rights
+from tests.manifests import FILES, documents, rendered, rights
 from tests.raw import raw_object, raw_pod
 
 CLONE_SET = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet", "resource": "clonesets"}
@@ -28,7 +28,7 @@ WEB = WorkloadRef("CloneSet", "default", "web")
 
 
 def with_component():
-    objects = [*rendered("base"), *documents(DEPLOY / "components/scalable-owners/rbac.yaml")]
+    objects = [*rendered("base"), *documents(FILES / "components/scalable-owners/rbac.yaml")]
     return rights_of(objects, "bayplan-descheduler", namespace=OWN)
 
 

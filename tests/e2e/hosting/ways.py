@@ -115,7 +115,7 @@ class QuickStartWithExtender(Way):
 class ExtenderAsService(Way):
     """The layout `service`, with the manual's certificates. No kube-proxy runs, so kube-scheduler calls one replica."""
 
-    _CONFIGURATION = DEPLOY / "overlays/service/scheduler-configuration.yaml"
+    _CONFIGURATION = DEPLOY / "recipes/service/scheduler-configuration.yaml"
     settings = ("layout: service", f"extender: {{clusterIP: '{network.FREE_SERVICE}'}}")
 
     def install(self):

@@ -10,7 +10,7 @@ from controlplane.waiting import wait_until
 from sources.kube.leases import REPLICA_PREFIX, STEERING_PREFIX, leases_path
 from tests.e2e.rights.rows import OWN, Row
 from tests.e2e.rights.samples import ADMISSION, create_samples, named, pod
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import FILES, NAMESPACE
 
 _PLURALS = {
     **{kind: f"{kind.lower()}s" for kind in ("Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding")},
@@ -25,7 +25,7 @@ class RightsServer:
     def __init__(self, plane, stack):
         self.plane, self._stack = plane, stack
         self._applied, self._callers, self._turns = {}, {}, count()
-        plane.kubectl("apply", "-f", str(DEPLOY / "components/drains/crd.yaml"))
+        plane.kubectl("apply", "-f", str(FILES / "components/drains/crd.yaml"))
         plane.wait_established()
         create_samples(plane.admin)
         self.caller("bayplan-descheduler")

@@ -12,7 +12,7 @@ from sources.kube.api import ApiResponse
 from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import make_pod
 from tests.extender.scores.polled import make_memory
-from tests.manifests import NAMESPACE, rendered
+from tests.manifests import NAMESPACE, component
 from tests.raw import raw_pod
 
 PATH = "/api/v1/namespaces/shop/pods/urgent"
@@ -146,7 +146,7 @@ def test_without_the_permission_nothing_is_tried(clock):
 
 
 def test_the_fenced_right_to_nominate_is_not_relied_on(clock):
-    rights = rights_of(rendered("components/extender-nominate"), "bayplan-extender", namespace=NAMESPACE)
+    rights = rights_of(component("extender-nominate"), "bayplan-extender", namespace=NAMESPACE)
     scene = _Scene(clock, rights=rights)
     scene.node = "n1"
 

@@ -17,7 +17,7 @@ from sources.kube.api import Unreachable
 from sources.kube.leases import PAUSE
 from sources.kube.report.consolidation import decode_consolidation
 from sources.policy_file import PolicyFile
-from tests.manifests import DEPLOY, documents, rights
+from tests.manifests import FILES, documents, rights
 from tests.scenarios.shop import Shop
 
 PINNED = {NO_EVICT: "true"}
@@ -35,7 +35,7 @@ POLICY = {
 
 def rights_with(*components):
     """Return the descheduler's rights with these components installed."""
-    roles = [raw for name in components for raw in documents(DEPLOY / "components" / name / "rbac.yaml")]
+    roles = [raw for name in components for raw in documents(FILES / "components" / name / "rbac.yaml")]
     return Rights((*rights("descheduler").grants, *rights_of(roles, "bayplan-descheduler", namespace=OWN).grants))
 
 

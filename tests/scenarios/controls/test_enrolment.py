@@ -17,7 +17,7 @@ from simulator.kube.objects import Failure, kind_named
 from simulator.services import SimulatedDescheduler, policy_file
 from sources.kube.decode.fields import rfc3339
 from sources.kube.enrolment import NAME, scheduler_is_live, stranded_pods
-from tests.manifests import DEPLOY
+from tests.manifests import FILES
 from tests.raw import raw_lease
 from tests.scenarios.settings import BY_BUOYANCY
 from tests.scenarios.shop import Shop
@@ -227,7 +227,7 @@ def test_a_policy_without_enrolment_makes_no_call_for_it():
 @pytest.mark.parametrize("duration", [1, 15])  # a leader that ends cleanly leaves a Lease of 1 s
 @pytest.mark.parametrize(("periods", "live"), [(2.5, True), (3.5, False)])
 def test_a_standby_has_two_and_a_half_retry_periods_to_take_over(duration, periods, live):
-    election = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())["leaderElection"]
+    election = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())["leaderElection"]
     age = duration + periods * float(election["retryPeriod"].removesuffix("s"))
     with Shop(nodes=0) as shop:
         now = shop.server.now()

@@ -18,17 +18,17 @@ from sources.kube.api import ApiError
 from sources.kube.holds import decode_hold
 from sources.kube.leases import encode_pause
 from tests.descheduler.surging import PROBE
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 
 ROLES = [
-    *documents(DEPLOY / "common/descheduler-rbac.yaml"),
+    *documents(FILES / "common/descheduler-rbac.yaml"),
     *(
         one
         for name in ("surge", "surge-extended", "drains")
-        for one in documents(DEPLOY / f"components/{name}/rbac.yaml")
+        for one in documents(FILES / f"components/{name}/rbac.yaml")
     ),
 ]
-FENCE = documents(DEPLOY / "components/surge-extended/fence.yaml")[0]
+FENCE = documents(FILES / "components/surge/fence.yaml")[0]
 POLICY = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",

@@ -22,7 +22,7 @@ from sources.kube.listing import list_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import NOW
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from tests.policies.drains.cases import make_hold
 from tests.scenarios.drains.views import Desk
 
@@ -269,7 +269,7 @@ def test_the_page_reads_holds_only_with_drains_and_their_right(new_site):
     site.drain()
     site.run(3)
 
-    (shown,) = page_of(site, documents(DEPLOY / "components/drains/page-rbac.yaml"))["open"]
+    (shown,) = page_of(site, documents(FILES / "components/drains/page-rbac.yaml"))["open"]
 
     assert (shown["node"], shown["held"]) == ("n1", True)
     assert "403" in page_of(site, [])["unreadable"]

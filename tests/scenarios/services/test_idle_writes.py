@@ -7,13 +7,13 @@ import pytest
 import yaml
 
 from bayplan.cluster import installations
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import FILES, NAMESPACE
 from tests.scenarios.shop import Shop
 
 
 @pytest.mark.slow
 def test_two_replicas_of_each_service_write_at_most_70_times_a_minute():
-    election = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())["leaderElection"]
+    election = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())["leaderElection"]
     with Shop() as shop:
         shop.deploy("web", "n1", "n2", uses=0.1)
         shop.run(30)  # until Prometheus has samples

@@ -5,7 +5,7 @@ from dataclasses import replace
 from extender.service import ExtenderService
 from simulator.kube.rbac import rights_of
 from simulator.services import OWN, NonBlockingApi, SimulatedExtender, policy_file
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from tests.raw import raw_pod
 from tests.scenarios.steering.site import policy_text
 
@@ -19,7 +19,7 @@ def service_pod(service):
 
 def start_page(site, **changes):
     """Run the page's process for a minute, with its shipped rights."""
-    rights = rights_of(documents(DEPLOY / "components/page-deployment/rbac.yaml"), "bayplan-extender", namespace=OWN)
+    rights = rights_of(documents(FILES / "components/page-deployment/rbac.yaml"), "bayplan-extender", namespace=OWN)
     usual = SimulatedExtender(site.server, site.cluster.scraper, policy_file(policy_text(**changes)), name="page")
     api = NonBlockingApi(site.server, "page", rights)
     service = ExtenderService(replace(usual.service._deps, api=api, page=True, admin_port=0))

@@ -10,12 +10,12 @@ from simulator.kube.rbac import rights_of
 from simulator.services import OWN, policy_file
 from simulator.webhooks import SimulatedWebhook
 from sources.kube.custom_resources import decode_record
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 from webhook.routes import STEERING
 
-SHIPPED = parse_yaml_documents((DEPLOY / "overlays/webhook/policy.yaml").read_text(), file="policy.yaml")[0].data
-ROLES = documents(DEPLOY / "overlays/webhook/rbac.yaml")
-GATE_ROLES = documents(DEPLOY / "components/steering-gates/rbac.yaml")
+SHIPPED = parse_yaml_documents((FILES / "layouts/webhook/policy.yaml").read_text(), file="policy.yaml")[0].data
+ROLES = documents(FILES / "layouts/webhook/rbac.yaml")
+GATE_ROLES = documents(FILES / "components/steering-gates/rbac.yaml")
 GATES = {"gates": True}
 
 

@@ -174,9 +174,9 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
 
 def _grant_extenders_rights(plane: ControlPlane) -> Path:
     """Return a kubeconfig of the extender's account, with the shipped roles and the fenced right to nominate."""
-    plane.kubectl("apply", "-f", str(_DEPLOY / "common" / "extender-rbac.yaml"))
-    plane.kubectl("apply", "-f", str(_DEPLOY / "common" / "reach-fence.yaml"))
-    plane.kubectl("apply", "-k", str(_DEPLOY / "components" / "extender-nominate"))
+    plane.kubectl("apply", "-f", str(_FILES / "common" / "extender-rbac.yaml"))
+    plane.kubectl("apply", "-f", str(_FILES / "common" / "reach-fence.yaml"))
+    plane.kubectl("apply", "-k", str(_FILES / "components" / "extender-nominate"))
     return plane.kubeconfig("bayplan-extender", plane.service_account_token(OWN, "bayplan-extender"))
 
 

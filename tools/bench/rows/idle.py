@@ -20,7 +20,7 @@ from controlplane import build, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import AuditedRequest
-from launching.cluster_objects import DEPLOY, OWN, SECOND_SCHEDULER
+from launching.cluster_objects import OWN, SECOND_SCHEDULER
 from launching.services import Kind, Launch
 
 _SIZES: Final = ClusterSize(nodes=20, pods=0, workloads=0)
@@ -95,7 +95,7 @@ def _start(stage: BenchEnvironment, plane: ControlPlane, policy: str, stack: Exi
             )
             for kind, token in tokens.items()
         }
-        configuration = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())
+        configuration = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())
         configuration["extenders"][0]["urlPrefix"] = launches["extender"].url
         plane.start_scheduler(f"scheduler-{number}", configuration, token=tokens["extender"])
         # An extender annotates its own pod once, and would keep trying if there were none.

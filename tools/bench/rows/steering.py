@@ -11,7 +11,6 @@ from bench.loads.steering import MOVING, SIZES
 from bench.results import BenchResult
 from bench.reviews import RATE, Call, ReviewCaller, cost_result, latency_result
 from bench.setup import BenchEnvironment
-from launching.cluster_objects import DEPLOY
 
 _SECONDS: Final = 30
 _MAX_P99: Final = 0.01
@@ -25,7 +24,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
 
 
 def _measure(stage: BenchEnvironment, what: str, *, gates: bool) -> Iterator[BenchResult]:
-    policy = yaml.safe_load((DEPLOY / "overlays/recommended-v2/policy.yaml").read_text())
+    policy = yaml.safe_load((FILES / "layouts/recommended-v2/policy.yaml").read_text())
     policy["enforce"] = ["*"]
     policy["steering"]["gates"] = gates
     caller, kubeconfig = ReviewCaller(stage.run, "/pods"), stage.plain_kubeconfig(stage.url("steering"))

@@ -6,12 +6,11 @@ import yaml
 
 from manual import comments
 from manual.descriptions import ADVICE, Description
-from manual.manifests import DEPLOY
 
 
 def described_alerts() -> list[Description]:
     """Return the alerts in the file's order. One without advice is an error."""
-    text = (DEPLOY / "monitoring/prometheus-rule.yaml").read_text(encoding="utf-8")
+    text = (FILES / "monitoring/prometheus-rule.yaml").read_text(encoding="utf-8")
     lines = [line.strip() for line in text.splitlines()]
     (group,) = yaml.safe_load(text)["spec"]["groups"]
     alerts = []

@@ -8,7 +8,7 @@ from typing import Any
 import yaml
 
 from manual import comments
-from manual.manifests import DEPLOY, Manifest, of_kind
+from manual.manifests import FILES, Manifest, of_kind
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,13 +42,13 @@ def grants() -> Iterator[Grant]:
 
 def hook_accounts() -> list[str]:
     """Return the names of the accounts that the chart's hooks create."""
-    template = (DEPLOY / "chart/templates/give-back.yaml").read_text(encoding="utf-8")
+    template = (FILES / "chart/templates/give-back.yaml").read_text(encoding="utf-8")
     return re.findall(r'"name" "(bayplan-[a-z-]+)"', template)
 
 
 def hook_items() -> Iterator[str]:
     """Yield the rules from which the hooks' roles are made."""
-    text = (DEPLOY / "chart/hook-rules.yaml").read_text(encoding="utf-8")
+    text = (FILES / "chart/hook-rules.yaml").read_text(encoding="utf-8")
     line_numbers = iter(_lines_of_rules(text))
     for place, rules in yaml.safe_load(text).items():
         for rule in rules.values():

@@ -5,13 +5,13 @@ from typing import Any
 
 from policies.values.plans import PlanPhase
 from tests.descheduler.plans.site import Site
-from tests.manifests import DEPLOY, documents
+from tests.manifests import FILES, documents
 
 
 @cache
 def columns() -> list[dict[str, str]]:
     """Return the columns that the shipped CRD names."""
-    (crd,) = documents(DEPLOY / "common/crds/placementplans.yaml")
+    (crd,) = documents(FILES / "common/crds/placementplans.yaml")
     return crd["spec"]["versions"][0]["additionalPrinterColumns"]
 
 

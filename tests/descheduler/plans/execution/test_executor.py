@@ -11,7 +11,7 @@ from tests.builders import make_cluster, make_node, make_pod
 from tests.descheduler.plans.scheduling import Scheduler
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import in_phase, released, started
-from tests.manifests import DEPLOY, NAMESPACE, documents, rendered
+from tests.manifests import FILES, NAMESPACE, documents, rendered
 from tests.raw import raw_object, raw_pod
 
 
@@ -229,7 +229,7 @@ def nominations(site: Site) -> list[str]:
 
 def with_the_component() -> Rights:
     """Return the descheduler's rights with those of deploy/components/plan-nominate."""
-    objects = [*rendered("base"), *documents(DEPLOY / "components" / "plan-nominate" / "rbac.yaml")]
+    objects = [*rendered("base"), *documents(FILES / "components" / "plan-nominate" / "rbac.yaml")]
     return rights_of(objects, "bayplan-descheduler", namespace=NAMESPACE)
 
 

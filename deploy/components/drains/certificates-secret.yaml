@@ -1,7 +1,0 @@
-# The webhook fills it. It has no `data` here, so that applying it again changes nothing.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: bayplan-webhook-tls
-  namespace: bayplan-system
-type: Opaque
