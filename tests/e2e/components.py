@@ -1,6 +1,5 @@
 """Shipped components on a shared control plane: in force within a block, and no right is left behind after it."""
 
-import os
 from contextlib import contextmanager
 
 from controlplane.waiting import wait_until
@@ -10,7 +9,6 @@ from tests.manifests import FILES
 
 _RIGHTS = {
     "surge": {"verb": "patch", "resource": "pods"},
-    "surge-extended": {"verb": "list", "group": "autoscaling", "resource": "horizontalpodautoscalers"},
     "consolidation": {"verb": "patch", "resource": "nodes"},
     "devices": {"verb": "list", "group": "resource.k8s.io", "resource": "resourceslices"},
     "plan-keeper": {"verb": "create", "group": "batch", "resource": "jobs", "namespace": OWN},
@@ -27,14 +25,6 @@ def is_allowed(plane, account, **attributes):
     return plane.admin.create(_REVIEWS, {"spec": question})["status"]["allowed"]
 
 
-def _on_top_of_surge(plane, name):
-    folder = plane.run.folder / name
-    folder.mkdir(exist_ok=True)
-    components = [os.path.relpath(FILES / "components" / one, folder) for one in ("surge", name)]
-    (folder / "kustomization.yaml").write_text(f"components: {components}")
-    return folder
-
-
 @contextmanager
 def component(plane, name):
     """Within the block, the descheduler's ServiceAccount has the right of a shipped component, fenced as shipped."""
@@ -42,12 +32,12 @@ def component(plane, name):
     def has_right():
         return is_allowed(plane, "bayplan-descheduler", **_RIGHTS[name])
 
-    folder = str(_on_top_of_surge(plane, name) if name == "surge-extended" else FILES / "components" / name)
+    folder = str(FILES / "components" / name)
     granted(plane, "descheduler")
-    plane.kubectl("apply", "-k", folder)
+    plane.kubectl("apply", "-f", folder)
     try:
         wait_until(has_right, f"the right of the component {name}")
         yield
     finally:
-        plane.kubectl("delete", "-k", folder)
+        plane.kubectl("delete", "-f", folder)
         wait_until(lambda: not has_right(), f"the right of the component {name} to end")
