@@ -1,9 +1,8 @@
-"""`python -m bayplan.chart_schema`: generates the Helm chart's schemas and its table of removed keys.
+"""`python -m bayplan.chart_schema`: generates the Helm chart's schemas, presets and table of removed keys.
 
 Helm checks the user's `policy` values against values.schema.json. They are only a part of a policy, so nothing is
-required there, and they may be in the forms that the loader repairs (`policies.model.loading`). The chart's templates
-check the merged policy against policy.schema.json, which has the same definitions. Only they read the keywords
-`needs`, `optional`, `notBelow`, `types` and `off`, and only they can apply bounds to a duration or a quoted number.
+required there, and they may be in the forms that the loader repairs (`policies.model.loading`). policy.schema.json has
+the same definitions, for the templates that merge the policy. Only they read the keywords `types` and `off`.
 """
 
 import json
@@ -22,6 +21,7 @@ from policies.model.fields import Matching
 from policies.model.lists import ADD, REPLACE
 from policies.model.loading import fields_by_yaml_key, load, policy_to_dict
 from policies.model.policy import Policy
+from policies.model.presets import preset_names, preset_text
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.switches import ANY, OFF, SWITCHES
 
@@ -40,7 +40,7 @@ def _text(pattern: str, *other_types: str, **more: object) -> Schema:
 
 # What the model checks in code, by the field's format or the name of its validator. Go's patterns cannot look ahead.
 _BY_NAME: Final[Mapping[str, Schema]] = {
-    "duration": _text(_DURATION, "integer", anyOf=[{"type": ["string", "null"]}, {"const": 0}], unit="seconds"),
+    "duration": _text(_DURATION, "integer", anyOf=[{"type": ["string", "null"]}, {"const": 0}]),
     # Helm passes 1.0 on as 1, which the model refuses as ambiguous.
     "share": _text(r"(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)%|0?\.[0-9]+|0|1\.0+", "number", minimum=0, exclusiveMaximum=1),
     "objective": _text(f"{_NUMBER}|{_DURATION}", "number", exclusiveMinimum=0),
@@ -55,13 +55,6 @@ _BY_NAME: Final[Mapping[str, Schema]] = {
     "_path_pattern": _text(r"(/(\*|[^/*\s]+))+"),
     "_taint": _text(r"([a-z0-9][-.a-z0-9]*/)?[A-Za-z0-9][-.\w]*(=[A-Za-z0-9][-.\w]*)?"),
     "_time_of_day": _text("([01][0-9]|2[0-3]):[0-5][0-9]"),
-}
-# In each section, the settings that may not be lower than another one. A test compares this with the model.
-NOT_BELOW: Final[Mapping[str, Mapping[str, str]]] = {
-    "Buoyancy": {"filterBelow": "descheduleBelow", "clearAbove": "descheduleBelow"},
-    "CoolDown": {"max": "initial"},
-    "Signals": {"staleAfter": "step"},
-    "Slo": {"clearAbove": "evictBelow"},
 }
 _COPIED: Final[tuple[str, ...]] = (
     "minimum",
@@ -125,7 +118,7 @@ def _field(field: Schema) -> Schema:
     if field.get("format") in _BY_NAME:
         return bounds | _BY_NAME[field["format"]]
     if len(members) == 1:
-        return _field(members[0] | bounds) | {"optional": True}
+        return _field(members[0] | bounds)
     if members:
         return {"anyOf": [*map(_field, members)]}
     if "$ref" in field:
@@ -177,15 +170,14 @@ def _or_null(field: Schema) -> Schema:
         return field | {"enum": [*field["enum"], None]}
     if "type" in field:
         return field | {"type": [*([field["type"]] if isinstance(field["type"], str) else field["type"]), "null"]}
-    return {"if": {"type": "null"}, "else": field} | ({"optional": True} if "optional" in field else {})
+    return {"if": {"type": "null"}, "else": field}
 
 
 def _or_operation(field: Schema) -> Schema:
-    """Let a list be written as `add` or `replace`, too. The templates check the merged list by `else`."""
+    """Let a list be written as `add` or `replace`, too."""
     entries = {"type": "array", "items": field["items"]}
     operation = {"properties": dict.fromkeys((ADD, REPLACE), entries), "additionalProperties": False}
-    found = {"if": {"type": "object"}, "then": operation | {"minProperties": 1, "maxProperties": 1}, "else": field}
-    return found | ({"optional": True} if "optional" in field else {})
+    return {"if": {"type": "object"}, "then": operation | {"minProperties": 1, "maxProperties": 1}, "else": field}
 
 
 def _section(name: str, section: Schema) -> Schema:
@@ -196,14 +188,10 @@ def _section(name: str, section: Schema) -> Schema:
         # A key with nothing under it is null, too. That must not reset a whole top-level section.
         if name != "Policy" or "$ref" not in found:
             found = _or_null(found)
-        compared = key in {*NOT_BELOW.get(name, {}), *NOT_BELOW.get(name, {}).values()}
-        has_default = (compared and "default" in field) or (is_list and field.get("default"))
+        has_default = is_list and field.get("default")
         found = _or_operation(found) if is_list else found
         properties[key] = found | ({"default": field["default"]} if has_default else {})
-    more = {"needs": section.get("required") if name != "Policy" else None, "notBelow": NOT_BELOW.get(name)}
-    keywords = {keyword: argument for keyword, argument in more.items() if argument}
-    head = {"type": "object", "additionalProperties": False} | keywords
-    return head | {"properties": properties}
+    return {"type": "object", "additionalProperties": False, "properties": properties}
 
 
 def definitions() -> dict[str, Schema]:
@@ -237,8 +225,7 @@ def _allow_off(mapping: Schema, keys: tuple[str, ...]) -> None:
 
 def _or_off(field: Schema) -> Schema:
     plain = field["else"] if field.get("if") == {"type": "null"} else field
-    found = {"if": {"enum": [None, OFF, False]}, "else": plain, "off": True}
-    return found | ({"optional": True} if "optional" in field else {})
+    return {"if": {"enum": [None, OFF, False]}, "else": plain, "off": True}
 
 
 def _defaults() -> dict[str, Any]:
@@ -300,7 +287,7 @@ def render(folder: Path = FOLDER) -> dict[Path, str]:
     """Return the text of each generated file by its path."""
     head = {"$schema": _DRAFT, "$comment": "Generated by `make docs` from deploy/values.schema.yaml and policies/model"}
     values = yaml.safe_load((folder / "values.schema.yaml").read_text(encoding="utf-8"))
-    values["properties"]["policy"] = {"$ref": "#/definitions/Policy"}
+    values["properties"] |= {key: {"$ref": "#/definitions/Policy"} for key in ("assessed", "policy")}
     values["definitions"] = definitions()
     for section in ("Policy", "Drains"):  # the templates make lists of what `--set` gives
         values["definitions"][section]["properties"]["enforce"] = values["properties"]["enforce"]
@@ -310,7 +297,9 @@ def render(folder: Path = FOLDER) -> dict[Path, str]:
         "policy.schema.json": head | {"default": _defaults(), "definitions": definitions()},
         "removed.json": {"$comment": "Generated by `make docs` from policies/model/removed.py"} | _removed_tables(),
     }
-    return {folder / "chart" / name: "\n".join(_lines(content, 4)) + "\n" for name, content in files.items()}
+    texts = {name: "\n".join(_lines(content, 4)) + "\n" for name, content in files.items()}
+    texts |= {f"files/presets/{name}.yaml": preset_text(name) for name in preset_names()}  # Helm reads no other
+    return {folder / "chart" / name: text for name, text in texts.items()}
 
 
 if __name__ == "__main__":

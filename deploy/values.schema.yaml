@@ -1,4 +1,4 @@
-# The schema of the chart's values. `make docs` adds `policy` and the removed keys from the policy model, and writes
+# The schema of the chart's values. `make docs` adds `assessed`, `policy` and the removed keys from the policy model, and writes
 # chart/values.schema.json.
 type: object
 additionalProperties: false

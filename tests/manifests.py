@@ -50,7 +50,7 @@ def component(name: str) -> list[Raw]:
 
 
 def rendered(layout: str, *components: str) -> list[Raw]:
-    """Return the objects of a layout and of some components. The descheduler is a CronJob unless a component says so."""
+    """Return the objects of a layout and of some components. By default, the descheduler is a CronJob."""
     return copied(_rendered(*layout.split("+"), *components))
 
 

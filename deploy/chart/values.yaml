@@ -36,7 +36,12 @@ policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
 #  rules: {tooManyRestarts: off}
 
-# The text of a policy file, which takes the place of `preset`. `policy` is merged over it.
+# Settings of the policy that describe your cluster, such as Prometheus' address. `bayplan assess` writes them here, so
+# that no `policy` which you add can replace them by accident. `policy` is merged over them.
+assessed: {}
+
+# The text of a policy file, which takes the place of `preset`. `assessed` and `policy` are merged over it. Only
+# the hook `checkPolicy` checks this text, so without hooks, run `bayplan policy check` on it.
 policyText: ""
 
 ## Images

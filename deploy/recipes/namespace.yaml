@@ -3,6 +3,6 @@ kind: Namespace
 metadata:
   name: bayplan-system
   labels:
-    # Everything here runs without privileges; an overlay that needs the host's network says so.
+    # Write `privileged` in both lines if a pod uses the host's network, as in the layout control-plane-host.
     pod-security.kubernetes.io/enforce: restricted
     pod-security.kubernetes.io/warn: restricted

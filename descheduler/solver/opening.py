@@ -40,8 +40,7 @@ _GANG_ROUNDS: Final = 5  # arbitrary; each round drops half of the incomplete ga
 _UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
 
 _MOST_SAVED: Final = 20  # arbitrary; the first few files are enough to diagnose a recurring bug
-# A large problem takes several megabytes, and overfilling the volume gets this pod evicted.
-_MOST_BYTES: Final = 64 * 2**20
+_MOST_BYTES: Final = 8 * 2**20  # the pod keeps these files in memory; a large problem takes several megabytes
 _MAX_REPORTED: Final = 20  # violations reported for one plan
 _PROVEN: Final = frozenset([Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER])
 

@@ -6,6 +6,7 @@ import pytest
 
 from descheduler.reporting import event_reasons
 from manual.descriptions import described_members, source_files
+from manual.manifests import FILES
 from manual.metrics.exported import metrics_by_service
 from manual.pages import FOLDER
 from policies.values.evictions import Scope

@@ -30,7 +30,7 @@
 {{- define "bayplan.checkComponents" -}}
   {{- range list "drains" "consolidation" -}}
     {{- if and (get $.Values . | default dict).enabled (include "bayplan.singleRuns" $) -}}
-      {{- fail (printf "%[1]s.enabled needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set %[1]s.enabled=false" .) -}}
+      {{- fail (printf "%[1]s.enabled needs a descheduler that keeps running: in values.yaml, write `kind: Deployment` under `descheduler`, or `enabled: false` under `%[1]s`" .) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

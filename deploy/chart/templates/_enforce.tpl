@@ -12,7 +12,7 @@
   {{- $definitions := (.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
   {{- $drains := .policy.drains -}}
   {{- if and $drains.enforce (include "bayplan.singleRuns" .root) -}}
-    {{- fail "drains.enforce needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set 'drains.enforce={}'" -}}
+    {{- fail "drains.enforce needs a descheduler that keeps running: write `kind: Deployment` under `descheduler` in values.yaml" -}}
   {{- end -}}
   {{- $barred := dict
     "is in policy.eviction.protectedNamespaces" (dig "eviction" "protectedNamespaces" $definitions.Eviction.properties.protectedNamespaces.default .policy)
@@ -33,7 +33,7 @@
       {{- end -}}
     {{- end -}}
     {{- if and $included (not (has $name $included)) -}}
-      {{- fail (printf "enforce: %s is not in policy.scope.namespaces.include; add it there, or empty that list with --set-json 'policy.scope.namespaces.include=[]'" $name) -}}
+      {{- fail (printf "enforce: %s is not in policy.scope.namespaces.include; add it there in values.yaml" $name) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

@@ -50,6 +50,7 @@ which marks the installed policy as checked. It is decided once, since it may li
   {{- /* Pausing makes no policy invalid, and must work when no pod can start. */ -}}
   {{- $judged := omit (.Values.policy | default dict) "eviction" -}}
   {{- with omit ((.Values.policy).eviction | default dict) "paused" }}{{ $_ := set $judged "eviction" . }}{{ end -}}
+  {{- with .Values.assessed }}{{ $_ := set $judged "assessed" . }}{{ end -}}
   {{- with include "bayplan.valuePatches" . | fromJsonArray | last }}{{ $_ := set $judged "lists" . }}{{ end -}}
   {{- if eq $wanted "false" -}}
     {{- $check = dict "whyNot" "hooks.checkPolicy is false" -}}

@@ -64,7 +64,7 @@ Helm merges the mappings of several files, so a namespace that was taken off the
 {{/* Fails unless .name, an entry of the list at .path, has reached the chart as text. */}}
 {{- define "bayplan.requireText" -}}
   {{- if not (typeIs "string" .name) -}}
-    {{- fail (printf `%s: Helm reads a name as %s; put it in quotes, as in ["007", "no"], or use --set-string` .path (toJson .name)) -}}
+    {{- fail (printf `%s: Helm reads a name as %s; put it in quotes, as in ["007", "no"]` .path (toJson .name)) -}}
   {{- end -}}
 {{- end -}}
 

@@ -1,9 +1,5 @@
 {{/* Prints .object as a document, with Bayplan's label and the user's. */}}
 {{- define "bayplan.print" }}
-  {{- /* A fence allows for Kustomize's prefix and suffix. Helm renames no account, so here it leaves similar names alone. */ -}}
-  {{- range (.object.spec).matchConditions -}}
-    {{- $_ := set . "expression" (.expression | replace ":.*bayplan-" ":bayplan-" | replace ".*$')" "$')") -}}
-  {{- end }}
 ---
 {{ merge .object (include "bayplan.labels" .root | fromJson) | toYaml }}
 {{ end -}}

@@ -18,7 +18,7 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
       {{- fail `policyText: a bare * is not valid YAML; put it in quotes, as in enforce: ["*"]` -}}
     {{- end -}}
     {{- with $document.Error -}}
-      {{- fail (printf "policyText is not a policy; pass a file with --set-file policyText=FILE (%s)" .) -}}
+      {{- fail (printf "policyText is not a policy: expected the text of a policy file, indented below `policyText: |` in values.yaml (%s)" .) -}}
     {{- end -}}
     {{- if and $document $documents (ne (toString $document.kind) "PolicyPatch") -}}
       {{- fail "policyText: expected one policy, got a second document" -}}
@@ -29,19 +29,23 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- toJson $documents -}}
 {{- end -}}
 
-{{/* The patches that values make, as a JSON list: `policy`, and then `enforce` and `drains.enforce`. */}}
+{{/* The patches that values make, as a JSON list: `assessed`, `policy`, and then `enforce` and `drains.enforce`. */}}
 {{- define "bayplan.valuePatches" -}}
+  {{- $assessed := omit (.Values.assessed | default dict) "kind" | deepCopy -}}
   {{- $policy := omit (.Values.policy | default dict) "kind" | deepCopy -}}
   {{- $lists := dict -}}
   {{- if not (kindIs "invalid" .Values.enforce) }}{{ $_ := set $lists "enforce" .Values.enforce }}{{ end -}}
   {{- if not (kindIs "invalid" (.Values.drains).enforce) }}{{ $_ := set $lists "drains" (pick .Values.drains "enforce") }}{{ end -}}
   {{- $sections := dict "policy.enforce" $policy "policy.drains.enforce" $policy.drains "enforce" $lists "drains.enforce" $lists.drains -}}
+  {{- if or (hasKey $assessed "enforce") (hasKey ($assessed.drains | default dict) "enforce") -}}
+    {{- fail "assessed: expected no list of namespaces here. Write `enforce` or `drains.enforce` at the top of values.yaml" -}}
+  {{- end -}}
   {{- range $path, $section := $sections -}}
     {{- if not (kindIs "invalid" ($section).enforce) -}}
       {{- include "bayplan.cleanList" (dict "of" $section "key" "enforce" "path" $path) -}}
     {{- end -}}
   {{- end -}}
-  {{- list $policy $lists | toJson -}}
+  {{- list $assessed $policy $lists | toJson -}}
 {{- end -}}
 
 {{/* The preset with `policyText` merged over it, as JSON. Unlike bayplan.effectivePolicy, it leaves `add` and `off` as they are. */}}
@@ -56,7 +60,9 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
 {{/* "true" if the policy switches .key of .section on, before the chart adapts it to the components. */}}
 {{- define "bayplan.asksFor" -}}
   {{- $policy := include "bayplan.basePolicy" .root | fromJson -}}
-  {{- include "bayplan.merge" (dict "into" $policy "patch" .root.Values.policy) -}}
+  {{- range list .root.Values.assessed .root.Values.policy -}}
+    {{- include "bayplan.merge" (dict "into" $policy "patch" .) -}}
+  {{- end -}}
   {{- $section := get $policy .section -}}
   {{- if and (kindIs "map" $section) (get $section .key) }}true{{ end -}}
 {{- end -}}

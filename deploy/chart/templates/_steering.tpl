@@ -26,25 +26,25 @@
   {{- $expected := ternary "webhook" "extender" (eq $layout "webhook") -}}
   {{- $by := dig "steering" "by" "extender" .policy -}}
   {{- if ne $by $expected -}}
-    {{- fail (printf "policy.steering.by: expected %s with layout=%s, got %s. Take steering.by and the other layout's scope.schedulerNames out of your policy, and pass it again: the chart adapts a preset to the layout" $expected $layout $by) -}}
+    {{- fail (printf "policy.steering.by: expected %s in the layout %s, got %s. Take steering.by and the other layout's scope.schedulerNames out of your policy: the chart adapts a preset to the layout" $expected $layout $by) -}}
   {{- end -}}
   {{- $gates := include "bayplan.gates" .root -}}
   {{- if and (dig "steering" "gates" false .policy) (not $gates) -}}
-    {{- fail "policy.steering.gates needs the rights to lift gates: use --set layout=webhook,steering.gates=true, or turn them off with --set policy.steering.gates=false" -}}
+    {{- fail "policy.steering.gates needs the rights to lift gates: write `layout: webhook` and `steering: {gates: true}` into values.yaml, or take the setting out of your policy" -}}
   {{- else if and $gates (not (include "bayplan.surge" .root)) -}}
-    {{- fail "steering.gates applies only to surges: use --set policy.eviction.surge.enabled=true, or --set steering.gates=false" -}}
+    {{- fail "steering.gates applies only to surges: in values.yaml, turn policy.eviction.surge.enabled on, or steering.gates off" -}}
   {{- end -}}
   {{- if eq $layout "webhook" -}}
     {{- if not .policy.steering.reserveDestination -}}
-      {{- fail "policy.steering.reserveDestination: expected true with layout=webhook, got false. Use --set policy.steering.reserveDestination=true" -}}
+      {{- fail "policy.steering.reserveDestination: expected true in the layout webhook, got false. Take the setting out of your policy" -}}
     {{- end -}}
     {{- range $key, $value := pick .policy.plan "keepRoom" "relief" "violations" -}}
       {{- if and $value (ne (toString $value) "off") -}}
-        {{- fail (printf "policy.plan.%s needs the extender, and layout=webhook has none: turn it off in the policy, or use layout=base" $key) -}}
+        {{- fail (printf "policy.plan.%s needs the extender, and the layout webhook has none: turn it off in the policy, or write another `layout` into values.yaml" $key) -}}
       {{- end -}}
     {{- end -}}
     {{- if not (without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler") -}}
-      {{- fail "policy.scope.schedulerNames: layout=webhook has no bayplan-scheduler; expected the cluster's own, such as default-scheduler" -}}
+      {{- fail "policy.scope.schedulerNames: the layout webhook has no bayplan-scheduler; expected the cluster's own, such as default-scheduler" -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

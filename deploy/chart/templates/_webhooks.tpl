@@ -49,7 +49,7 @@ because Helm drops that of a key which is left blank.
     {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "tls" "secret" (dict "secretName" (print .object.metadata.name "-issued")))) -}}
   {{- end -}}
   {{- if and ($own.issuerRef).name (not $own.certManager) -}}
-    {{- fail (printf "%[1]s.issuerRef needs %[1]s.certManager=true" $own.section) -}}
+    {{- fail (printf "%[1]s.issuerRef needs `certManager: true` under `%[1]s`" $own.section) -}}
   {{- end -}}
   {{- $_ := set $container "args" $args -}}
   {{- if $own.clientCA }}{{ include "bayplan.webhookClientCA" (dict "root" .root "object" .object "own" $own) }}{{ end -}}
@@ -58,7 +58,7 @@ because Helm drops that of a key which is left blank.
 {{/* Prints a ConfigMap with .own.clientCA, and makes .object, a webhook's Deployment, verify its callers by it. */}}
 {{- define "bayplan.webhookClientCA" -}}
   {{- if or (not (contains "-----BEGIN CERTIFICATE-----" .own.clientCA)) (contains "PRIVATE KEY" .own.clientCA) -}}
-    {{- fail (printf "%[1]s.clientCA: expected PEM certificates and no key, as by --set-file %[1]s.clientCA=ca.crt" .own.section) -}}
+    {{- fail (printf "%[1]s.clientCA: expected PEM certificates and no key, indented below `clientCA: |`" .own.section) -}}
   {{- end -}}
   {{- $name := print .object.metadata.name "-client-ca" -}}
   {{- $template := .object.spec.template -}}
@@ -99,7 +99,7 @@ because Helm drops that of a key which is left blank.
   {{- range $selector.matchExpressions }}{{ $names = concat $names (.values | default list) }}{{ end -}}
   {{- range $names -}}
     {{- if not (kindIs "string" .) -}}
-      {{- fail (printf "policy: Helm reads a namespace or a value of drains.namespaceSelector as %v; put it in quotes, or use --set-string" .) -}}
+      {{- fail (printf "policy: Helm reads a namespace or a value of drains.namespaceSelector as %v; put it in quotes" .) -}}
     {{- end -}}
   {{- end -}}
 

@@ -2,9 +2,9 @@
 {{- $when := "" -}}
 {{- if include "bayplan.enrolment" . -}}
   {{- if eq .Values.layout "webhook" -}}
-    {{- fail "enrolment needs layout=base; layout=webhook places moved pods without it, so add --set enrolment.enabled=false" -}}
+    {{- fail "enrolment needs the layout base; the layout webhook places moved pods without it, so write `enrolment: {enabled: false}` into values.yaml" -}}
   {{- else if ne .Values.layout "base" -}}
-    {{- fail "enrolment needs layout=base; in the other layouts the cluster's own scheduler calls the extender" -}}
+    {{- fail "enrolment needs the layout base; in the other layouts the cluster's own scheduler calls the extender" -}}
   {{- end -}}
   {{- $when = "pre-delete" -}}
 {{- else if and .Release.IsUpgrade (eq .Values.layout "webhook") (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "bayplan-enrolment") -}}

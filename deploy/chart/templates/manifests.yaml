@@ -1,7 +1,6 @@
-{{- /* The Kustomize manifests of the layout, which `make docs` copies to files/, with the values applied. */ -}}
+{{- /* The manifests in files/ that the layout and the policy need, with the values applied. */ -}}
 {{- include "bayplan.checkUpgrade" . -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
-{{- include "bayplan.checkPolicy" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkLists" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkComponents" . -}}
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
@@ -43,9 +42,9 @@
 {{- end -}}
 {{- $page := include "bayplan.page" . -}}
 {{- $alone := eq .Values.layout "descheduler" -}}
-{{- if and $alone $kubelets }}{{ fail "moves for the kubelets' load need another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
-{{- if and $alone $consolidation }}{{ fail "consolidation needs another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
-{{- if and $alone $page }}{{ fail "the page needs another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
+{{- if and $alone $kubelets }}{{ fail "moves for the kubelets' load need another layout than descheduler: write `layout: webhook` into values.yaml" }}{{ end -}}
+{{- if and $alone $consolidation }}{{ fail "consolidation needs another layout than descheduler: write `layout: webhook` into values.yaml" }}{{ end -}}
+{{- if and $alone $page }}{{ fail "the page needs another layout than descheduler: write `layout: webhook` into values.yaml" }}{{ end -}}
 {{- if $page }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if and $steers $page -}}
   {{- $folders = append $folders "components/page-deployment" -}}

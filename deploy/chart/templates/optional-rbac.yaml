@@ -1,39 +1,42 @@
-{{- /* What the Kustomize components plan-nominate, extender-nominate, devices and scalable-owners grant, where it is asked for. */ -}}
+{{- /* The permissions that single settings need. Those that concern pods reach only the namespaces in scope. */ -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- $scope := dict "root" . "namespaces" (include "bayplan.reach" (dict "root" . "policy" $policy) | fromJson).namespaces -}}
+{{- $cluster := dict "root" . -}}
+{{- $roles := dict -}}{{/* each with its `name` and `rules` */}}
+{{- range $_, $file := .Files.Glob "files/components/{devices,extender-nominate,plan-autoscalers,plan-nominate,scalable-owners}/rbac.yaml" -}}
+  {{- range toString $file | splitList "\n---\n" -}}
+    {{- $role := fromYaml . -}}
+    {{- with $role.rules }}{{ $_ := set $roles $role.metadata.name (dict "name" $role.metadata.name "rules" .) }}{{ end -}}
+  {{- end -}}
+{{- end -}}
 
 {{- if dig "plan" "nominate" false $policy -}}
-  {{- $rule := dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch") -}}
-  {{- include "bayplan.grant" (merge (dict "name" "bayplan-plan-nominate" "rules" (list $rule)) $scope) -}}
+  {{- include "bayplan.grant" (merge (get $roles "bayplan-plan-nominate") $scope) -}}
 {{- end -}}
 
 {{- $moved := include "bayplan.movedNamespaces" (dict "root" . "policy" $policy) | fromJsonArray -}}
 {{- if and (include "bayplan.extenderNominates" .) $moved -}}
-  {{- $rule := dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch") -}}
-  {{- $namespaces := ternary list $moved (has "*" $moved) -}}
-  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-extender-nominate" "account" "bayplan-extender" "rules" (list $rule) "namespaces" $namespaces) -}}
+  {{- $enforced := dict "root" . "account" "bayplan-extender" "namespaces" (ternary list $moved (has "*" $moved)) -}}
+  {{- include "bayplan.grant" (merge (get $roles "bayplan-extender-nominate") $enforced) -}}
 {{- end -}}
 
 {{- $plans := include "bayplan.makesRoom" $policy -}}
 {{- if $plans -}}
-  {{- $resources := list "resourceslices" "resourceclaims" "resourceclaimtemplates" "devicetaintrules" -}}
-  {{- $rule := dict "apiGroups" (list "resource.k8s.io") "resources" $resources "verbs" (list "list" "watch") -}}
-  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-devices" "rules" (list $rule)) -}}
+  {{- include "bayplan.grant" (merge (get $roles "bayplan-devices") $cluster) -}}
 {{- end -}}
 
 {{- with dig "eviction" "scalableOwners" list $policy -}}
+  {{- $role := get $roles "bayplan-scalable-owners" -}}
   {{- $rules := list -}}
   {{- range . -}}
     {{- $group := splitList "/" .apiVersion | initial | join "" -}}
-    {{- $rules = append $rules (dict "apiGroups" (list $group) "resources" (list (print .resource "/scale")) "verbs" (list "get")) -}}
+    {{- $kind := dict "apiGroups" (list $group) "resources" (list (print .resource "/scale")) -}}
+    {{- $rules = append $rules (merge $kind (first $role.rules)) -}}
   {{- end -}}
-  {{- include "bayplan.grant" (merge (dict "name" "bayplan-scalable-owners" "rules" $rules) $scope) -}}
+  {{- include "bayplan.grant" (merge (set $role "rules" $rules) $scope) -}}
 {{- end -}}
 
 {{- if and $plans (regexMatch "[1-9]" (toString $policy.plan.waitForAutoscaler)) -}}
-  {{- $status := dict "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list "cluster-autoscaler-status") "verbs" (list "get") -}}
-  {{- $claims := dict "apiGroups" (list "karpenter.sh") "resources" (list "nodepools" "nodeclaims") "verbs" (list "list") -}}
-  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-plan-autoscalers" "rules" (list $status $claims)) -}}
-  {{- $events := dict "apiGroups" (list "") "resources" (list "events") "verbs" (list "list") -}}
-  {{- include "bayplan.grant" (merge (dict "name" "bayplan-plan-autoscaler-events" "rules" (list $events)) $scope) -}}
+  {{- include "bayplan.grant" (merge (get $roles "bayplan-plan-autoscalers") $cluster) -}}
+  {{- include "bayplan.grant" (merge (get $roles "bayplan-plan-autoscaler-events") $scope) -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-# For the host of each kube-scheduler, /etc/kubernetes/bayplan/scheduler.yaml; not part of the kustomization.
+# For the host of each kube-scheduler, /etc/kubernetes/bayplan/scheduler.yaml.
 # This is for kubeadm's default flags. With --config, kube-scheduler ignores --kubeconfig, --profiling,
 # --contention-profiling and --kube-api-*, so copy yours here. For example, --profiling=false is enableProfiling: false.
 apiVersion: kubescheduler.config.k8s.io/v1

@@ -6,6 +6,7 @@ import yaml
 
 from manual import comments
 from manual.descriptions import ADVICE, Description
+from manual.manifests import FILES
 
 
 def described_alerts() -> list[Description]:

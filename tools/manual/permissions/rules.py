@@ -42,13 +42,13 @@ def grants() -> Iterator[Grant]:
 
 def hook_accounts() -> list[str]:
     """Return the names of the accounts that the chart's hooks create."""
-    template = (FILES / "chart/templates/give-back.yaml").read_text(encoding="utf-8")
+    template = (FILES.parent / "templates/give-back.yaml").read_text(encoding="utf-8")
     return re.findall(r'"name" "(bayplan-[a-z-]+)"', template)
 
 
 def hook_items() -> Iterator[str]:
     """Yield the rules from which the hooks' roles are made."""
-    text = (FILES / "chart/hook-rules.yaml").read_text(encoding="utf-8")
+    text = (FILES.parent / "hook-rules.yaml").read_text(encoding="utf-8")
     line_numbers = iter(_lines_of_rules(text))
     for place, rules in yaml.safe_load(text).items():
         for rule in rules.values():
@@ -69,8 +69,7 @@ def _installed(manifest: Manifest) -> str:
     condition = comments.paragraph_beginning(manifest.path.read_text(encoding="utf-8"), "Installed ")
     if not condition:
         raise ValueError(f'{manifest.path} needs a comment that begins "Installed"')
-    folder = manifest.path.parent
-    return f"{condition} Kustomize component: `{folder.name}`." if folder.parent.name == "components" else condition
+    return condition
 
 
 def _items_of(role: Manifest, *, cluster_wide: bool) -> list[str]:

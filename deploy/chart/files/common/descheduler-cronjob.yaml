@@ -18,7 +18,6 @@ spec:
       template:
         metadata:
           labels: {app.kubernetes.io/component: descheduler}
-          annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDir is scratch space
         spec:
           serviceAccountName: bayplan-descheduler
           nodeSelector: {kubernetes.io/os: linux}
@@ -42,6 +41,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
             resources:
               requests: {cpu: 100m, memory: 128Mi}
               limits: {memory: 1Gi}  # with room for the solver; above 100 nodes, see docs/setup/large-clusters.md
@@ -51,9 +51,6 @@ spec:
               capabilities: {drop: [ALL]}
             volumeMounts:
             - {name: policy, mountPath: /etc/bayplan, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
           volumes:
           - name: policy
             configMap: {name: bayplan-policy}
-          - name: tmp
-            emptyDir: {sizeLimit: 16Mi}

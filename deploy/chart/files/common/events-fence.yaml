@@ -12,8 +12,8 @@ spec:
     resourceRules:
     - {apiGroups: ["", events.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [events]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|scheduler).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|scheduler)$')
   variables:
   - name: events
     expression: "request.operation == 'CREATE' ? [dyn(object)] : [dyn(object), dyn(oldObject)]"

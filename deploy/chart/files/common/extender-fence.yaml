@@ -12,8 +12,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(extender|scheduler).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(extender|scheduler)$')
   variables:
   - {name: new, expression: dyn(object)}  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: old, expression: dyn(oldObject)}

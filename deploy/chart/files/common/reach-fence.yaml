@@ -17,14 +17,14 @@ spec:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, pods/status, nodes]}
     - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE], resources: [jobs]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering|extender).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|steering|extender)$')
   - name: not-waking  # the extender also annotates its own pod, which extender-fence.yaml judges
     expression: >-
       request.?subResource.orValue('') == 'status'
-      || request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering).*$')
+      || request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|steering)$')
   variables:
-  # The chart sets these six, and the components observing, protected-namespaces and enforce some. `bayplan doctor` reads them.
+  # The chart sets these six from the policy. `bayplan doctor` reads them.
   - {name: observing, expression: "false"}
   - {name: protected, expression: "[]"}
   - {name: windingDown, expression: "false"}  # it observes, but a move may be left from enforcing

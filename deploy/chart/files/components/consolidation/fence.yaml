@@ -11,8 +11,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|open-nodes).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|open-nodes)$')
   variables:
   - {name: key, expression: "'status-taint.cluster-autoscaler.kubernetes.io/bayplan'"}
   - {name: taints, expression: "object.?spec.?taints.orValue([])"}

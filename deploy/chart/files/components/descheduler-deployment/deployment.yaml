@@ -10,7 +10,6 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/component: descheduler}
-      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDirs are scratch space
     spec:
       serviceAccountName: bayplan-descheduler
       nodeSelector: {kubernetes.io/os: linux}
@@ -32,7 +31,7 @@ spec:
       containers:
       - name: descheduler
         image: bayplan-descheduler
-        args: [descheduler, run, --host=0.0.0.0, --port=8889, --log-format=json, --failed-solves=/failed-solves]
+        args: [descheduler, run, --host=0.0.0.0, --port=8889, --log-format=json, --failed-solves=/dev/shm/failed-solves]
         env:
         - name: BAYPLAN_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -41,6 +40,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         ports:
         - {name: admin, containerPort: 8889}
         terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
@@ -66,12 +66,6 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
-        - {name: failed-solves, mountPath: /failed-solves}
       volumes:
       - name: policy
         configMap: {name: bayplan-policy}
-      - name: tmp
-        emptyDir: {sizeLimit: 16Mi}
-      - name: failed-solves  # for `bayplan plan replay`; at most 64 MiB are kept
-        emptyDir: {sizeLimit: 80Mi}

@@ -11,8 +11,8 @@ spec:
     resourceRules:
     - {apiGroups: [bayplan.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [evictionholds]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-webhook.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-webhook$')
   validations:
   - expression: >-
       (request.operation == 'UPDATE' && dyn(object).?status == dyn(oldObject).?status)

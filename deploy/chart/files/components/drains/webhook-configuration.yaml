@@ -15,9 +15,9 @@ webhooks:
   failurePolicy: Ignore
   timeoutSeconds: 3  # what each eviction loses while the webhook is cut off
   sideEffects: NoneOnDryRun
-  namespaceSelector:  # the chart derives it from the policy; with Kustomize, add the namespaces that you protect
+  namespaceSelector:  # the chart derives it from the policy
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [bayplan-system, kube-system, monitoring]}
   matchConditions:
-  - name: not-by-bayplan  # its calls time out after 2 s. In any namespace, because Kustomize would not rewrite one here
+  - name: not-by-bayplan  # its calls time out after 2 s
     expression: "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|give-back|reattach)$')"

@@ -56,8 +56,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}
   matchConditions:
-  - name: by-the-descheduler  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-descheduler.*$')
+  - name: by-the-descheduler
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-descheduler$')
   validations:
   - expression: >-
       !has(oldObject.spec.nodeName) && oldObject.spec.schedulerName == 'bayplan-scheduler'

@@ -11,8 +11,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [serviceaccounts/token]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|extender|scheduler).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|extender|scheduler)$')
   validations:
   - expression: dyn(object).spec.expirationSeconds <= 600 && dyn(object).spec.?boundObjectRef.orValue(null) == null
     message: Bayplan may request only tokens that last ten minutes and are bound to no object

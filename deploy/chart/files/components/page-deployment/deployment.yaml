@@ -11,7 +11,6 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: bayplan, app.kubernetes.io/component: page}
-      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDirs are scratch space
     spec:
       serviceAccountName: bayplan-extender
       nodeSelector: {kubernetes.io/os: linux}
@@ -35,6 +34,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         ports:
         - {name: admin, containerPort: 8889}
         terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
@@ -60,12 +60,9 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
       volumes:
       - name: policy
         configMap: {name: bayplan-policy}
-      - name: tmp
-        emptyDir: {sizeLimit: 16Mi}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

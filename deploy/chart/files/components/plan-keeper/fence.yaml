@@ -12,8 +12,8 @@ spec:
     resourceRules:
     - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE, DELETE], resources: [jobs]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-descheduler.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-descheduler$')
   variables:
   - {name: deletes, expression: "request.operation == 'DELETE'"}
   - {name: pod, expression: dyn(object.spec.template.spec)}

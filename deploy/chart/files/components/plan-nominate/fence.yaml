@@ -11,8 +11,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-descheduler.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-descheduler$')
   variables:  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: new, expression: dyn(object)}
   - {name: old, expression: dyn(oldObject)}

@@ -6,13 +6,9 @@ kind: ClusterRole
 metadata:
   name: bayplan-scalable-owners
 rules:
-# To read the replica counts of OpenKruise CloneSets.
+# To read the replica counts of each kind, here of OpenKruise's CloneSets.
 - apiGroups: [apps.kruise.io]
   resources: [clonesets/scale]
-  verbs: [get]
-# To read the replica counts of CloudNativePG Clusters.
-- apiGroups: [postgresql.cnpg.io]
-  resources: [clusters/scale]
   verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

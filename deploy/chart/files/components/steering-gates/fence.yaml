@@ -12,8 +12,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, pods/status]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(steering|lift-gates).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(steering|lift-gates)$')
   variables:  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: new, expression: dyn(object)}
   - {name: old, expression: dyn(oldObject)}

@@ -16,8 +16,8 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE, DELETE], resources: [pods]}
   matchConditions:
-  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|give-back|reattach).*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|give-back|reattach)$')
   - name: not-just-lifting-the-gate  # which steering.gates puts on a replacement
     expression: >-
       !(request.operation == 'UPDATE'

@@ -1,4 +1,4 @@
-# Lets kube-scheduler authenticate requests for its metrics. It lives in kube-system, so it has its own kustomization.
+# Lets kube-scheduler authenticate requests for its metrics. It lives in kube-system.
 #
 # Installed in the layout `base`.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -15,8 +15,8 @@ spec:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
     - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-scheduler.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-scheduler$')
   variables:
   - {name: new, expression: dyn(object)}  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: old, expression: dyn(oldObject)}
@@ -88,8 +88,8 @@ spec:
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [persistentvolumes, persistentvolumeclaims]}
     - {apiGroups: [resource.k8s.io], apiVersions: ["*"], operations: [CREATE, UPDATE, DELETE], resources: [resourceclaims]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-scheduler.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-scheduler$')
   variables:
   - {name: new, expression: dyn(object)}  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: old, expression: dyn(oldObject)}
@@ -136,8 +136,8 @@ spec:
     - {apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [CREATE], resources: [leases]}
     - {apiGroups: [coordination.k8s.io], apiVersions: ["*"], operations: [CREATE, UPDATE, DELETE], resources: [leasecandidates]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-scheduler.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-scheduler$')
   validations:
   - expression: request.resource.resource == 'leases' && request.namespace != 'kube-node-lease'
     message: Bayplan's scheduler may not create a node's Lease, or take part in the control plane's elections

@@ -22,7 +22,6 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/component: scheduler}
-      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDirs are scratch space
     spec:
       serviceAccountName: bayplan-scheduler
       nodeSelector: {kubernetes.io/os: linux}
@@ -45,7 +44,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: kube-scheduler
-        image: registry.k8s.io/kube-scheduler  # its tag is the cluster's version: kustomization.yaml
+        image: registry.k8s.io/kube-scheduler  # the chart adds the cluster's version as its tag
         command: [kube-scheduler, --config=/etc/kube-scheduler/config.yaml]
         ports:
         - {name: scheduler, containerPort: 10259}
@@ -78,6 +77,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         - {name: BAYPLAN_SCHEDULER_LEASE, value: bayplan-scheduler}  # beside the standby, Prometheus is rarely asked
         ports:
         - {name: admin, containerPort: 8889}
@@ -104,14 +104,11 @@ spec:
         securityContext: *unprivileged
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
       volumes:
       - name: scheduler-configuration
         configMap: {name: bayplan-scheduler-configuration}
       - name: policy
         configMap: {name: bayplan-policy}
-      - name: tmp
-        emptyDir: {sizeLimit: 16Mi}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

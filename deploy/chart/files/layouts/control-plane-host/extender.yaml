@@ -21,8 +21,7 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet  # to resolve Prometheus' Service name
       nodeSelector: {kubernetes.io/os: linux, node-role.kubernetes.io/control-plane: ""}
       tolerations:
-      - {key: node-role.kubernetes.io/control-plane, effect: NoSchedule}
-      - {key: status-taint.cluster-autoscaler.kubernetes.io/bayplan, operator: Exists, effect: NoSchedule}
+      - {operator: Exists}  # the selector chooses the hosts, and each distribution taints them differently
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -41,6 +40,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         ports:
         - {name: webhook, containerPort: 8888}
         - {name: admin, containerPort: 8889}
@@ -67,9 +67,6 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
       volumes:
       - name: policy
         configMap: {name: bayplan-policy}
-      - name: tmp
-        emptyDir: {sizeLimit: 16Mi}

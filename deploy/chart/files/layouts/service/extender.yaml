@@ -13,7 +13,6 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/component: extender}
-      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDirs are scratch space
     spec:
       serviceAccountName: bayplan-extender
       nodeSelector: {kubernetes.io/os: linux}
@@ -55,6 +54,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         ports:
         - {name: webhook, containerPort: 8443}
         - {name: admin, containerPort: 8889}
@@ -86,14 +86,11 @@ spec:
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}
         - {name: tls, mountPath: /etc/bayplan-tls, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
       volumes:
       - name: policy
         configMap: {name: bayplan-policy}
       - name: tls
         secret: {secretName: bayplan-extender-tls}
-      - name: tmp
-        emptyDir: {sizeLimit: 16Mi}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

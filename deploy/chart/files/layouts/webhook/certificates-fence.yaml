@@ -13,8 +13,8 @@ spec:
     - {apiGroups: [admissionregistration.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [mutatingwebhookconfigurations]}
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [secrets]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-steering.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-steering$')
   variables:  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: webhooks, expression: "dyn(object).?webhooks.orValue([])"}
   - {name: oldWebhooks, expression: "dyn(oldObject).?webhooks.orValue([])"}

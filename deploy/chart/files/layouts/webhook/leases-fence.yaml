@@ -14,8 +14,8 @@ spec:
     resourceRules:
     - {apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE, DELETE], resources: [leases]}
   matchConditions:
-  - name: by-bayplan  # in any namespace and with any prefix or suffix, because Kustomize would not rewrite them here
-    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-steering.*$')
+  - name: by-bayplan
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-steering$')
   variables:
   - {name: name, expression: "(request.operation == 'DELETE' ? oldObject : object).metadata.name"}
   - name: pod  # empty for a token that was not made for a pod
