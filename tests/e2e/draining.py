@@ -44,8 +44,8 @@ class Draining:
 
 @contextmanager
 def drain_rights(plane):
-    """Yield `Services` on a cluster that has the CRDs, and the rights of surge, surge-extended and drains."""
-    with installed(plane) as services, component(plane, "surge-extended"), drains_installed(plane):
+    """Yield `Services` on a cluster that has the CRDs, and the rights of surge and drains."""
+    with installed(plane) as services, component(plane, "surge"), drains_installed(plane):
         yield services
 
 

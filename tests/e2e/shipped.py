@@ -1,4 +1,4 @@
-"""Bayplan as the shipped manifests say: objects applied with kubectl, processes with their arguments and rights.
+"""Bayplan as the chart says: rendered objects applied with kubectl, processes with their arguments and rights.
 
 KWOK only pretends to run pods, so the processes are started here, each for one pod that the cluster really has. What
 differs from a container is listed in `Container.command`: addresses, ports, and where files are.
@@ -6,7 +6,8 @@ differs from a container is listed in `Container.command`: addresses, ports, and
 
 import re
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
 from controlplane.cluster import CRDS, ControlPlane
@@ -15,27 +16,39 @@ from controlplane.processes import Command, Program
 from controlplane.waiting import wait_until
 from launching.cluster_objects import PODS
 from launching.services import BAYPLAN, DIRECT
-from tests import manifests
+from simulator.kube.objects import merged
+from tests.e2e.charts import BARE, CHART, by_identity, helm
 from tests.manifests import DEPLOY, NAMESPACE, pod_spec
 
+_WORKLOADS = {"Deployment", "DaemonSet", "CronJob"}
 
-@dataclass(frozen=True, slots=True)
+
+@dataclass(frozen=True)
 class Layout:
-    """One layout on one control plane; `certificates` stands for the folders in which the manifests have them."""
+    """One layout on one control plane, with the chart's `values` on top of an installation without components.
+
+    `certificates` stands for the folders in which the manifests have them.
+    """
 
     plane: ControlPlane
     name: str
     certificates: Path = Path("/nowhere")
+    values: Object = field(default_factory=dict)
+
+    @cached_property
+    def manifests(self) -> str:
+        """Return what `helm template` prints for the cluster's version."""
+        version = f"--kube-version={self.plane.admin.get('/version')['gitVersion']}"
+        values = merged(BARE | {"layout": self.name}, self.values)
+        return helm("template", "bayplan", CHART, "--no-hooks", version, values=values)
 
     def here(self, path: str) -> str:
         """Return where a file of a container or of a host is on this machine."""
         return re.sub(r"^/etc/(bayplan-tls|kubernetes/bayplan)/", f"{self.certificates}/", path)
 
     def apply(self) -> None:
-        """Apply it as an operator does, with the cluster's version of kube-scheduler, and wait for its kinds."""
-        image = f"/kube-scheduler:{self.plane.admin.get('/version')['gitVersion']}"
-        manifests = re.sub(r"/kube-scheduler:v\S+", image, self.plane.kubectl("kustomize", str(DEPLOY / self.name)))
-        self._kubectl("apply", "-f", str(self.plane.run.write("layout.yaml", manifests)))
+        """Apply it as an operator without Helm's releases does, and wait for its kinds."""
+        self._kubectl("apply", *self._files())
         self.plane.wait_established()
 
     def remove(self) -> None:
@@ -46,8 +59,12 @@ class Layout:
         for kinds in ("cronjobs,jobs,deployments,daemonsets", "pods"):
             force = ("--force", "--grace-period=0") if kinds == "pods" else ()
             self._kubectl("-n", NAMESPACE, "delete", kinds, "--all", "--ignore-not-found", *force)
-        self._kubectl("delete", "-k", str(DEPLOY / self.name), "--ignore-not-found", "--wait=false")
+        self._kubectl("delete", *self._files(), "--ignore-not-found", "--wait=false")
         wait_until(lambda: not self._terminating(), "the removal", timeout=120, interval=0.5, seen=self._terminating)
+
+    def _files(self) -> tuple[str, ...]:
+        rendered = self.plane.run.write("layout.yaml", self.manifests)
+        return f"--filename={DEPLOY / 'recipes/namespace.yaml'}", f"--filename={rendered}"
 
     def _terminating(self) -> dict[str, object]:
         """Return the conditions of the namespace and of each CRD, as long as its deletion lasts."""
@@ -84,12 +101,10 @@ class Layout:
 
     def container(self, workload: str, name: str) -> "Container":
         """Return a container of a workload, with its ServiceAccount."""
-        (found,) = [
-            one
-            for one in manifests.containers(self.name)
-            if (one.workload["metadata"]["name"], one.raw["name"]) == (workload, name)
-        ]
-        return Container(self, found)
+        objects = by_identity(self.manifests).values()
+        (owner,) = (one for one in objects if one["kind"] in _WORKLOADS and one["metadata"]["name"] == workload)
+        (found,) = (one for one in pod_spec(owner)["containers"] if one["name"] == name)
+        return Container(self, owner, found)
 
     def config_map(self, name: str, key: str) -> str:
         """Return a file of a ConfigMap as it is in the cluster, whose name may end in a hash of its content."""
@@ -104,17 +119,18 @@ class Container:
     """What one container of a layout runs."""
 
     layout: Layout
-    shipped: manifests.Container
+    workload: Object
+    raw: Object
 
     @property
     def account(self) -> str:
         """Return the ServiceAccount that it has its rights from."""
-        name: str = pod_spec(self.shipped.workload)["serviceAccountName"]
+        name: str = pod_spec(self.workload)["serviceAccountName"]
         return name
 
     def port(self, flag: str) -> int:
         """Return the port that stands for one of the manifest here."""
-        return self.layout.plane.run.port(f"{self.layout.name}{flag}{self.shipped.workload['metadata']['name']}")
+        return self.layout.plane.run.port(f"{self.layout.name}{flag}{self.workload['metadata']['name']}")
 
     def program(self, name: str, pod: Object, *, policy: str) -> Program:
         """Return it as a program of this machine, for one pod of the cluster; `name` names its log."""
@@ -124,9 +140,9 @@ class Container:
             "BAYPLAN_KUBECONFIG": str(self.layout.plane.kubeconfig(name, token)),
             "BAYPLAN_POLICY": str(run.write(f"{name}-policy.yaml", policy)),
             **DIRECT,
-            **{entry["name"]: entry.get("value") or self._downward(entry, pod) for entry in self.shipped.raw["env"]},
+            **{entry["name"]: entry.get("value") or self._downward(entry, pod) for entry in self.raw["env"]},
         }
-        arguments = [BAYPLAN, *map(self._here, self.shipped.raw["args"])]
+        arguments = [BAYPLAN, *map(self._here, self.raw["args"])]
         return run.program(Command(name=name, arguments=arguments, environment=environment))
 
     def _here(self, argument: str) -> str:

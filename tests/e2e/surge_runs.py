@@ -10,7 +10,7 @@ from controlplane.objects import UNREADY
 from tests.e2e.components import component
 from tests.e2e.placing import granted
 from tests.e2e.services import Services, without_load
-from tests.e2e.surging import USER, name_of
+from tests.e2e.surging import name_of
 
 STARTING = {"template": {"metadata": {"annotations": dict.fromkeys(UNREADY)}}}  # its pods become Ready by themselves
 VETO = "karpenter.sh/do-not-disrupt"
@@ -22,24 +22,12 @@ def policy(**eviction):
 
 
 @contextmanager
-def fenced(plane, fence):
-    """Install a fence. The basic one gets the right to delete beside it, as from the component `enrolment`."""
-    with ExitStack() as stack:
-        if fence == "basic":
-            plane.kubectl("create", "clusterrole", "deleting", "--verb=delete", "--resource=pods")
-            plane.kubectl("create", "clusterrolebinding", "deleting", "--clusterrole=deleting", f"--user={USER}")
-            stack.callback(plane.kubectl, "delete", "clusterrole,clusterrolebinding", "deleting")
-        stack.enter_context(component(plane, "surge" if fence == "basic" else "surge-extended"))
-        yield
-
-
-@contextmanager
-def playing(stage, fence, plays, **eviction):
+def playing(stage, plays, **eviction):
     """Play each function on a case of its own, side by side, and yield the cases with the results."""
     plane = stage.plane
     with ExitStack() as stack:
         cases = [stack.enter_context(stage.case(plane)) for _ in plays]
-        stack.enter_context(fenced(plane, fence))
+        stack.enter_context(component(plane, "surge"))
         rights = granted(plane, "descheduler")
         stack.enter_context(Services(plane).descheduler(policy(**eviction), kubeconfig=rights, interval="2s"))
         with ThreadPoolExecutor(len(plays)) as pool:

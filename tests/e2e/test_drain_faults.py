@@ -7,7 +7,7 @@ from contextlib import contextmanager
 import pytest
 
 from controlplane.waiting import wait_until
-from launching.webhook import HOLDS, serving
+from launching.webhook import DRAINS, HOLDS, serving
 from tests.e2e.descheduling import LEASE
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, drain_rights
@@ -49,7 +49,7 @@ def kill(webhook):
 
 def expire(webhook):
     """Take the right to renew the certificate, and wait until handshakes fail."""
-    webhook.plane.kubectl("delete", "-f", str(FILES / "components/drains/certificates-rbac.yaml"))
+    webhook.plane.kubectl("delete", "-f", str(DRAINS.folder / "certificates-rbac.yaml"))
     log = webhook.plane.programs["kube-apiserver"].log
 
     def has_expired():

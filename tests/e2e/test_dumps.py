@@ -3,7 +3,6 @@
 import json
 import shlex
 import subprocess
-from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -15,6 +14,7 @@ from controlplane import configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape
 from controlplane.waiting import wait_until
+from launching.cluster_objects import SCHEDULER_CONFIGURATION
 from launching.services import BAYPLAN
 from sources.policy_file import read_policy
 from sources.recordings.reading import read_recording
@@ -171,7 +171,7 @@ def test_settings_in_kyaml_read_like_yaml(kyaml, tmp_path):
         return kyaml("patch --local -f - --type=merge -p {}", text)
 
     (tmp_path / "plain").write_text(POLICY)
-    scheduler = (Path(__file__).parents[2] / "deploy/base/scheduler-configuration.yaml").read_text()
+    scheduler = SCHEDULER_CONFIGURATION.read_text()
     foreign = (
         "apiVersion: descheduler/v1alpha2\nkind: DeschedulerPolicy\nprofiles:\n- name: a\n"
         "  pluginConfig: [{name: RemoveDuplicates}]\n  plugins:\n    balance: {enabled: [RemoveDuplicates]}\n"

@@ -24,7 +24,7 @@ PODS_PER_SEED = 6
 
 @pytest.fixture
 def rights(services):
-    with component(services.plane, "surge-extended"), component(services.plane, "devices"):
+    with component(services.plane, "surge"), component(services.plane, "devices"):
         yield
 
 

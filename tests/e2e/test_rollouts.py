@@ -1,4 +1,4 @@
-"""Surges of Argo Rollouts under their real controller and the extended fence. A taint asks for each move."""
+"""Surges of Argo Rollouts under their real controller and the shipped fence. A taint asks for each move."""
 
 import json
 from contextlib import ExitStack
@@ -98,7 +98,7 @@ def test_only_a_plain_canary_moves_and_none_has_a_gap(stage):
     options = f"--kubeconfig={stage.plane.admin_kubeconfig}", f"--policy={file}", "--output=json"
     plays = [is_blue_green, has_a_scaled_budget, moves, is_updated]
 
-    with playing(stage, "extended", plays, **SETTINGS, readyFor="3s") as played:
+    with playing(stage, plays, **SETTINGS, readyFor="3s") as played:
         assert [fewest_ready(case) for case, _ in played] == [1] * len(plays)
         for case, reason in played[:2]:
             printed = CliRunner().invoke(main, ["explain", "pod", f"{case.app}/{name_of(case.old)}", *options]).stdout
@@ -112,7 +112,7 @@ def test_a_late_undo_removes_only_the_replacement(stage):
         assert is_ready(case.replacement())
         return before
 
-    with playing(stage, "extended", [lands], **SETTINGS, readyFor="5m") as ((case, before),):
+    with playing(stage, [lands], **SETTINGS, readyFor="5m") as ((case, before),):
         bayplan(stage, "pause")
         try:
             assert case.ended()["phase"] == "Undone"

@@ -56,12 +56,9 @@ SIBLINGS = {
 }
 
 
-@pytest.mark.parametrize(
-    ("fence", "command", "evictions"),
-    [("basic", "pause", [1, 1, 1, 1]), ("extended", "pause", [0, 0, 1, 1]), ("basic", "give-back", None)],
-)
-def test_late_undo_removes_only_the_replacement(stage, fence, command, evictions):
-    with playing(stage, fence, [*map(landed_beside, SIBLINGS.values())], readyFor="5m") as played:
+@pytest.mark.parametrize(("command", "evictions"), [("pause", [0, 0, 1, 1]), ("give-back", None)])
+def test_late_undo_removes_only_the_replacement(stage, command, evictions):
+    with playing(stage, [*map(landed_beside, SIBLINGS.values())], readyFor="5m") as played:
         bayplan(stage, command)
         try:
             for case, before in played:
@@ -108,20 +105,16 @@ def drained(case):
     return [*map(name_of, case.pods())] == [name_of(new)]
 
 
-def test_under_the_extended_fence_a_node_drains_and_an_autoscaler_is_foreseen(stage):
-    with playing(stage, "extended", [drained, autoscaled(3), autoscaled(2)]) as played:
+def test_a_node_drains_and_an_autoscaler_is_foreseen(stage):
+    with playing(stage, [drained, autoscaled(3), autoscaled(2)]) as played:
         assert [result for _, result in played] == [True, (3, [False]), (3, [True])]
-
-
-def test_under_the_basic_fence_an_autoscaler_adds_one_replica_and_the_move_ends(stage):
-    with playing(stage, "basic", [autoscaled(2)]) as ((_, result),):
-        assert result == (3, [True])
 
 
 def test_observing_says_that_admission_would_refuse_the_surge(stage):
     plane = stage.plane
-    wait_until(lambda: not is_allowed(plane, "bayplan-descheduler", verb="delete", resource="pods"), "the right to end")
     with stage.case(plane) as case, component(plane, "surge"):
+        plane.kubectl("patch", "clusterrolebinding", "bayplan-surge-extended", '--patch={"subjects": null}')
+        wait_until(lambda: not is_allowed(plane, "bayplan-descheduler", verb="delete", resource="pods"), "no deleting")
         taint(case.deploy())
 
         printed = Services(plane).once(policy() | {"enforce": []}, kubeconfig=granted(plane, "descheduler"))

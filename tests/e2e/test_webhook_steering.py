@@ -99,7 +99,7 @@ def policy(prometheus):
 
 @pytest.fixture(scope="module")
 def webhook(module_plane, policy):
-    with drains_installed(module_plane), steering(module_plane, policy, surge="surge-extended") as running:
+    with drains_installed(module_plane), steering(module_plane, policy) as running:
         yield running
 
 

@@ -3,8 +3,6 @@
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-import yaml
-
 from controlplane import objects
 from controlplane.exporter import SyntheticSeries
 from controlplane.objects import PodShape
@@ -17,9 +15,14 @@ from tests.e2e.placing import granted, resource, use_of
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services, installed
 from tests.e2e.surging import name_of
-from tests.manifests import FILES
 
-SHIPPED = yaml.safe_load((FILES / "layouts/recommended-v2/policy.yaml").read_text())
+SHIPPED = {
+    "apiVersion": "bayplan.dev/v1alpha1",
+    "kind": "Policy",
+    "preset": "recommended-v2",
+    "steering": {"by": "webhook"},
+    "scope": {"schedulerNames": ["default-scheduler"]},
+}
 _PODS = {"pod": "pod_cpu_use", "podAge": "time() - timestamp(pod_cpu_use)", "podPer": "one"}
 _CPU = resource("cpu", **_PODS) | dict.fromkeys(("pressure", "gate", "workload", "history"))
 
@@ -39,11 +42,11 @@ def steering_policy(prometheus, *, gates, **changes):
 
 
 @contextmanager
-def steering(plane, policy, *, surge="surge"):
+def steering(plane, policy):
     """Yield two replicas of the steering webhook. The descheduler's account has the component `surge`."""
     with (
         installed(plane),
-        component(plane, surge),
+        component(plane, "surge"),
         steering_installed(plane, gates=policy["steering"]["gates"]),
         serving(plane, policy, shipped=STEERING, replicas=2) as webhook,
     ):

@@ -4,7 +4,6 @@ The services are processes of this machine, since an emulated processor is too s
 """
 
 import json
-import os
 import subprocess
 from contextlib import ExitStack, contextmanager
 from functools import partial
@@ -18,7 +17,7 @@ from controlplane.nodes.virtual import VirtualShape
 from controlplane.observer import condition
 from controlplane.waiting import wait_until
 from launching import cluster_objects
-from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
+from launching.cluster_objects import FILES, OWN, RECORDS, REPORT
 from launching.services import BAYPLAN, DIRECT, Launch, ServiceProcess, as_in_pod
 from launching.webhook import drains_installed, serving
 from tests.e2e.placing import SCHEDULER, granted, patient_configuration
@@ -28,7 +27,12 @@ from tests.nodes.workloads import answers, workload
 FIRST, SECOND, THIRD = "node-1", "node-2", "node-3"
 MINUTE = 60
 wait = partial(wait_until, timeout=5 * MINUTE, interval=2)
-_MANIFESTS = ("base/scheduler-rbac.yaml", "base/delegated-authentication.yaml", "components/kubelet-stats/rbac.yaml")
+_MANIFESTS = (
+    "layouts/base/scheduler-rbac.yaml",
+    "layouts/base/delegated-authentication.yaml",
+    "components/kubelet-stats/rbac.yaml",
+    *(f"components/{name}" for name in ("enrolment", "surge", "devices", "plan-autoscalers")),
+)
 
 
 class Shop:
@@ -128,12 +132,7 @@ class Shop:
         for service in ("extender", "descheduler"):
             granted(self.plane, service)
         self.plane.kubectl("create", "serviceaccount", SCHEDULER, f"--namespace={OWN}")
-        self.plane.kubectl("apply", *(f"--filename={DEPLOY / name}" for name in _MANIFESTS))
-        folder = self.plane.run.subfolder("components")
-        names = ("enrolment", "surge", "surge-extended", "devices", "plan-autoscalers")
-        components = [os.path.relpath(FILES / "components" / name, folder) for name in names]
-        (folder / "kustomization.yaml").write_text(f"components: {components}")
-        self.plane.kubectl("apply", "-k", str(folder))
+        self.plane.kubectl("apply", *(f"--filename={FILES / name}" for name in _MANIFESTS))
         self.plane.wait_established()
 
     def _service(self, kind, policy):

@@ -84,7 +84,7 @@ PAIRED: Final = {
     "page": PairedRow(page.measure, shares_core=False),
     "assess": PairedRow(assess.measure, resizable=True),
     "drains": PairedRow(drains.measure_side, shares_core=False),
-    "steering": PairedRow(steering.measure, policy="the overlay `recommended-v2`", shares_core=False),
+    "steering": PairedRow(steering.measure, policy=f"{_PRESET} in the layout `webhook`", shares_core=False),
 }
 
 

@@ -22,8 +22,7 @@ from controlplane.waiting import wait_until
 from demo import load, observations
 from demo.load import SCHEDULER, Feeder
 from demo.observations import DemoObservation
-from launching import cluster_objects
-from launching.cluster_objects import OWN, RECORDS, REPORT, SECOND_SCHEDULER
+from launching.cluster_objects import OWN, RECORDS, REPORT, SCHEDULER_CONFIGURATION, install_second_scheduler
 from launching.services import Kind, Launch, ServiceProcess
 from policies.model.loading import load as load_policy
 from policies.model.presets import DEFAULT_PRESET, preset_text
@@ -76,7 +75,7 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     say(f"creating {len(load.WORKLOADS)} workloads with {load.PODS} pods, all of default-scheduler")
     create_workloads(plane.admin)
     say("installing the layout base, which has a second scheduler")
-    install(plane)
+    install_second_scheduler(plane)
     say("starting the extender, bayplan-scheduler (a stock kube-scheduler) and the descheduler, which only observes")
     loaded = load_policy(policy(prometheus.url), file=POLICY.name)
     say(f"their policy is {describe_policy(DEFAULT_PRESET, loaded.policy)}")
@@ -87,16 +86,8 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     return DemoEnvironment(plane, prometheus, feeder, extender, descheduler)
 
 
-def install(plane: ControlPlane) -> None:
-    """Apply the shipped manifests. KWOK cannot run its pods, so local processes take their place."""
-    plane.kubectl("apply", "-k", str(SECOND_SCHEDULER))
-    plane.kubectl("--namespace", OWN, "delete", "deployments,cronjobs", "--all")
-    cluster_objects.install(plane)
-    plane.wait_established("enrolments.bayplan.dev")
-
-
 def service(plane: ControlPlane, kind: Kind, policy: str) -> ServiceProcess:
-    """Return one of the two services with the rights that deploy/ gives it, not started yet."""
+    """Return one of the two services with the rights that the chart gives it, not started yet."""
     name = f"bayplan-{kind}"
     launch = Launch(
         run=plane.run,
@@ -120,7 +111,7 @@ def policy(prometheus: str, *, enforce: Sequence[str] = ()) -> str:
 
 def scheduler_configuration(url: str) -> dict[str, Any]:
     """Return the shipped configuration of the base layout, for an extender at this URL."""
-    shipped: dict[str, Any] = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())
+    shipped: dict[str, Any] = yaml.safe_load(SCHEDULER_CONFIGURATION.read_text())
     shipped["extenders"][0]["urlPrefix"] = url
     return shipped
 

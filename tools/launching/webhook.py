@@ -15,7 +15,7 @@ from controlplane.api import Api, ApiRefusedError
 from controlplane.cluster import ControlPlane
 from controlplane.waiting import wait_until
 from launching import cluster_objects
-from launching.cluster_objects import OWN
+from launching.cluster_objects import FILES, OWN
 from launching.forwarder import Forwarder
 from launching.services import Kind, Launch, Policy, ServiceProcess
 

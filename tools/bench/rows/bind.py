@@ -27,14 +27,12 @@ from controlplane.objects import NodeShape, Object, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import wait_until
 from launching import cluster_objects
-from launching.cluster_objects import OWN, RECORDS
+from launching.cluster_objects import FILES, OWN, RECORDS, SCHEDULER_CONFIGURATION
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
 
 SIZES: Final = ClusterSize(nodes=1_000, pods=600, workloads=100)
-_DEPLOY: Final = Path(__file__).parents[3] / "deploy"
-_SHIPPED: Final = _DEPLOY / "base" / "scheduler-configuration.yaml"
 _MOVED: Final = range(4, SIZES.workloads, 5)  # workloads; twice the moves that the preset allows in ten minutes
 _APART_EVERY: Final = 4  # workloads
 _ROUNDS: Final = 3
@@ -66,7 +64,7 @@ class SchedulerSetup:
 
     def configuration(self, url: str) -> dict[str, Any]:
         """Return the KubeSchedulerConfiguration for an extender that listens at `url`."""
-        shipped = yaml.safe_load(_SHIPPED.read_text())
+        shipped = yaml.safe_load(SCHEDULER_CONFIGURATION.read_text())
         if self.stock:
             head = {key: shipped[key] for key in ("apiVersion", "kind")}
             return head | {"profiles": [{"schedulerName": population.SCHEDULER}]}
@@ -174,9 +172,8 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
 
 def _grant_extenders_rights(plane: ControlPlane) -> Path:
     """Return a kubeconfig of the extender's account, with the shipped roles and the fenced right to nominate."""
-    plane.kubectl("apply", "-f", str(_FILES / "common" / "extender-rbac.yaml"))
-    plane.kubectl("apply", "-f", str(_FILES / "common" / "reach-fence.yaml"))
-    plane.kubectl("apply", "-k", str(_FILES / "components" / "extender-nominate"))
+    names = ("common/extender-rbac.yaml", "common/reach-fence.yaml", "components/extender-nominate")
+    plane.kubectl("apply", *(f"--filename={FILES / name}" for name in names))
     return plane.kubeconfig("bayplan-extender", plane.service_account_token(OWN, "bayplan-extender"))
 
 

@@ -20,7 +20,7 @@ from controlplane import build, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import AuditedRequest
-from launching.cluster_objects import OWN, SECOND_SCHEDULER
+from launching.cluster_objects import OWN, SCHEDULER_CONFIGURATION, install_second_scheduler
 from launching.services import Kind, Launch
 
 _SIZES: Final = ClusterSize(nodes=20, pods=0, workloads=0)
@@ -49,8 +49,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         stage.prometheus(policies.stub_answers(policy, policies.stub_series(_SIZES), _draw, seed=stage.seed)),
         ExitStack() as stack,
     ):
-        plane.kubectl("apply", "-k", str(SECOND_SCHEDULER))
-        plane.wait_established()
+        install_second_scheduler(plane)
         plane.admin.create("/api/v1/namespaces", {"metadata": {"name": "shop"}})
         crowd.nodes(range(_SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
         pids = _start(stage, plane, policy, stack)
@@ -95,7 +94,7 @@ def _start(stage: BenchEnvironment, plane: ControlPlane, policy: str, stack: Exi
             )
             for kind, token in tokens.items()
         }
-        configuration = yaml.safe_load((FILES / "kube-scheduler.yaml").read_text())
+        configuration = yaml.safe_load(SCHEDULER_CONFIGURATION.read_text())
         configuration["extenders"][0]["urlPrefix"] = launches["extender"].url
         plane.start_scheduler(f"scheduler-{number}", configuration, token=tokens["extender"])
         # An extender annotates its own pod once, and would keep trying if there were none.

@@ -11,6 +11,8 @@ from bench.loads.steering import MOVING, SIZES
 from bench.results import BenchResult
 from bench.reviews import RATE, Call, ReviewCaller, cost_result, latency_result
 from bench.setup import BenchEnvironment
+from policies.model.presets import DEFAULT_PRESET
+from policies.values.pods import DEFAULT_SCHEDULER
 
 _SECONDS: Final = 30
 _MAX_P99: Final = 0.01
@@ -24,9 +26,14 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
 
 
 def _measure(stage: BenchEnvironment, what: str, *, gates: bool) -> Iterator[BenchResult]:
-    policy = yaml.safe_load((FILES / "layouts/recommended-v2/policy.yaml").read_text())
-    policy["enforce"] = ["*"]
-    policy["steering"]["gates"] = gates
+    policy = {
+        "apiVersion": "bayplan.dev/v1alpha1",
+        "kind": "Policy",
+        "preset": DEFAULT_PRESET,
+        "enforce": ["*"],
+        "steering": {"by": "webhook", "gates": gates},
+        "scope": {"schedulerNames": [DEFAULT_SCHEDULER]},
+    }
     caller, kubeconfig = ReviewCaller(stage.run, "/pods"), stage.plain_kubeconfig(stage.url("steering"))
     with (
         stage.module("steering", ready="/version"),
