@@ -16,6 +16,7 @@ from typing import Any, Final, cast
 import click
 
 from bayplan.interrupts import INTERRUPTED, interruptible
+from bayplan.shipped import MANUAL, locate_files
 from bayplan.terminal import end_if_output_closed, writing
 from policies.values.formatting import printable
 from sources.runtime import COLLECTOR
@@ -67,6 +68,10 @@ class _RootGroup(LazyGroup):
             with formatter.section(task):
                 formatter.write_dl([(name.ljust(width), lazy.help) for name, lazy in commands.items()])
 
+    def format_epilog(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002  # click's
+        """Say where the pages are that Helm's notes, values files and logs name."""
+        formatter.write(locate_files(f"\nThe manual begins at {MANUAL}\n"))
+
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         with _plain_endings():  # `--help` is printed from here
             return super().parse_args(ctx, args)
@@ -86,7 +91,7 @@ def _plain_endings() -> Iterator[None]:
     except click.ClickException as error:
         end_if_output_closed(error.__cause__)
         if type(error).show in {click.ClickException.show, click.UsageError.show}:  # others print several lines
-            error.message = printable(error.message)  # type: ignore[misc]  # its class decides the exit status
+            error.message = printable(locate_files(error.message))  # type: ignore[misc]  # its class decides the status
         raise
     except OSError as error:
         end_if_output_closed(error)

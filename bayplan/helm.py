@@ -12,8 +12,6 @@ from click.core import ParameterSource
 from bayplan.options import DEFAULT_NAMESPACE, kube_context
 
 VALUES_FILE: Final = "values.yaml"
-# No namespace can have this name, so pasting a whole block of commands never starts evictions.
-ENFORCE_FLAG: Final = "--set 'enforce={NAMESPACE}'"
 _PACKAGE: Final = Path(__file__).parent
 _STAMP: Final = "published-chart.txt"  # a release's build writes `oci://... --version X` into it
 
@@ -27,7 +25,7 @@ def _chart() -> str:
     """Return the shell words for the chart: its published address, the wheel's copy, or the checkout's."""
     if is_published():
         return (_PACKAGE / _STAMP).read_text("utf-8").strip()
-    for folder in (_PACKAGE / "chart", _PACKAGE.parent / "deploy/chart"):
+    for folder in (_PACKAGE / "deploy/chart", _PACKAGE.parent / "deploy/chart"):
         if (folder / "Chart.yaml").is_file():
             with suppress(ValueError, OSError):
                 return shlex.quote(str(folder.relative_to(Path.cwd())))
@@ -54,3 +52,24 @@ def helm_command(verb: str, *flags: str, namespace: str = DEFAULT_NAMESPACE, rel
     creating = "--create-namespace" if "install" in verb else ""
     words = ("helm", verb, shlex.quote(release), _chart(), "-n", shlex.quote(namespace), creating, *flags)
     return " ".join(filter(None, map(str.strip, words)))
+
+
+def upgrade_command(*, namespace: str = DEFAULT_NAMESPACE, release: str = "bayplan") -> str:
+    """Return the one command that applies a changed values file. The chart's _notes.tpl prints the same.
+
+    `--reuse-values` keeps what the release has and the file lacks, such as `enforce`. It cannot remove a key, so advice
+    always gives a value.
+    """
+    flags = f"--reuse-values -f {VALUES_FILE}"
+    return helm_command("upgrade", flags, cluster_flags(), namespace=namespace, release=release)
+
+
+def setting(path: str, value: str) -> str:
+    """Return a value of the chart as advice spells it, such as "`gates: true` under `steering`"."""
+    section, _, key = path.rpartition(".")
+    return f"`{key}: {value}` under `{section}`" if section else f"`{key}: {value}`"
+
+
+def write_value(path: str, value: str) -> str:
+    """Return the advice to give a value of the chart."""
+    return f"write {setting(path, value)} into {VALUES_FILE}"

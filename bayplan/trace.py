@@ -15,12 +15,12 @@ from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
 from bayplan.exits import BadSnapshot, NotInstalled
-from bayplan.extras import how_to_install_solver
 from bayplan.options import POLICY_NAME, duration, policy_file
 from bayplan.policy.choice import given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.policy import DEFAULT_SCHEDULER, Policy
+from policies.values.formatting import INSTALL_OPTIMISER
 from simulator.traces.files import (
     MAX_NODES,
     MAX_PODS,
@@ -144,7 +144,7 @@ def _checked(path: Path) -> Policy:
     """Read a policy, and warn if it cannot make plans for a trace."""
     policy = given_policy(path).policy
     if policy.plan.active and importlib.util.find_spec("ortools") is None:
-        raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")
+        raise NotInstalled(f"the plan solver needs OR-Tools: {INSTALL_OPTIMISER}")
     needs = {
         "a plan.trigger": policy.plan.makes_room,
         "a namespace in enforce": policy.moves_pods,

@@ -21,7 +21,6 @@ from bayplan.assess.reading import read_cluster, read_files
 from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot, policy_or_default
 from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, NotInstalled
-from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import (
     check_whole,
@@ -46,7 +45,7 @@ from descheduler.solver.solution import LARGEST
 from policies.model.enforcing import describe_reach
 from policies.model.policy import Policy
 from policies.plans.observed import unlisted_in
-from policies.values.formatting import printable
+from policies.values.formatting import INSTALL_OPTIMISER, printable
 from sources.input_files import InputError, read_input
 from sources.runtime import SystemClock
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
@@ -78,7 +77,7 @@ def require_solver(policy: Policy) -> GuardedSolver:
             raise
         raise NotInstalled(
             f"solver {policy.plan.solver} needs OR-Tools, which is not installed; "
-            f"{how_to_install_solver()}, or choose --solver command"
+            f"{INSTALL_OPTIMISER}, or choose --solver command"
         ) from missing
 
 
@@ -306,8 +305,8 @@ def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
     """Run the solver again on a saved problem, and validate the result.
 
     PROBLEM is a file from `bayplan descheduler run --failed-solves`. The descheduler's log names it, and its Deployment
-    keeps it in /failed-solves until the pod is deleted. The command also validates the solution that was rejected. It
-    needs no cluster.
+    keeps it in /dev/shm/failed-solves until the pod is deleted. The command also validates the solution that was
+    rejected. It needs no cluster.
     """
     try:
         saved = protocol.decode_rejected(read_input(problem))

@@ -13,7 +13,6 @@ import click
 
 from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
-from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
 from bayplan.policy.choice import given_policy
@@ -25,6 +24,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy, enforcing_in
 from policies.model.presets import DEFAULT_PRESET
+from policies.values.formatting import INSTALL_OPTIMISER
 from simulator.loads import BANDWIDTH, CACHE
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
@@ -241,7 +241,7 @@ def _run_and_print(
         policy is not None and policy.keeps_planner_ready and policy.plan.solver != "command" for _, policy in policies
     )
     if solves and importlib.util.find_spec("ortools") is None:
-        raise NotInstalled(f"plans need OR-Tools: {how_to_install_solver()}, or use a policy with plans disabled")
+        raise NotInstalled(f"plans need OR-Tools: {INSTALL_OPTIMISER}, or use a policy with plans disabled")
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show
     stop = stop_on_signals()
     pages = []

@@ -1,6 +1,5 @@
 """The shipped manifests in a fake API, for tests of the commands that read an installation."""
 
-import copy
 import json
 
 import yaml
@@ -35,7 +34,7 @@ class FakeInstallation:
     """A layout with one extender, a node and a workload, served as a `KubeApi`."""
 
     def __init__(self, layout="base", **policy):
-        self.objects = copy.deepcopy(rendered(layout, "protected-namespaces"))
+        self.objects = rendered(layout)
         for raw in self.objects:
             raw["metadata"] |= {"uid": raw["metadata"]["name"], "creationTimestamp": rfc3339(NOW - 3600)}
         text = yaml.safe_dump({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", **policy})
@@ -65,7 +64,11 @@ class FakeInstallation:
     def fence_as(self, policy):
         """Give the admission policy `bayplan-reach` the lists of a policy, as the chart does."""
         narrowed = "*" in policy.enforce and policy.scope.namespaces.include
-        self.fence(enforced=json.dumps(narrowed or policy.enforce), drained=json.dumps(policy.drains.enforce))
+        self.fence(
+            protected=json.dumps(sorted({NAMESPACE, *policy.eviction.protected_namespaces})),
+            enforced=json.dumps(narrowed or policy.enforce),
+            drained=json.dumps(policy.drains.enforce),
+        )
 
     def request(self, method, path, *, body=None, **_):
         """Answer a GET or a review."""

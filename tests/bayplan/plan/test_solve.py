@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 from click.testing import CliRunner, Result
 
-from bayplan.checkout import find_checkout
 from bayplan.cli import main
 from bayplan.exits import Exit
 from sources.snapshots.masking import mask
@@ -208,7 +207,7 @@ def test_without_or_tools_the_error_says_how_to_get_it(snapshot: str) -> None:
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, timeout=20, check=False)
 
     assert done.returncode == Exit.USAGE
-    assert f"pipx install --force '{find_checkout()}[optimiser]'" in done.stderr
+    assert "pipx inject bayplan 'ortools" in done.stderr
 
 
 def test_a_live_cluster_that_cannot_be_reached_ends_with_its_code(tmp_path: Path) -> None:
