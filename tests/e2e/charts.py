@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+from functools import cache
 
 import yaml
 from click.testing import CliRunner
@@ -17,7 +18,7 @@ from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec
 HELM = DEPLOY.parent / "build/helm/bin/helm"
 CHART = DEPLOY / "chart"
 RELEASE = "92ad70f0"  # 0.3.0
-# The layout base without any component, as deploy/base has it.
+# The layout base without any component.
 BARE = {
     "layout": "base",
     "descheduler": {"kind": "CronJob"},
@@ -47,13 +48,21 @@ def helm(*arguments, values=None, kubeconfig=os.devnull, namespace=NAMESPACE):
 
 def by_identity(text):
     text = re.sub(r"(bayplan-scheduler-configuration)-[a-z0-9]{10}", r"\1", text)
-    text = re.sub(r":\.\*(bayplan-\S+)\.\*\$", r":\1$", text)  # only Kustomize's fences allow for renamed accounts
     return {identity(raw): raw for raw in yaml.load_all(text, yaml.CSafeLoader) if raw}
 
 
 def render(namespace=NAMESPACE, **values):
+    return by_identity(_template(namespace, json.dumps(values)))
+
+
+@cache
+def _template(namespace, values):
     arguments = ("template", "bayplan", CHART, "--kube-version=v1.37.2-gke.1")
-    return by_identity(helm(*arguments, values=values, namespace=namespace))
+    return helm(*arguments, values=json.loads(values), namespace=namespace)
+
+
+def without_hooks(objects):
+    return {key: raw for key, raw in objects.items() if "helm.sh/hook" not in raw["metadata"].get("annotations", {})}
 
 
 def render_bare(namespace=NAMESPACE, **values):
@@ -76,6 +85,11 @@ def is_installed(folder, **values):
         objects = render(**values, hooks={"checkPolicy": True})
     except RuntimeError:
         return False
+    return not hooks_refusal(folder, objects)
+
+
+def hooks_refusal(folder, objects):
+    """Run the command of the hook that checks the policy. Return what it printed if it refuses, or else ""."""
     data = objects["ConfigMap", NAMESPACE, "bayplan-check-policy"]["data"]
     assert data == objects["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]
     (folder / "policy.yaml").write_text(data["policy.yaml"])
@@ -83,7 +97,7 @@ def is_installed(folder, **values):
     words = [one.replace(container["volumeMounts"][0]["mountPath"], str(folder)) for one in container["args"]]
     result = CliRunner().invoke(main, words, env={one["name"]: one["value"] for one in container["env"]})
     assert result.exit_code in {0, Exit.BAD_POLICY}, result.output
-    return result.exit_code == 0
+    return result.output if result.exit_code else ""
 
 
 def take_policy(objects, namespace=NAMESPACE):

@@ -2,10 +2,8 @@
 
 import contextlib
 import json
-import os
 import re
 import shutil
-import subprocess
 
 import pytest
 import requests
@@ -22,20 +20,20 @@ from launching.cluster_objects import RECORDS
 from policies.model.eviction import Eviction
 from policies.model.presets import preset_text
 from sources.policy_file import read_policy
-from tests.e2e.charts import BARE, CHART, OWNERS, by_identity, helm, render, render_bare, take_policy
+from tests.e2e.charts import BARE, CHART, OWNERS, by_identity, helm, hooks_refusal, render, render_bare, take_policy
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services
 from tests.e2e.shipped import Layout
-from tests.manifests import DEPLOY, FILES, NAMESPACE, identity, pod_spec, rendered
+from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
-OURS = {"app.kubernetes.io/name": "bayplan"}
 LINUX = {"kubernetes.io/os": "linux"}
 MONITORING = {name: {"enabled": True} for name in ("podMonitor", "prometheusRule", "dashboard")}
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 API_SERVER = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": [], "ports": [{"port": 7443}]}
+CHECKED = "--set=hooks.checkPolicy=true"
 METRICS_SERVER = {"signals": {"source": "metrics-server"}}
 
 
@@ -50,12 +48,6 @@ def granted(objects, resource):
 
 
 @pytest.fixture
-def kustomize(binaries):
-    command = (binaries.path("kubectl"), "kustomize")
-    return lambda folder: by_identity(subprocess.check_output([*command, DEPLOY / folder], text=True))
-
-
-@pytest.fixture
 def policy_of(tmp_path):
     def parsed(objects):
         file = tmp_path / "policy.yaml"
@@ -65,89 +57,21 @@ def policy_of(tmp_path):
     return parsed
 
 
-@pytest.mark.parametrize(
-    ("folder", "values"),
-    [
-        ("base", {}),
-        ("control-plane-host", {"layout": "control-plane-host"}),
-        ("service", {"layout": "service"}),
-        ("descheduler", {"layout": "descheduler"}),
-    ],
-)
-def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, values):
-    alone = values.get("layout") == "descheduler"
-    expected = kustomize(folder)
-    found = render_bare(enforce=["*"], policy={} if alone else METRICS_SERVER, **values)
-    assert policy_of(render_bare(**values)) == policy_of(expected)
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_page_is_switched_on_by_one_value(layout):
+    off, on = render_bare(layout=layout), render_bare(layout=layout, page={"enabled": True})
 
-    policy = ("ConfigMap", NAMESPACE, "bayplan-policy")
-    del expected["Namespace", None, NAMESPACE], expected[policy], found[policy]
-    fence = ("ValidatingAdmissionPolicy", None, "bayplan-reach")
-    (protecting,) = (raw for raw in rendered(folder, "protected-namespaces") if identity(raw) == fence)
-    expected[fence]["spec"]["variables"] = protecting["spec"]["variables"]
-    for raw in expected.values():
-        if raw["kind"] == "CustomResourceDefinition":
-            raw["metadata"].setdefault("annotations", {})["helm.sh/resource-policy"] = "keep"
-        if raw["kind"] == "NetworkPolicy":
-            raw["spec"]["podSelector"].setdefault("matchLabels", {}).update(OURS)
-    for raw in (*found.values(), *expected.values()):
-        if "config.yaml" in raw.get("data", {}):  # only the chart lets the second scheduler sample
-            raw["data"]["config.yaml"] = re.sub("percentageOfNodesToScore:.*", "", raw["data"]["config.yaml"])
-    assert found == expected
+    assert (str(off).count("BAYPLAN_PAGE"), str(on).count("BAYPLAN_PAGE")) == (0, 1)
+    assert (granted(off, "pods/portforward"), granted(on, "pods/portforward")) == (set(), {NAMESPACE})
 
 
-@pytest.mark.parametrize(
-    ("folder", "values"),
-    [
-        ("components/devices", {"policy": {"plan": {"trigger": "periodic", "waitForAutoscaler": "0s"}}}),
-        ("components/plan-keeper", {"policy": {"plan": {"keeper": True}}}),
-        ("components/plan-nominate", {"policy": {"plan": {"nominate": True}}}),
-        ("components/scalable-owners", {"policy": {"eviction": {"scalableOwners": OWNERS}}}),
-        ("monitoring", {"monitoring": MONITORING}),
-    ],
-)
-def test_option_adds_the_objects_of_kustomize(kustomize, folder, values):
-    default = render_bare()
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_diagnostics_are_opened_by_one_value_that_changes_nothing_else(layout):
+    closed, opened = (str(render(layout=layout, **values)) for values in ({}, {"diagnosticsAccess": "any"}))
 
-    assert {key: raw for key, raw in render_bare(**values).items() if key not in default} == kustomize(folder)
-
-
-def test_waiting_for_autoscalers_adds_the_objects_of_kustomize(kustomize):
-    without = render(policy={"plan": {"waitForAutoscaler": "0s"}})
-
-    assert {key: raw for key, raw in render().items() if key not in without} == kustomize("components/plan-autoscalers")
-
-
-@pytest.mark.parametrize("folder", ["base", "control-plane-host", "service"])
-def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path, folder):
-    layout, deploy = folder.rpartition("/")[2], os.path.relpath(DEPLOY, tmp_path)
-    overlay = {"resources": [f"{deploy}/{folder}"], "components": [f"{deploy}/components/page"]}
-    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    off, expected = render_bare(layout=layout), kustomize(tmp_path)
-
-    changed = {
-        key: raw for key, raw in render_bare(layout=layout, page={"enabled": True}).items() if raw != off.get(key)
-    }
-
-    assert changed == {key: expected[key] for key in changed}
-    assert (str(off).count("BAYPLAN_PAGE"), str(changed).count("BAYPLAN_PAGE")) == (0, 1)
-    assert (granted(off, "pods/portforward"), granted(changed, "pods/portforward")) == (set(), {NAMESPACE})
-
-
-@pytest.mark.parametrize("folder", ["base", "control-plane-host", "service"])
-def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_path, folder):
-    deploy = os.path.relpath(DEPLOY, tmp_path)
-    components = [f"{deploy}/components/{name}" for name in ("descheduler-deployment", "page", "open-diagnostics")]
-    images = yaml.safe_load((FILES / "layouts/descheduler/kustomization.yaml").read_text())["images"]
-    overlay = {"resources": [f"{deploy}/{folder}"], "components": components, "images": images}
-    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    values = {"layout": folder.rpartition("/")[2], "descheduler": {"kind": "Deployment"}, "page": {"enabled": True}}
-    closed, expected = render_bare(**values), kustomize(tmp_path)
-
-    changed = {key: raw for key, raw in render_bare(**values, diagnosticsAccess="any").items() if raw != closed[key]}
-
-    assert len(changed) == 2
-    assert changed == {key: expected[key] for key in changed}
+    variable = "'BAYPLAN_DIAGNOSTICS_ACCESS', 'value': "
+    assert closed.count(f"{variable}'loopback'") == 2
+    assert opened == closed.replace(f"{variable}'loopback'", f"{variable}'any'")
 
 
 def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
@@ -231,15 +155,15 @@ def test_values_add_to_lists_and_the_rights_follow():
     assert granted(found, "pods/eviction") == {"shop", "blog"}
 
 
-def test_chart_adds_to_a_default_as_the_services_do(policy_of):
+def test_chart_adds_to_a_default_as_the_services_do(policy_of, tmp_path):
     text = "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, signals: {source: none}}"
     flags = (f"--set-literal=policyText={text}", "--set=layout=descheduler,policy.scope.namespaces.exclude.add={ops}")
     limit = [f"--set=policy.eviction.limits.add[0].{one}" for one in ("scope=cluster", "max=50", "window=1d")]
 
     assert len(policy_of(with_flags(*flags, *limit)).eviction.limits) == 5
     for name in ("ops", "monitoring"):
-        with pytest.raises(RuntimeError, match=f"{name} is also in exclude"):
-            with_flags(*flags, f"--set=policy.scope.namespaces.include={{{name}}}")
+        found = with_flags(*flags, CHECKED, f"--set=policy.scope.namespaces.include={{{name}}}")
+        assert f"'{name}' is also in exclude" in hooks_refusal(tmp_path, found)
 
 
 def test_what_helm_does_to_values_is_undone(policy_of, tmp_path):
@@ -320,26 +244,33 @@ def test_another_source_needs_one_value(policy_of):
     ("setting", "message"),
     [
         ("buoyancy.filterBelo=0.2", "filterBelo"),
-        ("buoyancy.filterBelow=1.5", "filterBelow: expected at most 1"),
-        ("buoyancy.descheduleBelow=0.2", "expected at least descheduleBelow"),
-        ("signals.step=0s", "step: expected more than 0"),
         ("signals.step=15", "step"),
-        ("signals.step=2m", "staleAfter: expected at least step"),
         ("signals.minCoverage=1", "minCoverage"),
-        ("signals.resources.cpus.full=0.3", "resources.cpus"),
         ("scope.podSelector.matchLabels.version=2", "want null or string"),
-        ("scope.namespaces.include={monitoring}", "also in exclude"),
-        ("eviction.limits[0].max=3", "limits.0..(scope|window): required field is missing"),
-        ("rules.nodeTaint.enabled=true", "unknown type nodeTaint"),
-        ("rules.lowNodeUtilization.thresholds.cpu=30%", "the same resources"),
-        ("rules.podLifetime.enabled=true", "at least one of olderThan"),
-        ("plan.solver=command", "or neither"),
         ("eviction=null", "want object"),
     ],
 )
 def test_helm_refuses_what_the_services_would(setting, message):
     with pytest.raises(RuntimeError, match=message):
         with_flags(f"--set=policy.{setting}")
+
+
+@pytest.mark.parametrize(
+    ("setting", "message"),
+    [
+        ("policy.buoyancy.descheduleBelow=0.2", "expected at least descheduleBelow"),
+        ("enforce={Shop}", "invalid namespace 'Shop'"),
+        ("policy.signals.step=0s", "step: expected more than 0"),
+        ("policy.signals.step=2m", "staleAfter: expected at least step"),
+        ("policy.signals.resources.cpus.full=0.3", "resources.cpus"),
+        ("policy.eviction.limits[0].max=3", "limits.0..(scope|window): required field is missing"),
+        ("policy.rules.nodeTaint.enabled=true", "nodeTaint"),
+        ("policy.plan.solver=command", "command"),
+        ("policyText=preset: recommended-v2\neviction:\n  mod: enforce", "eviction.mod: unknown key"),
+    ],
+)
+def test_hook_refuses_what_the_schema_cannot_see(tmp_path, setting, message):
+    assert re.search(message, hooks_refusal(tmp_path, with_flags(CHECKED, f"--set={setting}")))
 
 
 @pytest.mark.parametrize(("version", "tag"), [("1.35", "v1.35.0"), ("v1.36.4+k3s1", "v1.36.4")])
@@ -420,8 +351,7 @@ def test_values_reach_the_objects():
         ({"layout": "sidecar"}, "control-plane-host"),
         ({"descheduler": {"replica": 1}}, "replica"),
         ({"preset": "psi"}, 'no preset "psi"'),
-        ({"policyText": "policy.yaml"}, "--set-file"),
-        ({"policyText": "preset: paper\neviction: {mod: enforce}"}, "policy.eviction.mod: unknown key"),
+        ({"policyText": "policy.yaml"}, "expected the text of a policy file"),
         ({"podLabels": {"app.kubernetes.io/component": "mine"}}, "app.kubernetes.io/component"),
         ({"policy": {"scope": {"namespaces": ["shop"]}}}, "namespaces"),
         ({"layout": "control-plane-host", "monitoring": MONITORING}, "cannot reach the extender"),
@@ -522,10 +452,16 @@ def test_descheduler_alone_carries_out_an_imported_policy_under_its_own_rights(c
             assert "forbidden" not in loop.program.tail(1000).lower()
 
 
-def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(cluster):
+@pytest.fixture
+def api_server(binaries):
+    with ControlPlane(binaries, ControlPlaneOptions(controllers=False, kwok=False)) as plane:
+        yield plane
+
+
+def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(api_server):
     def egress(*flags):
         options = ("--dry-run=server", "--output=json", *flags)
-        release = json.loads(helm("install", "bayplan", CHART, *options, kubeconfig=cluster.admin_kubeconfig))
+        release = json.loads(helm("install", "bayplan", CHART, *options, kubeconfig=api_server.admin_kubeconfig))
         usual, *further = by_identity(release["manifest"])["NetworkPolicy", NAMESPACE, "bayplan-egress"]["spec"][
             "egress"
         ]
@@ -533,11 +469,11 @@ def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(cluster):
 
     usual, port = {53, 443, 6443, 9090}, {"port": 16443, "protocol": "TCP"}
     hosts = [{"addresses": [f"192.0.2.{number}"]} for number in (1, 2)]
-    api_server = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": hosts}
-    cluster.admin.create(SLICES, api_server | {"ports": [{"port": 443}]})
+    endpoints = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": hosts}
+    api_server.admin.create(SLICES, endpoints | {"ports": [{"port": 443}]})
     assert egress() == (usual, [])
 
-    cluster.admin.patch(f"{SLICES}/kubernetes", {"ports": [port]})
+    api_server.admin.patch(f"{SLICES}/kubernetes", {"ports": [port]})
     peers = [{"ipBlock": {"cidr": f"192.0.2.{number}/32"}} for number in (1, 2)]
     assert egress() == (usual, [{"ports": [port], "to": peers}])
     assert egress("--set-json", f"networkPolicy.extraEgressPorts=[{json.dumps(port)}]") == (usual | {16443}, [])
@@ -546,8 +482,8 @@ def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(cluster):
     cilium = {"group": "cilium.io", "scope": "Cluster", "names": {"plural": "ciliumnodes", "kind": "CiliumNode"}}
     cilium["versions"] = [{"name": "v2", "served": True, "storage": True, "schema": schema}]
     definition = {"metadata": {"name": "ciliumnodes.cilium.io"}, "spec": cilium}
-    cluster.admin.create(CRDS, definition)
-    cluster.wait_established("ciliumnodes.cilium.io")
+    api_server.admin.create(CRDS, definition)
+    api_server.wait_established("ciliumnodes.cilium.io")
     assert egress() == (usual, [{"ports": [port]}])
 
 

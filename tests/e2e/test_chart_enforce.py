@@ -6,8 +6,11 @@ import shutil
 
 import pytest
 
+from policies.model.document import PolicyErrors
+from policies.model.loading import load
 from tests.e2e.charts import CHART, by_identity, helm, installed_policy
 from tests.manifests import NAMESPACE
+from tests.rights_page import granted
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +65,6 @@ def test_chart_and_services_agree_on_lists(chart, sets, values, names, mode):
         ("policyText=enforce: [2024]", "reads a name as 2024; put it in quotes"),
         ("policyText=enforce: shop", "expected a list such as"),
         ("enforce=true", "enforce: Helm reads a name as true; put it in quotes"),
-        ("enforce={Shop}", r"enforce\[0\]: expected"),
         ("enforce={kube-system}", "kube-system is in policy.eviction.protectedNamespaces"),
         ("enforce={pay},policy.scope.namespaces.include={shop}", "pay is not in policy.scope.namespaces.include"),
         ("enforce={},drains.enforce={bayplan-system}", "Bayplan's own namespace"),
@@ -95,3 +97,39 @@ def test_argo_cd_empties_the_list_without_the_hook(names):
 def test_a_list_in_another_form_is_shown_in_its_own_place(values, advice):
     with pytest.raises(RuntimeError, match=re.escape(advice)):
         rendered(CHART, "", values=values)
+
+
+@pytest.mark.parametrize(
+    ("text", "listed"),
+    [
+        ("Enforce: ['*']\neviction: {enforce: ['*'], mod: enforce}", set()),
+        ("enforce: ['']\ndrains: {enforce: ['']}", set()),
+        ("enforce: [['*']]", set()),
+        ("enforce: {add: '*'}", set()),
+        ("scope: {namespaces: {include: ['*', '']}}\nplan: {nominate: 'no'}", set()),
+        ("enforce: [shop, '']\nscope: {namespaces: {include: [shop, '']}}", {"shop"}),
+        ("enforce: [shop]\nscope: {namespaces: {include: blog}}", {"shop"}),
+        ("enforce: [shop]\ndrains: '*'", {"shop"}),
+        ("enforce: ['*']\neviction: {protectedNamespaces: ''}\nscope: {namespaces: {exclude: ''}}", {"*"}),
+        (
+            "enforce: ['*']\neviction: {protectedNamespaces: 'a,kube-system'}\nscope: {namespaces: {exclude: []}}",
+            {"*"},
+        ),
+    ],
+)
+def test_invalid_policy_that_no_hook_checks_gets_no_more_rights_than_its_list_says(text, listed):
+    text = f"preset: recommended-v2\n{text}"
+    with pytest.raises(PolicyErrors):
+        load(text, file="policy.yaml")
+
+    try:
+        objects = rendered(CHART, "", "--no-hooks", values={"policyText": text})
+    except RuntimeError:
+        return  # a refusal grants nothing
+
+    rights = granted([*objects.values()])["bayplan-descheduler"]
+    evicts_in = {"*" if where == "cluster" else where for resource, _, where in rights if resource == "pods/eviction"}
+    variables = objects["ValidatingAdmissionPolicy", None, "bayplan-reach"]["spec"]["variables"]
+    fence = {one["name"]: one["expression"] for one in variables}
+    assert evicts_in | {*json.loads(fence["enforced"]), *json.loads(fence["drained"])} <= listed
+    assert {"kube-system", NAMESPACE} <= {*json.loads(fence["protected"])}

@@ -1,16 +1,11 @@
 """What the chart's values under `drains` render."""
 
-import os
-import subprocess
-
 import pytest
-import yaml
 
 from policies.model.loading import load
 from sources.kube.decode.fields import label_selector
-from sources.kube.surge.fence import FENCE, is_extended
-from tests.e2e.charts import by_identity, render, render_bare
-from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, pod_spec
+from tests.e2e.charts import render
+from tests.manifests import NAMESPACE, pod_spec
 
 ON = {"enabled": True}
 CONFIGURATION = ("ValidatingWebhookConfiguration", None, "bayplan-drains")
@@ -37,28 +32,7 @@ def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values
     assert "CronJob" not in {key[0] for key in on}
     for_page = ("RoleBinding", NAMESPACE, "bayplan-drains-page")
     assert (for_page in off, for_page in on) == (False, values.get("layout") != "descheduler")
-    assert is_extended(on["ValidatingAdmissionPolicy", None, FENCE])
-
-
-@pytest.mark.parametrize("more", [(), ("drains-cert-manager",)])
-def test_value_adds_the_objects_of_the_components(binaries, tmp_path, more):
-    deploy = os.path.relpath(DEPLOY, tmp_path)
-    overlay = {
-        "resources": [f"{deploy}/base"],
-        "components": [f"{deploy}/components/{name}" for name in (*FOR_DRAINS, *more)],
-        "images": [{"name": "bayplan-descheduler", "newTag": "1"}],
-    }
-    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    text = subprocess.check_output([binaries.path("kubectl"), "kustomize", tmp_path], text=True)
-    expected = by_identity(text.replace("\n\n", "\n"))  # Kustomize adds blank lines to folded expressions
-    usual = {*render_bare(), ("Namespace", None, NAMESPACE)}
-
-    found = render_bare(drains=ON | {"certManager": bool(more)}, descheduler={"kind": "Deployment"}, image={"tag": "1"})
-
-    added = {key: raw for key, raw in found.items() if key not in usual and "bayplan-reattach" not in key[2]}
-    assert added == {key: raw for key, raw in expected.items() if key not in usual}
-    assert "caBundle" not in str(found[CONFIGURATION])
-    assert [raw.get("data") for raw in found.values() if raw["kind"] == "Secret"] == ([] if more else [None])
+    assert ("ValidatingAdmissionPolicy", None, "bayplan-surge") in on
 
 
 @pytest.mark.parametrize(

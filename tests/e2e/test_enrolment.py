@@ -1,7 +1,6 @@
 """Enrolment on a real control plane, with the shipped manifests and rights, from installing to uninstalling."""
 
 import json
-import os
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -19,10 +18,10 @@ from controlplane.waiting import wait_until
 from launching.services import BAYPLAN, DIRECT
 from policies.values.enrolment import ENROLL
 from sources.kube.enrolment import NAME, enrolments_path
-from tests.e2e.charts import CHART, by_identity, helm, render
+from tests.e2e.charts import CHART, helm, render
 from tests.e2e.shipped import Layout
 from tests.e2e.versions import ENROLMENT
-from tests.manifests import DEPLOY, FILES, NAMESPACE
+from tests.manifests import NAMESPACE, component, identity
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"
 PODS = "/api/v1/namespaces/shop/pods"
@@ -109,28 +108,12 @@ def site(binaries):
         yield Site(plane)
 
 
-@pytest.fixture
-def overlay(tmp_path):
-    """An operator's overlay: the layout base with the component and a policy that enrols."""
-    (tmp_path / "policy.yaml").write_text(json.dumps(POLICY))
-    policy = {"name": "bayplan-policy", "namespace": NAMESPACE, "behavior": "replace", "files": ["policy.yaml"]}
-    kustomization = {
-        "resources": [os.path.relpath(DEPLOY / "base", tmp_path)],
-        "components": [os.path.relpath(FILES / "components/enrolment", tmp_path)],
-        "configMapGenerator": [policy],
-        "generatorOptions": {"disableNameSuffixHash": True},
-    }
-    (tmp_path / "kustomization.yaml").write_text(json.dumps(kustomization))
-    return str(tmp_path)
-
-
-def test_the_chart_adds_the_component_and_a_hook(plane, overlay):
-    component = by_identity(plane.kubectl("kustomize", overlay))
+def test_the_chart_adds_the_component_and_a_hook():
     plain = render(**VALUES, enforce=["*"], enrolment={"enabled": False})
     added = {key: raw for key, raw in render(**VALUES, enforce=["*"]).items() if key not in plain}
     hook = added.pop(("Job", NAMESPACE, "bayplan-enrolment-stop"))
 
-    assert added == {key: raw for key, raw in component.items() if "enrolment" in key[2]}
+    assert added.keys() == {*map(identity, component("enrolment"))}
     assert hook["metadata"]["annotations"]["helm.sh/hook"] == "pre-delete"
     narrow = render(**VALUES, policy={"scope": {"namespaces": {"include": ["shop"]}}})
     assert narrow["ClusterRole", None, "bayplan-enrolment"]["rules"] == []
@@ -138,10 +121,13 @@ def test_the_chart_adds_the_component_and_a_hook(plane, overlay):
 
 
 @pytest.mark.needs(ENROLMENT)
-def test_from_the_list_to_uninstalling_with_kustomize(site, overlay):
+def test_from_the_list_to_uninstalling_with_kubectl(site):
     kubectl = site.plane.kubectl
     site.make(objects.deployment("old", 1), STOCK)
-    kubectl("apply", "-k", overlay)
+    version = f"--kube-version={site.api.get('/version')['gitVersion']}"
+    manifests = helm("template", "bayplan", CHART, "--no-hooks", version, values=VALUES)
+    kubectl("create", "namespace", NAMESPACE)
+    kubectl("apply", "-f", "-", given=manifests)
     site.installed()
     site.until_it_works()
 
@@ -188,7 +174,7 @@ def test_from_the_list_to_uninstalling_with_kustomize(site, overlay):
     # Uninstalled without `enrolment stop`, which still frees the pod afterwards.
     site.plane.programs.pop(OURS).kill()
     site.make(objects.deployment("forgotten", 1), OURS, bound=False)
-    Layout(site.plane, overlay).remove()
+    kubectl("delete", "-f", "-", given=manifests)
     assert "No enrolled pods are waiting" in site.bayplan("enrolment", "stop", admin=True)
     site.expect("forgotten", STOCK)
 

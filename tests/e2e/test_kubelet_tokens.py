@@ -2,35 +2,32 @@
 
 import base64
 import json
-import shutil
 from contextlib import closing
 
 import pytest
+import yaml
 
 from controlplane.waiting import wait_until
 from sources.kube.api import Forbidden, may, who_am_i
 from sources.kube.client import connect
 from sources.kubelet.tokens import StatsTokens
 from tests.e2e.charts import render
-from tests.manifests import FILES, NAMESPACE
+from tests.manifests import NAMESPACE, component
 
 SERVICES = ("descheduler", "extender", "scheduler")
 
 
 @pytest.fixture
-def renamed(scene, tmp_path):
-    """The component in another namespace, with a prefix and a suffix. Returns that namespace."""
-    shutil.copytree(FILES / "components/kubelet-stats", tmp_path / "component")
+def namespace(scene):
+    """Another namespace than the usual one, with the services' accounts and the chart's objects for the kubelets."""
     for name in SERVICES:
-        metadata = {"name": f"bayplan-{name}", "namespace": NAMESPACE}
-        (tmp_path / name).write_text(json.dumps({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}))
-    names = {"namespace": scene.namespace, "namePrefix": "a-", "nameSuffix": "-b"}
-    (tmp_path / "kustomization.yaml").write_text(
-        json.dumps({"resources": SERVICES, "components": ["component"]} | names)
-    )
-    scene.plane.kubectl("apply", "-k", str(tmp_path))
+        scene.plane.kubectl("-n", scene.namespace, "create", "serviceaccount", f"bayplan-{name}")
+    names = {raw["metadata"]["name"] for raw in component("kubelet-stats")}
+    found = render(scene.namespace, kubelets="verified")
+    manifests = yaml.safe_dump_all(raw for (_, _, name), raw in found.items() if name in names)
+    scene.plane.kubectl("apply", "-f", "-", given=manifests)
     yield scene.namespace
-    scene.plane.kubectl("delete", "-k", str(tmp_path))
+    scene.plane.kubectl("delete", "-f", "-", given=manifests)
 
 
 def client(plane, token):
@@ -41,14 +38,14 @@ def token_of(plane, namespace, service):
     """Return the token that a service would send, and check that it can request no other."""
 
     def refusal(account="kubelet-stats", **spec):
-        path = f"/api/v1/namespaces/{namespace}/serviceaccounts/a-bayplan-{account}-b/token"
+        path = f"/api/v1/namespaces/{namespace}/serviceaccounts/bayplan-{account}/token"
         try:
             api.request("POST", path, body={"spec": spec})
         except Forbidden as problem:
             return problem.message
         return ""
 
-    with client(plane, plane.service_account_token(namespace, f"a-bayplan-{service}-b")) as api:
+    with client(plane, plane.service_account_token(namespace, f"bayplan-{service}")) as api:
         wait_until(lambda: "ten minutes" in refusal(expirationSeconds=601), "the fence")
         assert "ten minutes" in refusal()
         secret = {"apiVersion": "v1", "kind": "Secret", "name": "any"}
@@ -57,19 +54,19 @@ def token_of(plane, namespace, service):
         return StatsTokens(api).authorization().removeprefix("Bearer ")
 
 
-def test_token_lasts_ten_minutes_and_reads_only_statistics(plane, renamed):
+def test_token_lasts_ten_minutes_and_reads_only_statistics(plane, namespace):
     for service in SERVICES:
-        token = token_of(plane, renamed, service)
+        token = token_of(plane, namespace, service)
 
         claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
         assert claims["exp"] - claims["iat"] == 600
         with client(plane, token) as api:
-            reader = "a-bayplan-kubelet-stats-b"
-            assert who_am_i(api) == f"system:serviceaccount:{renamed}:{reader}"
+            reader = "bayplan-kubelet-stats"
+            assert who_am_i(api) == f"system:serviceaccount:{namespace}:{reader}"
             assert may(api, verb="get", resource="nodes", subresource="stats")
             assert may(api, verb="get", resource="nodes", subresource="proxy") is False
-            assert may(api, verb="list", resource="pods", namespace=renamed) is False
-            renewal = {"resource": "serviceaccounts", "subresource": "token", "namespace": renamed, "name": reader}
+            assert may(api, verb="list", resource="pods", namespace=namespace) is False
+            renewal = {"resource": "serviceaccounts", "subresource": "token", "namespace": namespace, "name": reader}
             assert may(api, verb="create", **renewal) is False
 
 

@@ -1,6 +1,5 @@
-"""Where the API server lets the descheduler act: the fence `bayplan-reach`, by Helm and by Kustomize."""
+"""Where the API server lets the descheduler act: the fence `bayplan-reach`."""
 
-import os
 import time
 from contextlib import contextmanager, suppress
 from types import SimpleNamespace
@@ -24,7 +23,7 @@ from sources.kube.decode.pods import decode_pod
 from tests.e2e.charts import CHART, helm, render
 from tests.e2e.refusals import refusal
 from tests.e2e.scenes import is_ready
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import NAMESPACE
 
 pytestmark = pytest.mark.together
 
@@ -259,21 +258,3 @@ def test_hooks_may_only_undo(cluster):
         wait_until(lambda: "a hook may only undo" in node_refusals(cluster, opener)[0], "the fence")
         assert node_refusals(cluster, opener)[1] == ""
     cluster.kubectl("delete", "-f", "-", given=yaml.safe_dump_all(own))
-
-
-def test_components_narrow_an_overlay_and_one_without_them_keeps_its_reach(cluster, tmp_path):
-    deploy = os.path.relpath(DEPLOY, tmp_path)
-
-    def apply(*more):
-        components = [f"{deploy}/components/{name}" for name in ("surge", "surge-extended", "plan-nominate", *more)]
-        overlay = {"resources": [f"{deploy}/overlays/descheduler"], "components": components}
-        (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-        cluster.kubectl("apply", "-k", str(tmp_path))
-
-    apply("protected-namespaces")
-    with acting_as(cluster, "descheduler") as api:
-        expect(api, "shop", EVERYTHING)
-        expect(api, "kube-system", UNDOING)
-        apply()
-        expect(api, "kube-system", EVERYTHING)
-        expect(api, NAMESPACE, UNDOING)

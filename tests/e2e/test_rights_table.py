@@ -1,8 +1,5 @@
 """What each account of each installation can and cannot do on a real API server. The table is in rights/rows.py."""
 
-import os
-import re
-
 import pytest
 import yaml
 
@@ -14,14 +11,14 @@ from tests.e2e.rights.rows import DEVICE_ROWS, OWN, ROWS, SHOP, Row
 from tests.e2e.rights.samples import ADMISSION, named
 from tests.e2e.rights.server import rights_server
 from tests.e2e.versions import DEVICES, ENROLMENT
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import NAMESPACE
 
 pytestmark = pytest.mark.together
 
 TABLE = ROWS | (DEVICE_ROWS if DEVICES.present else {})
 ENFORCE = "enforce={*}"
 IN_SHOP = f"{ENFORCE},policy.scope.namespaces.include={{shop}}"
-ALL = "layout=base,kubelets=verified,consolidation.enabled=true,policy.plan.nominate=true"
+ALL = "layout=base,kubelets=verified,consolidation.enabled=true,policy.plan.nominate=true,policy.plan.keeper=true"
 OF_ALL = "extends kubelets surge enrolment drains self-signed consolidation nominate"
 OF_V2 = "surge drains self-signed"
 NO_DRAINS = "drains.enabled=false"
@@ -51,20 +48,6 @@ BY_LIST = {
     "only drains": (f"{ALL},drains.enforce={{*}}", f"{OF_ALL} drains-everywhere"),
     "add-ons, scoped": (f"{IN_SHOP},drains.enforce={{kube-system}}", f"{OF_V2} enforce add-ons"),
 }
-WIDE = "enforce everywhere unprotected"
-COMPONENTS = (
-    "descheduler-deployment kubelet-stats surge surge-extended enrolment drains consolidation plan-nominate plan-keeper"
-)
-BY_KUSTOMIZE = {
-    "all": (f"base {COMPONENTS}", f"{OF_ALL} {WIDE}"),
-    "all, protecting": (f"base {COMPONENTS} protected-namespaces", f"{OF_ALL} enforce everywhere"),
-    "service": ("overlays/service protected-namespaces", "extends enforce everywhere"),
-    "v2": ("overlays/recommended-v2", OF_V2),
-    "v2, service": ("overlays/recommended-v2-service enforce", f"{OF_V2} extends"),
-    "v2, samples": ("overlays/recommended-v2-control-plane-host extender-nominate enforce", OF_SAMPLES),
-    "descheduler": ("descheduler", WIDE),
-    "webhook": ("overlays/webhook surge-extended steering-gates", f"surge gates self-signed {WIDE}"),
-}
 
 
 @pytest.fixture(scope="module")
@@ -84,20 +67,13 @@ def by_helm(values, chart=CHART, *, hook=None):
     return [raw for raw in found if raw["metadata"].get("annotations", {}).get("helm.sh/hook") == hook]
 
 
-def by_kustomize(server, folder, parts, **more):
-    deploy, (layout, *components) = os.path.relpath(DEPLOY, folder), parts.split()
-    overlay = {"resources": [f"{deploy}/{layout}"], "components": [f"{deploy}/components/{one}" for one in components]}
-    (folder / "kustomization.yaml").write_text(yaml.safe_dump(overlay | more))
-    return [*yaml.load_all(server.plane.kubectl("kustomize", str(folder)), yaml.CSafeLoader)]
-
-
 def check_table(server, objects, traits, rows=TABLE):
     """Compare every account's answers with the table, and return the pairs of account and row that pass."""
     answers = {(one, name): server.ask(one, TABLE[name]) for one in server.install(objects) for name in rows}
     wrong = [
         f"{account} cannot {name}: {why}" if why else f"{account} can {name}"
         for (account, name), why in answers.items()
-        if TABLE[name].admits(re.sub(r"^our-|-blue$", "", account), set(traits.split())) == bool(why)
+        if TABLE[name].admits(account, set(traits.split())) == bool(why)
     ]
     assert answers
     assert not wrong, "\n".join(wrong)
@@ -123,26 +99,10 @@ def test_rights_follow_the_list(server, name):
 
 @pytest.mark.parametrize("values", ["", f"{ALL},{ENFORCE}", BY_LIST["add-ons, scoped"][0]])
 def test_hooks_can_only_undo(server, values):
-    # The extended fence has one rule for the descheduler and its hook.
+    # The fence of surges has one rule for the descheduler and its hook.
     rows = TABLE.keys() - {"rescue an enrolled pod"}
 
     check_table(server, by_helm(values, hook="post-delete"), "", rows)
-
-
-@pytest.mark.parametrize("name", BY_KUSTOMIZE)
-def test_kustomize_grants_what_the_table_says(server, tmp_path, name):
-    parts, traits = BY_KUSTOMIZE[name]
-
-    check_table(server, by_kustomize(server, tmp_path, parts), traits)
-
-
-@pytest.mark.parametrize("name", ["all, protecting", "webhook"])
-def test_renamed_accounts_stay_fenced(server, tmp_path, name):
-    parts, traits = BY_KUSTOMIZE[name]
-    renamed = by_kustomize(server, tmp_path, parts, namePrefix="our-", nameSuffix="-blue")
-    of_renamed_objects = {"get a token for kubelets", "store the webhook certificate", "store the steering certificate"}
-
-    check_table(server, renamed, traits, TABLE.keys() - of_renamed_objects)
 
 
 @pytest.fixture

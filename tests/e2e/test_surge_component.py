@@ -16,12 +16,11 @@ from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.kube.objects import merged
-from sources.kube.surge.fence import FENCE, is_extended
 from tests.e2e.charts import BARE, CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
 from tests.e2e.refusals import patch_refusal
 from tests.e2e.scenes import is_ready
-from tests.manifests import FILES, NAMESPACE, pod_spec
+from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
@@ -31,12 +30,12 @@ OFF = BARE | {"enforce": ["*"]}
 ON = merged(OFF, {"policy": {"eviction": {"surge": {"enabled": True}}}})
 
 
-def test_extended_fence_comes_with_surges_and_the_rights_follow_the_scope():
+def test_fence_comes_with_surges_and_the_rights_follow_the_scope():
     off, on = render(**OFF), render(**ON)
     scoped = render(**merged(ON, {"policy": {"scope": {"namespaces": {"include": ["shop"]}}}}))
 
     assert not [key for key in off if "surge" in key[2] or "reattach" in key[2]]
-    assert is_extended(on["ValidatingAdmissionPolicy", None, FENCE])
+    assert ("ValidatingAdmissionPolicy", None, "bayplan-surge") in on
     assert [key[2] for key in on if key[0] == "Job"] == ["bayplan-reattach"]
     for name in ("bayplan-surge", "bayplan-surge-extended"):
         assert scoped["ClusterRole", None, name]["rules"] == []
@@ -75,64 +74,7 @@ def run_hook(cluster, hooks, name):
     return CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={config}"])
 
 
-def test_basic_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
-    admin, config = cluster.admin, cluster.admin_kubeconfig
-    helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
-    cluster.kubectl("apply", "-f", str(FILES / "components/surge/fence.yaml"))  # which only Kustomize installs
-    admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
-    wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
-    (pod,) = admin.items(PODS)
-    # Replacements stay unbound, so the ReplicaSet deletes them first.
-    cluster.stop_scheduler("kube-scheduler")
-    path, labels = f"{PODS}/{pod['metadata']['name']}", pod["metadata"]["labels"]
-    owner = pod["metadata"]["ownerReferences"][0] | {"controller": False}
-    detach = {
-        "labels": {TEMPLATE_HASH: None, DETACHED: labels[TEMPLATE_HASH]},
-        "annotations": {MOVE: f"{NAMESPACE}/move", MOVE_DEADLINE: "2030-01-01T00:00:00Z"},
-        "ownerReferences": [owner],
-    }
-    give_back = {
-        "labels": {TEMPLATE_HASH: labels[TEMPLATE_HASH], DETACHED: None},
-        "annotations": {MOVE: None, MOVE_DEADLINE: None},
-    }
-    image = {"metadata": detach, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
-
-    def is_controlled():
-        return admin.get(path)["metadata"]["ownerReferences"][0]["controller"]
-
-    with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
-        wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
-        for change, expected in (
-            ({"finalizers": ["example.org/keep"]}, "finalizers"),
-            ({"labels": detach["labels"] | {"app": None}}, "only the labels"),
-            ({"annotations": {"example.org/note": "x"}}, "only the annotations"),
-            ({"labels": {TEMPLATE_HASH: "other"}}, "only move the hash"),
-            ({"ownerReferences": None}, "owners"),
-            ({"ownerReferences": [owner | {"uid": "other"}]}, "owners"),
-            ({"ownerReferences": [owner, owner | {"uid": "other"}]}, "owners"),
-        ):
-            assert expected in patch_refusal(api, path, {"metadata": detach | change})
-        assert patch_refusal(admin, path, image) == ""
-
-        api.patch(path, {"metadata": detach})
-        assert "only move the hash" in patch_refusal(
-            api, path, {"metadata": {"labels": {TEMPLATE_HASH: "x", DETACHED: None}}}
-        )
-        api.patch(path, {"metadata": give_back})
-        wait_until(is_controlled, "adoption")
-        api.patch(path, {"metadata": detach})
-
-    hooks = helm("get", "hooks", "bayplan", kubeconfig=config)
-    helm("upgrade", "bayplan", CHART, "--no-hooks", values=OFF, kubeconfig=config)
-    assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
-    helm("uninstall", "bayplan", kubeconfig=config)
-    result = run_hook(cluster, hooks, "bayplan-reattach")
-
-    assert result.exit_code == 0, result.output
-    wait_until(lambda: is_controlled() and len(admin.items(PODS)) == 1, "the old pod to be the only one")
-
-
-def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_the_replacement(cluster):
+def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_replacement(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
     helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
     web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 2))
@@ -169,17 +111,29 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             (detach | cheapen, "only the annotations"),
             (detach | {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: "other"}}, "only move the hash"),
             (detach | {"labels": {TEMPLATE_HASH: None, DETACHED: digest}}, "owners"),
+            (detach | {"finalizers": ["example.org/keep"]}, "finalizers"),
+            (detach | {"labels": detach["labels"] | {"app": None}}, "only the labels"),
+            (detach | {"annotations": {"example.org/note": "x"}}, "only the annotations"),
+            (detach | {"labels": {TEMPLATE_HASH: "other"}}, "only move the hash"),
+            (detach | {"ownerReferences": None}, "owners"),
+            (detach | {"ownerReferences": [owner | {"uid": "other"}, stand_in]}, "owners"),
+            (detach | {"ownerReferences": [owner, stand_in, owner | {"uid": "other"}]}, "owners"),
             (detach | {"ownerReferences": [stand_in]}, "owners"),
             (detach | {"ownerReferences": [owner, stand_in | {"name": "other"}]}, "owners"),
             (detach | {"ownerReferences": [owner, stand_in | {"kind": "DaemonSet"}]}, "owners"),
         ):
             assert expected in patch_refusal(api, path, {"metadata": change})
+        assert patch_refusal(admin, path, image) == ""
+        move = {MOVE: f"{NAMESPACE}/move", MOVE_DEADLINE: "2030-01-01T00:00:00Z"}
+        assert patch_refusal(api, path, {"metadata": detach | {"annotations": move}}) == ""
         check_vetoes(admin, api, path, detach, admitted={(None, OWN_VETO)})
         assert patch_refusal(api, path, {"metadata": {"annotations": cheapen["annotations"] | {VETO: OWN_VETO}}})
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
         api.patch(path, {"metadata": detach | {"annotations": veto("600s0ns")["annotations"] | uncounted}})
         give_back = {"labels": {TEMPLATE_HASH: digest, DEPLOYMENT.mark: None}, "ownerReferences": [owner]}
+        other_hash = give_back | {"labels": give_back["labels"] | {TEMPLATE_HASH: "other"}}
+        assert "only move the hash" in patch_refusal(api, path, {"metadata": other_hash})
         check_vetoes(admin, api, path, give_back, admitted={(OWN_VETO, None)})
         for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
             admin.patch(path, {"metadata": veto(old)})
@@ -187,8 +141,11 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
         api.patch(path, {"metadata": veto("99s0ns")})
     wait_until(lambda: len(ready()) == 3, "the replacement")
 
+    hooks = helm("get", "hooks", "bayplan", kubeconfig=config)
     helm("upgrade", "bayplan", CHART, "--no-hooks", values=OFF, kubeconfig=config)
-    result = run_hook(cluster, helm("get", "hooks", "bayplan", kubeconfig=config), "bayplan-reattach")
+    assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
+    helm("uninstall", "bayplan", kubeconfig=config)
+    result = run_hook(cluster, hooks, "bayplan-reattach")
 
     assert result.exit_code == 0, result.output
     wait_until(lambda: len(ready()) == 2, "the surplus pod to go")

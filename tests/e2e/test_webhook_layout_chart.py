@@ -1,65 +1,21 @@
 """What the chart renders for the layout `webhook`."""
 
-import os
-import subprocess
-
 import pytest
-import yaml
 
 from policies.model.loading import load
 from sources.kube.decode.fields import label_selector
-from tests.e2e.charts import by_identity, render
-from tests.manifests import DEPLOY, NAMESPACE, pod_spec
+from tests.e2e.charts import render
+from tests.manifests import NAMESPACE, pod_spec
 from tests.rights_page import READS, granted
 
 ON = {"enabled": True}
 POLICY = ("ConfigMap", NAMESPACE, "bayplan-policy")
 CONFIGURATION = ("MutatingWebhookConfiguration", None, "zzz-bayplan-steering")
-EVERYTHING = {
-    "steering": {"gates": True, "certManager": True},
-    "drains": ON | {"certManager": True},
-    "consolidation": ON,
-    "page": ON,
-    "kubelets": "verified",
-    "diagnosticsAccess": "any",
-}
-EVERY_COMPONENT = (
-    "steering-gates steering-cert-manager drains drains-cert-manager consolidation page page-deployment "
-    "kubelet-stats open-diagnostics"
-)
 ON_HOST = {"hostNetwork": True, "port": 10270}
 
 
 def policy_of(objects):
     return load(objects[POLICY]["data"]["policy.yaml"], file="policy.yaml")
-
-
-@pytest.mark.parametrize(("values", "components"), [({}, ""), (EVERYTHING, EVERY_COMPONENT)], ids=["plain", "all"])
-def test_chart_renders_the_objects_of_kustomize(binaries, tmp_path, values, components):
-    deploy = os.path.relpath(DEPLOY, tmp_path)
-    overlay = {
-        "resources": [f"{deploy}/overlays/webhook", f"{deploy}/monitoring"],
-        "components": [
-            f"{deploy}/components/{name}" for name in ("steering-alerts", "surge-extended", *components.split())
-        ],
-        "images": [{"name": f"bayplan-{name}", "newTag": "1"} for name in ("descheduler", "extender")],
-    }
-    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    text = subprocess.check_output([binaries.path("kubectl"), "kustomize", tmp_path], text=True)
-    expected = by_identity(text.replace("\n\n", "\n"))  # Kustomize adds blank lines to folded expressions
-    monitoring = dict.fromkeys(("podMonitor", "prometheusRule", "dashboard"), ON)
-    parts = {"drains": {"enabled": False}, "page": {"enabled": False}, "policy": {"plan": {"trigger": "off"}}}
-
-    found = render(image={"tag": "1"}, monitoring=monitoring, **parts | values)
-
-    found = {key: raw for key, raw in found.items() if "helm.sh/hook" not in raw["metadata"].get("annotations", {})}
-    assert found.keys() == expected.keys() - {("Namespace", None, NAMESPACE)}
-    differing = {key for key in found if found[key] != expected[key] and key[0] != "CustomResourceDefinition"}
-    narrowed = {("ClusterRole", None, f"bayplan-{name}") for name in ("descheduler", "extender")}
-    narrowed.add(("ValidatingAdmissionPolicy", None, "bayplan-reach"))
-    narrowed.add(CONFIGURATION)
-    assert {key for key in differing - narrowed if key[0] != "NetworkPolicy"} == {POLICY}
-    assert policy_of(found).policy.steering.gates if values else policy_of(found).hash == policy_of(expected).hash
 
 
 def test_page_only_reads_and_the_webhook_reaches_pods_only_with_gates():
@@ -119,19 +75,19 @@ def test_a_policy_file_adds_to_the_schedulers_of_the_layout(layout, names):
 
 
 def test_other_layouts_ignore_its_values():
-    assert render(layout="base", steering=EVERYTHING["steering"]) == render(layout="base")
+    assert render(layout="base", steering={"gates": True, "certManager": True}) == render(layout="base")
 
 
 @pytest.mark.parametrize(
     ("values", "message"),
     [
-        ({"layout": "base", "policy": {"steering": {"by": "webhook"}}}, "expected extender with layout=base"),
+        ({"layout": "base", "policy": {"steering": {"by": "webhook"}}}, "expected extender in the layout base"),
         ({"policy": {"steering": {"gates": True}}}, "needs the rights to lift gates"),
         ({"steering": {"gates": True}, "preset": "paper"}, "applies only to surges"),
         ({"policy": {"steering": {"reserveDestination": False}}}, "reserveDestination: expected true"),
         ({"policy": {"plan": {"relief": True}}}, "policy.plan.relief needs the extender"),
         ({"policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"}, "has no bayplan-scheduler"),
-        ({"enrolment": ON}, "add --set enrolment.enabled=false"),
+        ({"enrolment": ON}, "write `enrolment: {enabled: false}` into values.yaml"),
         ({"steering": ON_HOST | {"port": 10271}, "drains": ON | ON_HOST}, "steering.port: .* 10272, got 10271"),
     ],
 )

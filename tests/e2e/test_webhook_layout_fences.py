@@ -1,13 +1,15 @@
 """What the fences of the layout `webhook` admit, on a real API server."""
 
 import pytest
+import yaml
 
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
 from policies.values.steering import GATE, STEERED_TO
 from sources.kube.leases import PAUSE, leases_path
+from tests.e2e.charts import render, without_hooks
 from tests.e2e.refusals import refusal
-from tests.manifests import DEPLOY, FILES, NAMESPACE
+from tests.manifests import NAMESPACE
 
 pytestmark = pytest.mark.together
 
@@ -34,10 +36,11 @@ MORE_THAN_LIFTING = (
 
 @pytest.fixture(scope="module")
 def cluster(binaries):
-    with ControlPlane(binaries, ControlPlaneOptions(kwok=False)) as plane:
-        for folder in ("webhook", "components/steering-gates"):
-            plane.kubectl("apply", "-k", str(DEPLOY / folder))
-        wait_until(lambda: plane.admin.find("/api/v1/namespaces/default/serviceaccounts/default"), "the account")
+    found = without_hooks(render(enforce=["*"], steering={"gates": True}, drains={"enabled": False}))
+    undialled = [raw for raw in found.values() if raw["kind"] != "Service"]  # so that no webhook is called
+    with ControlPlane(binaries, ControlPlaneOptions(controllers=False, kwok=False)) as plane:
+        plane.kubectl("create", "namespace", NAMESPACE)
+        plane.kubectl("apply", "-f", "-", given=yaml.safe_dump_all(undialled))
         for name, steered, spec in (
             ("gated", True, {"schedulingGates": [OURS, THEIRS]}),
             ("unmarked", False, {"schedulingGates": [OURS]}),
@@ -122,10 +125,7 @@ def test_webhook_may_nominate_only_the_checked_node_of_a_steered_and_unbound_pod
     assert refusal(webhook, status, {"status": {"nominatedNodeName": None}}) == ""
 
 
-@pytest.mark.parametrize(("fence", "words"), [("surge", "bayplan.dev/detached"), ("surge-extended", "its own marks")])
-def test_descheduler_may_lift_only_our_gate(cluster, fence, words):
-    cluster.kubectl("apply", "-f", str(FILES / "components" / fence / "fence.yaml"))
-
+def test_descheduler_may_lift_only_our_gate(cluster):
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
-        wait_until(lambda: words in refusal(api, f"{PODS}/gated", {"metadata": METADATA[0]}), "the fence")
+        wait_until(lambda: "its own marks" in refusal(api, f"{PODS}/gated", {"metadata": METADATA[0]}), "the fence")
         check_lifting(api)

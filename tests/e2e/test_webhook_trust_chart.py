@@ -1,13 +1,9 @@
-"""The chart's values for the webhooks' client CA and issuer, and the recipe's patches that do the same."""
-
-import os
-import subprocess
+"""The chart's values for the webhooks' client CA and issuer."""
 
 import pytest
-import yaml
 
-from tests.e2e.charts import by_identity, render
-from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, pod_spec
+from tests.e2e.charts import render
+from tests.manifests import DEPLOY, NAMESPACE, component, identity, pod_spec
 
 TLS = DEPLOY.parent / "tests/extender/tls"
 CA = (TLS / "client-ca.pem").read_text()
@@ -53,7 +49,7 @@ def test_values_reach_their_own_webhook_and_another_ca_restarts_it(section, name
     [
         ({"clientCA": "ca.crt"}, "drains.clientCA: expected PEM certificates"),
         ({"clientCA": CA + (TLS / "client-key.pem").read_text()}, "drains.clientCA: expected PEM certificates"),
-        ({"issuerRef": ISSUER}, "drains.issuerRef needs drains.certManager=true"),
+        ({"issuerRef": ISSUER}, "drains.issuerRef needs `certManager: true` under `drains`"),
     ],
     ids=["path", "key", "issuer alone"],
 )
@@ -68,17 +64,13 @@ def test_empty_values_switch_both_off():
     assert off == both_with("drains", certManager=True)
 
 
-def test_recipes_patches_do_the_same(binaries, tmp_path):
-    overlay = yaml.safe_load((DEPLOY / "recipes/kustomize-webhook-trust.yaml").read_text())
-    deploy = os.path.relpath(DEPLOY, tmp_path)
-    overlay["resources"] = [f"{deploy}/base"]
-    overlay["components"] = [f"{deploy}/components/{name}" for name in (*FOR_DRAINS, "drains-cert-manager")]
-    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    (tmp_path / "ca.crt").write_text(CA)
+@pytest.mark.parametrize(("section", "name"), WEBHOOKS.items())
+def test_cert_manager_takes_the_place_of_the_webhooks_own_certificate(section, name):
+    own, issued = both_with(section), both_with(section, certManager=True)
 
-    found = by_identity(subprocess.check_output([binaries.path("kubectl"), "kustomize", tmp_path], text=True))
-
-    assert client_ca(found, "bayplan-webhook") == CA
-    assert issuers(found) == {"bayplan-webhook": ISSUER}
-    calls, probes = found["NetworkPolicy", NAMESPACE, "bayplan-webhook"]["spec"]["ingress"]
-    assert (calls["ports"][0]["port"], "from" in calls, "from" in probes) == ("webhook", True, False)
+    added = {key for key in issued if key not in own}
+    assert added == {*map(identity, component(f"{section}-cert-manager"))}
+    secret = ("Secret", NAMESPACE, f"{name}-tls")
+    assert ("data" in own[secret], secret in issued) == (False, False)
+    for found in (own, issued):
+        assert "caBundle" not in str([raw.get("webhooks") for raw in found.values()])

@@ -44,8 +44,7 @@ def _status(who, name, **status):
     return _patch(who, f"{SHOP}/pods/{name}/status", status=status)
 
 
-def _nominate_in(namespace, traits):
-    who = f"descheduler nominate {traits}, extender samples {traits}"
+def _nominate(who, namespace):
     return _patch(who, f"/api/v1/namespaces/{namespace}/pods/pending/status", status={"nominatedNodeName": "calm"})
 
 
@@ -136,8 +135,10 @@ _SCHEDULING = {
     "nominate": _status(f"scheduler, {_NOMINATORS}", "waiting", nominatedNodeName="calm"),
     "nominate another's pod": _status(_NOMINATORS, "nominated", nominatedNodeName="other"),
     "clear a nomination": _status(f"scheduler, {_NOMINATORS}", "nominated", nominatedNodeName=None),
-    "nominate out of scope": _nominate_in("blog", "enforce everywhere"),
-    "nominate in kube-system": _nominate_in("kube-system", "enforce unprotected"),
+    "nominate out of scope": _nominate(
+        "descheduler nominate enforce everywhere, extender samples enforce everywhere", "blog"
+    ),
+    "nominate in kube-system": _nominate(NOBODY, "kube-system"),
     "mark a victim": _status("scheduler", "web", conditions=[PREEMPTED]),
     "delete a victim": Row("scheduler", "DELETE", f"{SHOP}/pods/victim"),
     "delete a critical victim": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/critical"),
@@ -159,10 +160,10 @@ _SCHEDULING = {
 _MOVES = {
     "evict": _evict("descheduler enforce", "shop"),
     "evict out of scope": _evict("descheduler enforce everywhere", "blog"),
-    "evict in kube-system": _evict("descheduler enforce unprotected", "kube-system"),
+    "evict in kube-system": _evict(NOBODY, "kube-system"),
     "detach": _detach("descheduler surge enforce, descheduler drains-everywhere", "shop"),
     "detach out of scope": _detach("descheduler surge enforce everywhere, descheduler drains-everywhere", "blog"),
-    "detach in kube-system": _detach("descheduler surge enforce unprotected, descheduler add-ons", "kube-system"),
+    "detach in kube-system": _detach("descheduler add-ons", "kube-system"),
     "detach in its own namespace": _detach(NOBODY, NAMESPACE),
     "change an add-on's image": _patch(NOBODY, f"{SYSTEM}/pods/web", spec=_IMAGE),
     "delete an add-on": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/web"),
