@@ -27,7 +27,7 @@ from webhook.routes import STEERING
 
 _HOST: Final = "kubernetes.io/hostname"
 _TICK: Final = 0.25
-_EXTENDER_WEIGHT: Final = 4  # the extender's weight and timeout, as in deploy/base
+_EXTENDER_WEIGHT: Final = 4  # the extender's weight and timeout, as in the chart's kube-scheduler.yaml
 _EXTENDER_TIMEOUT: Final = 0.5
 _LEASE_SECONDS: Final = 15  # kube-scheduler's leader election
 _RENEW_SECONDS: Final = 2.0

@@ -44,6 +44,12 @@ def _parsed(text: str) -> list[Raw]:
     return [raw for raw in yaml.load_all(text, yaml.CSafeLoader) if raw is not None]
 
 
+def every_manifest() -> list[Raw]:
+    """Return the objects of all layouts and components."""
+    paths = sorted(FILES.rglob("*.yaml"))
+    return [raw for path in paths for raw in documents(path) if "metadata" in raw]
+
+
 def component(name: str) -> list[Raw]:
     """Return the objects of one folder of files/components."""
     return _folder(f"components/{name}")
@@ -62,9 +68,11 @@ def _rendered(layout: str, *components: str) -> list[Raw]:
     if layout == "base":
         configuration = (FILES / "kube-scheduler.yaml").read_text()
         objects.append(_config_map("bayplan-scheduler-configuration", "config.yaml", configuration))
-    objects += [raw for name in components for raw in component(name)]
     if layout not in LAYOUTS:
         objects = [raw for raw in objects if raw["metadata"]["name"] != "bayplan-extender"]
+    objects += [raw for name in components for raw in component(name)]
+    if layout not in LAYOUTS and "page-deployment" not in components:
+        objects = [raw for raw in objects if raw["metadata"]["name"] != "bayplan-drains-page"]
     if "descheduler-deployment" in components:
         objects = [raw for raw in objects if raw["kind"] != "CronJob"]
     return objects

@@ -40,7 +40,7 @@ _SLOWEST_CLIENT: Final = 6.0
 _DRAIN: Final = 3.0
 # Seconds from SIGTERM, including draining. Background tasks stop afterwards, and the whole shutdown fits in 20 s.
 _FINISH: Final = 16
-
+_MEMORY: Final = Path("/dev/shm")  # noqa: S108  # gunicorn's heartbeat file; the root file system may be read-only
 # How long a thread waits for a connection's next call: more than a scheduling cycle in a large cluster.
 _LINGER_MS: Final = 250
 # At least a whole TLS record (16 KiB), so that no decrypted byte stays behind where poll() does not see it.
@@ -345,6 +345,7 @@ def _settings(listening: ListenerConfig) -> dict[str, Any]:
         "graceful_timeout": _FINISH,
         "timeout": 60,
         "logger_class": _Log,
+        "worker_tmp_dir": str(_MEMORY) if _MEMORY.is_dir() else None,
         "control_socket_disable": True,
     }
     if listening.certificate is not None:

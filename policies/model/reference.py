@@ -20,7 +20,7 @@ from policies.model.rules.catalog import RULE_TYPES
 from policies.model.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
 from policies.values.markdown import page, table
 
-# What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
+# What the guides and the remedies of `assess` and `doctor` ask for most, in the order of need.
 COMMON_FIELDS: Final = (
     "enforce",
     "scope.namespaces.exclude",

@@ -1,4 +1,4 @@
-"""Simulates the MutatingAdmissionPolicy in `deploy/components/enrolment`.
+"""Simulates the MutatingAdmissionPolicy in the chart's `components/enrolment`.
 
 The component counts as installed if an Enrolment object exists.
 """

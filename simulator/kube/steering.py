@@ -1,4 +1,4 @@
-"""Simulates the MutatingWebhookConfiguration in `deploy/overlays/webhook`."""
+"""Simulates the MutatingWebhookConfiguration in the chart's `layouts/webhook`."""
 
 from base64 import b64decode
 from collections.abc import Callable

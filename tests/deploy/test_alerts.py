@@ -8,7 +8,7 @@ import yaml
 from tests.manifests import FILES, documents
 from tests.promtool import run_promtool
 
-RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheus-rule.yaml").read_text())
+RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/chart/files/monitoring/prometheus-rule.yaml").read_text())
 
 
 @pytest.mark.promtool

@@ -2,17 +2,16 @@
 
 import pytest
 
-from tests.manifests import DEPLOY, FOR_DRAINS, LAYOUTS, LOOP, rendered
+from tests.manifests import FILES, FOR_DRAINS, LAYOUTS, LOOP, rendered
 from tests.rights_page import READS, applies_to, explained, granted, is_fenced
 
 # Each component with no more than it needs, so that none leans on another's fence.
 BELOW = {
-    "surge-extended": ("base", "surge"),
     "drains": ("base", *FOR_DRAINS[:-1]),
     "steering-gates": ("webhook",),
     "page-deployment": ("webhook",),
 }
-COMPONENTS = sorted({path.parent.name for path in DEPLOY.glob("components/*/*rbac.yaml")} - {"page"})  # it binds nobody
+COMPONENTS = sorted({path.parent.name for path in FILES.glob("components/*/*rbac.yaml")} - {"page"})  # it binds nobody
 INSTALLATIONS = [
     *((layout,) for layout in (*LAYOUTS, LOOP, "webhook", "descheduler")),
     *((*BELOW.get(name, ("base",)), name) for name in COMPONENTS),
@@ -34,8 +33,7 @@ def test_every_write_has_a_fence_or_a_reason(parts):
         for account, rights in granted(objects).items()
         for resource, verb, _ in rights
         if verb not in READS and resource not in explained(account)
-        for name in (account, f"our-{account}-blue")
-        if not is_fenced(objects, name, verb, resource)
+        if not is_fenced(objects, account, verb, resource)
     }
 
     assert open_writes == set(), "add a fence, or a comment that begins 'Only RBAC limits', and run make docs"
@@ -43,7 +41,8 @@ def test_every_write_has_a_fence_or_a_reason(parts):
 
 @pytest.mark.parametrize("parts", INSTALLATIONS, ids=lambda parts: parts[-1])
 def test_fences_fail_closed_and_look_at_nobody_else(parts):
-    others = ("bayplan-descheduler", "system:kube-scheduler", "system:serviceaccount:bayplan-descheduler:default")
+    accounts = ("bayplan-descheduler:default", "shop:our-bayplan-descheduler", "shop:bayplan-descheduler-blue")
+    others = ("bayplan-descheduler", "system:kube-scheduler", *(f"system:serviceaccount:{name}" for name in accounts))
 
     for raw in rendered(*parts):
         if raw["kind"] == "ValidatingAdmissionPolicy":

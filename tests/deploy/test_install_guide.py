@@ -10,7 +10,7 @@ from descheduler.reporting import decisions
 from descheduler.reporting.metrics import Metrics
 from extender.service import ExtenderService
 from simulator.kube.server import ApiServer
-from tests.manifests import DEPLOY, documents
+from tests.manifests import DEPLOY
 from tests.nodes import guide
 
 ROOT = DEPLOY.parent
@@ -38,7 +38,7 @@ def test_event_reasons_are_ours() -> None:
     assert named <= known
 
 
-@pytest.mark.parametrize("command", sorted(set(re.findall(r"bayplan (\w+) (?:run|check|preset)", GUIDE))))
+@pytest.mark.parametrize("command", sorted(set(re.findall(r"(?m)(?:`|^\$ )bayplan ([a-z][a-z-]+)", GUIDE))))
 def test_command_exists(command: str) -> None:
     assert command in COMMANDS
 
@@ -51,16 +51,6 @@ def test_every_named_metric_exists(extender: tuple[ExtenderService, ApiServer]) 
     known = names | {f"{name}{suffix}" for name in names for suffix in ("_total", "_count")}
 
     assert set(re.findall(r"\bbayplan_(?:extender|descheduler)_\w+", GUIDE)) <= known
-
-
-def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
-    overlay = yaml.safe_load(guide.overlay())
-    base: dict[str, object] = documents(ROOT / overlay["resources"][0] / "kustomization.yaml")[0]
-
-    images = base["images"]
-    assert isinstance(images, list)
-    assert {image["name"] for image in overlay["images"]} == {image["name"] for image in images}
-    assert overlay["configMapGenerator"][0]["name"] == "bayplan-policy"
 
 
 def test_guide_has_the_readmes_three_commands() -> None:

@@ -9,12 +9,11 @@ import yaml
 
 from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
-from policies.model.loading import load
-from policies.model.presets import DEFAULT_PRESET
 from sources.liveness import _TERMINATION_MESSAGE
 from tests.manifests import (
     DEPLOY,
     EXTENDER_WORKLOADS,
+    FILES,
     LAYOUTS,
     LOOP,
     NAMESPACE,
@@ -36,9 +35,12 @@ every_container = pytest.mark.parametrize(
     "container",
     [pytest.param(one, id=f"{layout}:{one.raw['name']}") for layout in (*LAYOUTS, LOOP) for one in containers(layout)],
 )
-WEBHOOKS_AND_PAGE = ("components/drains", "webhook", "components/page-deployment")
+WEBHOOKS_AND_PAGE = ("descheduler+drains", "webhook", "descheduler+page-deployment")
 with_webhooks = pytest.mark.parametrize("layout", [*LAYOUTS, LOOP, *WEBHOOKS_AND_PAGE])
-SCHEDULER_CONFIGURATIONS = sorted(DEPLOY.rglob("scheduler-configuration.yaml"))
+SCHEDULER_CONFIGURATIONS = {
+    "base": FILES / "kube-scheduler.yaml",
+    **{layout: DEPLOY / "recipes" / layout / "scheduler-configuration.yaml" for layout in LAYOUTS[1:]},
+}
 
 
 @every_layout
@@ -74,16 +76,20 @@ def test_no_service_of_the_namespace_can_set_a_variable_of_ours(layout: str) -> 
 
 @every_layout
 def test_only_the_control_plane_host_needs_the_hosts_network(layout: str) -> None:
-    expected = layout == "control-plane-host"
-
     uses = any(pod_spec(workload).get("hostNetwork", False) for workload in workloads(layout))
-    level = find(layout, "Namespace", NAMESPACE)["metadata"]["labels"]["pod-security.kubernetes.io/enforce"]
 
-    assert (uses, level) == (expected, "privileged" if expected else "restricted")
+    assert uses == (layout == "control-plane-host")
+
+
+@with_webhooks
+def test_no_pod_has_a_volume_that_stops_a_drain(layout: str) -> None:
+    volumes = [volume for workload in workloads(layout) for volume in pod_spec(workload)["volumes"]]
+
+    assert {kind for volume in volumes for kind in volume} <= {"name", "configMap", "secret"}
 
 
 @every_layout
-def test_volumes_accounts_and_images_exist(layout: str) -> None:
+def test_volumes_and_accounts_exist(layout: str) -> None:
     maps = {raw["metadata"]["name"] for raw in rendered(layout) if raw["kind"] == "ConfigMap"}
     accounts = {raw["metadata"]["name"] for raw in rendered(layout) if raw["kind"] == "ServiceAccount"}
     for workload in workloads(layout):
@@ -93,7 +99,6 @@ def test_volumes_accounts_and_images_exist(layout: str) -> None:
         for container in spec["containers"]:
             mounted = {mount["name"] for mount in container["volumeMounts"]}
             assert mounted <= {volume["name"] for volume in spec["volumes"]}
-            assert re.fullmatch(r"[a-z0-9./-]+:v?\d+\.\d+\.\d+", container["image"])
 
 
 def command_of(container: Container) -> click.Command:
@@ -118,7 +123,7 @@ def test_environment_is_what_the_command_reads(container: Container) -> None:
     for parameter in command_of(container).params:
         read |= {parameter.envvar} if isinstance(parameter.envvar, str) else set(parameter.envvar or ())
 
-    given = {entry["name"] for entry in container.raw["env"]}
+    given = {entry["name"] for entry in container.raw["env"]} - {"TMPDIR"}  # which Python reads
 
     assert {"BAYPLAN_NAMESPACE", "POD_NAME", "NODE_NAME"} <= given <= read
 
@@ -135,8 +140,15 @@ def test_policy_is_mounted_where_the_command_looks(container: Container) -> None
     mounts = {mount["name"]: mount["mountPath"] for mount in container.raw["volumeMounts"]}
 
     assert mounts["policy"] == str(DEFAULT_POLICY.parent)
-    assert mounts["tmp"] == "/tmp"  # noqa: S108  # the path in the container; nothing is opened here
     assert DEFAULT_NAMESPACE == NAMESPACE
+
+
+@every_container
+def test_files_go_where_the_container_may_write(container: Container) -> None:
+    writable = "/dev/shm"  # noqa: S108  # the path in the container; nothing is opened here
+
+    assert {"name": "TMPDIR", "value": writable} in container.raw["env"]
+    assert container.arguments.get("--failed-solves", writable).startswith(writable)
 
 
 @every_container
@@ -168,24 +180,14 @@ def test_webhooks_and_page_agree_with_their_commands(folder: str) -> None:
 
 
 def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:
-    (entry,) = find("components/drains", "ValidatingWebhookConfiguration", "bayplan-drains")["webhooks"]
+    (entry,) = find("descheduler+drains", "ValidatingWebhookConfiguration", "bayplan-drains")["webhooks"]
     budgets = [raw["spec"] for raw in component("drains") if raw["kind"] == "PodDisruptionBudget"]
 
     assert (entry["failurePolicy"], entry["sideEffects"], entry["timeoutSeconds"]) == ("Ignore", "NoneOnDryRun", 3)
     assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")]
 
 
-@pytest.mark.parametrize("layout", ["base", *(f"overlays/{path.name}" for path in sorted(DEPLOY.glob("overlays/*")))])
-def test_policy_is_a_dry_run_of_the_preset_and_names_the_scheduler_that_asks(layout: str) -> None:
-    text = find(layout, "ConfigMap", "bayplan-policy")["data"]["policy.yaml"]
-
-    loaded = load(text, file="policy.yaml")
-
-    assert (loaded.preset, loaded.policy.acts, loaded.warnings) == (DEFAULT_PRESET, False, ())
-    assert loaded.policy.scope.scheduler_names[0] == ("bayplan-scheduler" if layout == "base" else "default-scheduler")
-
-
-@pytest.mark.parametrize("path", SCHEDULER_CONFIGURATIONS, ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("path", SCHEDULER_CONFIGURATIONS.values(), ids=SCHEDULER_CONFIGURATIONS)
 def test_scheduler_asks_the_extender_as_the_protocol_wants(path: Path) -> None:
     (configuration,) = documents(path)
     (extender,) = configuration["extenders"]
@@ -204,7 +206,7 @@ def test_scheduler_asks_the_extender_as_the_protocol_wants(path: Path) -> None:
     ]
 
 
-@pytest.mark.parametrize("path", SCHEDULER_CONFIGURATIONS, ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("path", SCHEDULER_CONFIGURATIONS.values(), ids=SCHEDULER_CONFIGURATIONS)
 def test_each_value_of_the_extender_has_its_reason(path: Path) -> None:
     text = path.read_text()
     names = (
@@ -227,7 +229,7 @@ def test_each_value_of_the_extender_has_its_reason(path: Path) -> None:
 
 @pytest.mark.parametrize("layout", ["base", "control-plane-host", "service"])
 def test_scheduler_calls_the_port_that_the_extender_listens_on(layout: str) -> None:
-    (configuration,) = documents(DEPLOY / layout / "scheduler-configuration.yaml")
+    (configuration,) = documents(SCHEDULER_CONFIGURATIONS[layout])
     kind, name = EXTENDER_WORKLOADS[layout]
     (container,) = [one for one in containers(layout) if identity(one.workload)[0::2] == (kind, name)]
     url = configuration["extenders"][0]["urlPrefix"]
@@ -246,7 +248,7 @@ def test_scheduler_calls_the_port_that_the_extender_listens_on(layout: str) -> N
 
 @pytest.mark.parametrize("layout", ["control-plane-host", "service"])
 def test_kubeadm_is_told_of_the_configuration(layout: str) -> None:
-    (fragment,) = documents(DEPLOY / layout / "kubeadm-scheduler.yaml")
+    (fragment,) = documents(DEPLOY / "recipes" / layout / "kubeadm-scheduler.yaml")
     (argument,) = fragment["scheduler"]["extraArgs"]
     (volume,) = fragment["scheduler"]["extraVolumes"]
 

@@ -63,7 +63,7 @@ def test_a_rehearsal_writes_to_a_folder_and_pushes_nothing(push):
 
 
 @pytest.mark.parametrize(
-    ("platforms", "advice"), [("linux/arm64", " --set image.architecture=arm64"), ("linux/amd64,linux/arm64", "")]
+    ("platforms", "advice"), [("linux/arm64", ", architecture: arm64"), ("linux/amd64,linux/arm64", "")]
 )
 def test_images_of_one_platform_are_kept_to_its_nodes(push, platforms, advice):
-    assert push("localhost", PLATFORMS=platforms).stdout.endswith(f"--set image.registry=localhost{advice}\n")
+    assert push("localhost", PLATFORMS=platforms).stdout.endswith(f"image: {{registry: localhost{advice}}}\n")

@@ -14,7 +14,7 @@ from simulator.kube.objects import Failure
 from simulator.kube.rbac import Grant
 from simulator.kube.server import ApiServer
 from tests.descheduler.cycles import hot
-from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE, find, rendered, rights
+from tests.manifests import FILES, LAYOUTS, NAMESPACE, find, rendered, rights
 
 READS = {"get", "list", "watch"}
 RBAC = {"Role", "ClusterRole"}
@@ -92,7 +92,7 @@ def test_scheduler_of_the_base_layout_has_the_extenders_rights_and_kube_schedule
         "system:volume-scheduler",
         "extension-apiserver-authentication-reader",
     }
-    configuration = (DEPLOY / "base" / "scheduler-configuration.yaml").read_text()
+    configuration = (FILES / "kube-scheduler.yaml").read_text()
     (lease,) = [rule for rule in find("base", "Role", "bayplan-scheduler")["rules"] if "resourceNames" in rule]
     assert f"resourceName: {lease['resourceNames'][0]}  #" in configuration
 

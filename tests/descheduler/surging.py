@@ -55,10 +55,10 @@ def as_rollout(raw: Raw) -> tuple[Raw, Raw]:
 
 
 def extend_fence(site: Site) -> Site:
-    """Install the component `surge-extended` for the processes that start from now on."""
-    folder = FILES / "components/surge-extended"
+    """Install the admission policy for the processes that start from now on."""
+    folder = FILES / "components/surge"
     site.server.put(documents(folder / "fence.yaml")[0])
-    more = rights_of(documents(folder / "rbac.yaml"), namespace=NAMESPACE, account="bayplan-descheduler")
+    more = rights_of(documents(folder / "rbac-extended.yaml"), namespace=NAMESPACE, account="bayplan-descheduler")
     site.rights = Rights((*site.rights.grants, *more.grants))
     return site
 

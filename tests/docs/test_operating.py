@@ -20,13 +20,13 @@ from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector
 from sources.runtime import Health
 from tests.extender.scores.polled import make_memory
-from tests.manifests import DEPLOY, documents
+from tests.manifests import every_manifest
 from webhook.service import WebhookService, WebhookSettings
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAGE = (DOCS / "operate/watch-and-stop.md").read_text()
 TROUBLES = (DOCS / "operate/troubleshoot.md").read_text()
-ALERTS = (DOCS.parent / "deploy/monitoring/prometheus-rule.yaml").read_text()
+ALERTS = (DOCS.parent / "deploy/chart/files/monitoring/prometheus-rule.yaml").read_text()
 _SERIES = re.compile(r"\b(bayplan_\w+?)(?:_bucket)?(?:\{([^}]*)\})?(?![\w{])")
 
 
@@ -111,9 +111,7 @@ def test_every_state_is_explained() -> None:
 
 def test_stolen_token_of_every_account_is_described() -> None:
     section = (DOCS / "operate/security.md").read_text().partition("## A stolen token")[2].partition("\n## ")[0]
-    manifests = (path for path in DEPLOY.rglob("*.yaml") if not path.is_relative_to(DEPLOY / "chart"))
-    objects = (raw for path in manifests for raw in documents(path) if "metadata" in raw)
-    accounts = {raw["metadata"]["name"] for raw in objects if raw["kind"] == "ServiceAccount"}
+    accounts = {raw["metadata"]["name"] for raw in every_manifest() if raw["kind"] == "ServiceAccount"}
 
     assert accounts
     assert [name for name in accounts if f"`{name}`" not in section] == []

@@ -2,16 +2,10 @@
 
 import pytest
 
-from tests.manifests import DEPLOY, documents
+from tests.manifests import every_manifest
 from tests.rights_page import HOOKS, PAGE, documented, granted
 
-SHIPPED = [
-    raw
-    for path in DEPLOY.rglob("*.yaml")
-    if not path.is_relative_to(DEPLOY / "chart")
-    for raw in documents(path)
-    if "metadata" in raw
-]
+SHIPPED = every_manifest()
 
 
 def names(*kinds):

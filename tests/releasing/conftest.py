@@ -15,8 +15,7 @@ def checkout(tmp_path):
     """Return a copy of the pages and of the files that name the version, with nothing published."""
     root = tmp_path / "checkout"
     versioned = ["pyproject.toml", "uv.lock", "CHANGELOG.md", "deploy/chart/Chart.yaml"]
-    overlays = [file.relative_to(ROOT) for file in DEPLOY.rglob("kustomization.yaml")]
-    for name in (*pages.read_all(ROOT), *versioned, *overlays):
+    for name in (*pages.read_all(ROOT), *versioned):
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, root / name)
     pages.write(root)

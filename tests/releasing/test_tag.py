@@ -30,9 +30,7 @@ def test_commit_that_names_no_release_or_another_gets_the_command(checkout, rele
     assert "run `make prepare REGISTRY=ghcr.io/acme-inc`" in problem
 
 
-@pytest.mark.parametrize(
-    "file", ["uv.lock", "CHANGELOG.md", "deploy/chart/Chart.yaml", "deploy/overlays/webhook/kustomization.yaml"]
-)
+@pytest.mark.parametrize("file", ["uv.lock", "CHANGELOG.md", "deploy/chart/Chart.yaml"])
 def test_version_that_was_missed_is_named(checkout, release, file):
     tag.prepare(checkout, release)
     (checkout / file).write_text((checkout / file).read_text().replace(release.version, "0.0.9"))

@@ -63,12 +63,6 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
         Passage("pipx install --force '.[optimiser,cloud]'", "pipx install --force 'bayplan[optimiser,cloud]'"),
         _ASSESS,
     ),
-    "docs/setup/platforms.md": (
-        Passage(
-            "`kustomization.yaml`, with your registry:",
-            "`kustomization.yaml`. `REGISTRY` is `{registry}`, or where you pushed your own images:",
-        ),
-    ),
     "docs/testing.md": (
         Passage(
             "**Nothing is published yet, and the workflows have never run on GitHub.** "

@@ -15,7 +15,6 @@ from releasing.published import Release
 _MENTIONS: Final = (
     ("uv.lock", r'name = "bayplan"\nversion = "(.*)"'),
     ("deploy/chart/Chart.yaml", r"(?m)^(?:version|appVersion): (\S+)"),
-    ("deploy/**/kustomization.yaml", r"name: bayplan-\w+\n *newTag: (\S+)"),
     ("CHANGELOG.md", r"(?s)\A.*?\n## ([^\s,]+)"),
 )
 

@@ -68,7 +68,7 @@ Helm merges the mappings of several files, so a namespace that was taken off the
   {{- end -}}
 {{- end -}}
 
-{{/* Fails unless the lists of a merged policy from which the chart derives rights have only text. */}}
+{{/* Fails unless the lists of a merged policy from which the chart derives rights are lists of text. */}}
 {{- define "bayplan.checkNames" -}}
   {{- range $path := list "enforce" "drains.enforce" "scope.namespaces.include" "scope.namespaces.exclude" "eviction.protectedNamespaces" -}}
     {{- $value := $ -}}
@@ -77,6 +77,8 @@ Helm merges the mappings of several files, so a namespace that was taken off the
     {{- end -}}
     {{- if kindIs "slice" $value -}}
       {{- range $value }}{{ include "bayplan.requireText" (dict "name" . "path" (print "policy." $path)) }}{{ end -}}
+    {{- else if $value -}}
+      {{- fail (printf "policy.%s: expected a list such as [shop] or [], got %s" $path (toJson $value)) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

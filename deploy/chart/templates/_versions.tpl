@@ -13,7 +13,7 @@ kinds and guesses the version, so there `enrolment.enabled=true` is believed.
 {{- define "bayplan.versionNotes" -}}
 {{- $version := .root.Capabilities.KubeVersion.Version -}}
 {{- if include "bayplan.enrolmentLeftOut" .root }}
-Enrolment is left out: it needs Kubernetes 1.36, and this is {{ $version }}. layout=webhook needs none.
+Enrolment is left out: it needs Kubernetes 1.36, and this is {{ $version }}. The layout webhook needs none.
 {{- end }}
 {{- if and (eq (dig "signals" "source" "" .policy) "kubelet") (semverCompare "<1.34-0" $version) }}
 Kubelets report no pressure before Kubernetes 1.34, so Bayplan goes by use.

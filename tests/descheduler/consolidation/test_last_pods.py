@@ -27,7 +27,6 @@ from tests.descheduler.consolidation.clusters import (
     under_karpenter,
 )
 from tests.descheduler.consolidation.surroundings import ONLY_N1, preferring, zones
-from tests.manifests import DEPLOY, documents
 
 LEAVE = {"consolidation": {"lastPods": "leave", "margin": 0}}
 LAYOUT = {"n1": "dns web", "n2": "dns web", "n3": "web"}
@@ -111,21 +110,10 @@ def test_a_zone_is_left_to_the_scheduler_only_if_the_pod_asks_for_it(dns, going)
 
 @pytest.mark.parametrize(("name", "going"), [("bayplan", ("n1",)), ("neighbour", ())])
 def test_bayplans_own_pods_pin_nothing(name, going):
-    own = {
-        "namespace": "bayplan-system",
-        "labels": {"app.kubernetes.io/name": name},
-        "annotations": {SAFE_TO_EVICT: "true"},
-    }
-    cluster = cluster_of({"n1": "own", "n2": ""}, pods={"own": own | CRITICAL | SCRATCH})
+    own = {"namespace": "bayplan-system", "labels": {"app.kubernetes.io/name": name}}
+    cluster = cluster_of({"n1": "own", "n2": ""}, pods={"own": own | CRITICAL})
 
     assert find(cluster, ask=ONLY_N1, **LEAVE).names == going
-
-
-def test_no_shipped_deployment_stops_cluster_autoscaler_by_its_scratch_space():
-    paths = (path for path in DEPLOY.rglob("*.yaml") if "chart" not in path.parts and "emptyDir:" in path.read_text())
-    found = [raw["spec"]["template"] for path in paths for raw in documents(path) if raw["kind"] == "Deployment"]
-
-    assert {one["metadata"]["annotations"][SAFE_TO_EVICT] for one in found} == {"true"}
 
 
 def test_a_last_pod_never_leaves_a_node_to_make_room():

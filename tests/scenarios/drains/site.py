@@ -18,15 +18,12 @@ from sources.kube.api import ApiError
 from sources.kube.holds import decode_hold
 from sources.kube.leases import encode_pause
 from tests.descheduler.surging import PROBE
-from tests.manifests import FILES, documents
+from tests.manifests import FILES, component, documents
 
 ROLES = [
     *documents(FILES / "common/descheduler-rbac.yaml"),
-    *(
-        one
-        for name in ("surge", "surge-extended", "drains")
-        for one in documents(FILES / f"components/{name}/rbac.yaml")
-    ),
+    *component("surge"),
+    *documents(FILES / "components/drains/rbac.yaml"),
 ]
 FENCE = documents(FILES / "components/surge/fence.yaml")[0]
 POLICY = {

@@ -3,7 +3,6 @@
 import yaml
 
 from evaluation.stage import Stage, make_node
-from policies.model.document import parse_yaml_documents
 from policies.values.steering import STEERED_TO
 from simulator.kube.objects import merged
 from simulator.kube.rbac import rights_of
@@ -13,7 +12,13 @@ from sources.kube.custom_resources import decode_record
 from tests.manifests import FILES, documents
 from webhook.routes import STEERING
 
-SHIPPED = parse_yaml_documents((FILES / "layouts/webhook/policy.yaml").read_text(), file="policy.yaml")[0].data
+SHIPPED = {  # what the chart makes of the preset; plans and drains have scenarios of their own
+    "preset": "recommended-v2",
+    "drains": {"enabled": False},
+    "plan": {"trigger": "off"},
+    "steering": {"by": "webhook"},
+    "scope": {"schedulerNames": ["default-scheduler", "gke.io/optimize-utilization-scheduler"]},
+}
 ROLES = documents(FILES / "layouts/webhook/rbac.yaml")
 GATE_ROLES = documents(FILES / "components/steering-gates/rbac.yaml")
 GATES = {"gates": True}

@@ -23,10 +23,12 @@ from simulator.loads import Profile
 from simulator.services import OWN, SimulatedDescheduler, SolvePace, policy_file
 from simulator.webhooks import SimulatedWebhook
 
-_DEPLOY: Final = Path(__file__).parents[3] / "deploy"
+_FILES: Final = Path(__file__).parents[3] / "deploy/chart/files"
 _ROLES: Final = (
     "common/descheduler-rbac",
-    *(f"components/{one}/rbac" for one in ("surge", "surge-extended", "drains")),
+    "components/surge/rbac",
+    "components/surge/rbac-extended",
+    "components/drains/rbac",
 )
 _PRESET_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment", "devices", "plan-autoscalers")))
 _RUNNING_AFTER: Final = 2  # seconds from a pod's binding
@@ -164,4 +166,4 @@ def _rights(service: str, scene: Scene) -> Rights:
 
 @cache
 def _read(name: str) -> list[Raw]:
-    return [raw for raw in yaml.safe_load_all((_DEPLOY / f"{name}.yaml").read_text()) if raw]
+    return [raw for raw in yaml.safe_load_all((_FILES / f"{name}.yaml").read_text()) if raw]

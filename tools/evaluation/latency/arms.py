@@ -16,7 +16,7 @@ from evaluation.experiments import ResultsError
 from evaluation.latency.clients import METRIC, OBJECTIVE
 from evaluation.latency.servers import WEB
 from evaluation.recorded.strategies import LOAD_ALONE
-from launching.cluster_objects import DEPLOY, OWN
+from launching.cluster_objects import OWN, SCHEDULER_CONFIGURATION
 from launching.services import DIRECT, Launch, ServiceProcess, as_in_pod
 from policies.values.status import State
 from simulator.kube.objects import merged
@@ -100,7 +100,7 @@ def _bayplan(plane: ControlPlane, policy: Object) -> Iterator[None]:
         Launch(run=plane.run, kind=kind, name=kind, policy=policy, kubeconfig=plane.admin_kubeconfig)
         for kind in ("extender", "descheduler")
     )
-    shipped = yaml.safe_load((DEPLOY / "base" / "scheduler-configuration.yaml").read_text())
+    shipped = yaml.safe_load(SCHEDULER_CONFIGURATION.read_text())
     shipped["extenders"][0]["urlPrefix"] = extender.url
     shipped["profiles"][0]["schedulerName"] = _SCHEDULER
     with ServiceProcess(extender) as placing:

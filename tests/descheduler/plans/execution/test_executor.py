@@ -228,7 +228,7 @@ def nominations(site: Site) -> list[str]:
 
 
 def with_the_component() -> Rights:
-    """Return the descheduler's rights with those of deploy/components/plan-nominate."""
+    """Return the descheduler's rights with those of the component plan-nominate."""
     objects = [*rendered("base"), *documents(FILES / "components" / "plan-nominate" / "rbac.yaml")]
     return rights_of(objects, "bayplan-descheduler", namespace=NAMESPACE)
 

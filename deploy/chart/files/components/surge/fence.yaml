@@ -1,10 +1,8 @@
-# Admits what the basic fence does, and three things more: a mark that Cilium ignores, the Deployment as the controller of
-# a detached pod, and the lowest deletion cost on a ReplicaSet's pod. It treats an Argo Rollout like a Deployment.
-# A pod that is detached for an autoscaler's drain is also annotated, so that no node is bought for it.
+# It treats an Argo Rollout like a Deployment. The mark of a detached pod is a label that Cilium ignores.
 #
-# Allows only what the basic form does, and four more changes: making the Deployment or Rollout a detached pod's
-# controller, the lowest deletion cost, a `karpenter.sh/do-not-disrupt` that expires, and a mark for Cluster Autoscaler.
-# This is the extended form, which the chart installs.
+# Allows only detaching a pod from its ReplicaSet, re-attaching it, and removing Bayplan's scheduling gate. With these
+# come four changes: making the Deployment or Rollout a detached pod's controller, the lowest deletion cost, a
+# `karpenter.sh/do-not-disrupt` that expires, and a mark for Cluster Autoscaler.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
