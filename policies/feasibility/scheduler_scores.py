@@ -64,7 +64,7 @@ def score_nodes(placing: PodToPlace, occupancy: Occupancy, feasible: Mask, *, ad
         + 3 * (_BEST - _share_of_highest(avoided_taints(pod, occupancy)[feasible]))
         + 2 * _share_of_highest((node_affinity_weights(pod, occupancy) + added)[feasible])
         + 2 * _topology_spread(placing, occupancy, feasible)[feasible]
-        + 2 * (_BEST * ((near - near.min()) / max(1, np.ptp(near)))).astype(np.int64)
+        + 2 * (_BEST * ((near - near.min()) / max(1.0, float(np.ptp(near))))).astype(np.int64)
     )
     return total
 

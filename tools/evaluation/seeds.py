@@ -2,6 +2,7 @@
 
 import gc
 import logging
+import multiprocessing
 from collections.abc import Callable, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from functools import partial
@@ -17,7 +18,9 @@ def play_seeds(
     play: Callable[[int], _Result], seeds: range, *, jobs: int | None, log: bool
 ) -> Iterator[tuple[int, _Result, list[str]]]:
     """Yield each seed with its result and its services' incidents, in order. With `log`, their logs are printed."""
-    with ProcessPoolExecutor(jobs, initializer=_prepare, initargs=(logging.INFO if log else logging.CRITICAL,)) as pool:
+    level = logging.INFO if log else logging.CRITICAL
+    forking = multiprocessing.get_context("fork")  # any other child could not import `play` from a package's __main__
+    with ProcessPoolExecutor(jobs, forking, initializer=_prepare, initargs=(level,)) as pool:
         yield from pool.map(partial(_play_watched, play), seeds)
 
 

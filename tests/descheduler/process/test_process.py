@@ -1,6 +1,5 @@
 """A whole process with its threads on the in-memory API: begins, acts, reloads, ends."""
 
-import contextlib
 import json
 import logging
 import socket
@@ -43,13 +42,14 @@ class Run:
 
     def readiness(self) -> dict[str, Any]:
         """Ask the process how it is doing; nothing is known before it listens."""
-        detail: dict[str, Any] = {}
-        with (
-            contextlib.suppress(urllib.error.URLError),
-            urllib.request.urlopen(f"http://127.0.0.1:{self.port}/readyz", timeout=5) as answer,  # loopback
-        ):
-            detail = json.loads(answer.read())
-        return detail
+        try:
+            with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/readyz", timeout=5) as answer:  # loopback
+                return json.loads(answer.read())
+        except urllib.error.HTTPError as refusal:
+            refusal.close()
+        except urllib.error.URLError:
+            pass
+        return {}
 
 
 def eventually(met: Callable[[], object]) -> None:

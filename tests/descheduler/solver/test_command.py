@@ -1,5 +1,6 @@
 """An external solver is asked in JSON, ended when late with all it started, and its faults are told by path."""
 
+import ctypes
 import os
 import tempfile
 import threading
@@ -182,10 +183,12 @@ def test_endless_output_is_cut_off(tmp_path: Path, descriptor: int) -> None:
     assert "output exceeds the limit of 8 MiB" in str(failed)
 
 
-@pytest.mark.skipif(not hasattr(os, "memfd_create"), reason="this Python has only temporary files")
 def test_no_folder_for_temporary_files_is_needed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     command = write_program(tmp_path, "answer(assignment=[0, 1])")
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "nowhere"))
+    if not hasattr(os, "memfd_create"):  # conda-forge's Python lacks it, but the C library has it
+        create = ctypes.CDLL(None).memfd_create
+        monkeypatch.setattr(os, "memfd_create", lambda name: create(name.encode(), 0), raising=False)
 
     assert CommandSolver(command).solve(PROBLEM, PATIENT, threading.Event()).assignment == (0, 1)
 

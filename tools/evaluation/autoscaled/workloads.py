@@ -57,10 +57,11 @@ def draw_workloads(trace: UsageTrace, *, pods: int, days: int, use: float, seed:
     while count < pods:
         scaled = count < pods / 2
         if scaled:
-            replicas, curve = int(random.integers(*_BUSY_REPLICAS, endpoint=True)), TARGET * random.choice(rhythmic)
+            replicas = int(random.integers(*_BUSY_REPLICAS, endpoint=True))
+            curve = TARGET * rhythmic[random.choice(len(rhythmic))]
         else:
             replicas = 1 + int(random.choice(len(ORDINARY_REPLICAS), p=ORDINARY_REPLICAS))
-            curve = use * random.choice(curves) * random.lognormal(0, _MISJUDGED_SIGMA)
+            curve = use * curves[random.choice(len(curves))] * random.lognormal(0, _MISJUDGED_SIGMA)
         request = round(float(np.clip(_REQUEST_MEDIAN * random.lognormal(0, _REQUEST_SIGMA), *_REQUEST_RANGE)), 2)
         rolls = random.random(len(curve)) < _ROLLOUTS_PER_DAY / SLOTS_PER_DAY
         workload = RecordedWorkload(

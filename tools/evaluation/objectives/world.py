@@ -107,7 +107,7 @@ def _one_day(history: ClusterHistory, kind: ClusterKind) -> ClusterHistory:
 def _with_singles(history: ClusterHistory, kind: ClusterKind, random: np.random.Generator) -> ClusterHistory:
     """Split some workloads, since a service with one or two replicas has no siblings to be compared with."""
     sizes = ((1, 2, size - 3) if random.random() < _SPLIT else (size,) for size in np.bincount(history.workload))
-    replicas = [size for parts in sizes for size in parts if size]
+    replicas = [int(size) for parts in sizes for size in parts if size]
     numbers = np.arange(len(replicas))
     rolls = random.random((len(history.demand), len(replicas))) < kind.rollouts / SLOTS_PER_DAY
     rollouts = {slot: numbers[row].tolist() for slot, row in enumerate(rolls) if row.any()}
