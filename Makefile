@@ -1,10 +1,17 @@
-# Every target makes what it needs first; nothing has to be installed by hand but Python 3.11 and make.
+# Every target makes what it needs first; nothing has to be installed by hand but Python 3.11 to 3.14 and make.
 .DEFAULT_GOAL := help
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DELETE_ON_ERROR:
 
 PYTHON ?= python3
+# Those for which OR-Tools has wheels. A build without the GIL, such as 3.14t, lacks other wheels.
+PYTHON_VERSIONS := 3.11 3.12 3.13 3.14
+PYTHON_VERSION := $(shell $(PYTHON) -c 'import sys; print("%d.%d" % sys.version_info[:2] + "t" * ("t" in sys.abiflags))' 2>/dev/null)
+WRONG_PYTHON = Bayplan needs Python 3.11 to 3.14, but $(PYTHON) is $(or $(PYTHON_VERSION),not one of them): \
+	install 3.14 with your package manager or `uv python install 3.14`, then run `make $(strip $(MAKECMDGOALS) PYTHON=python3.14)`
+# For uv, which takes the word `python3` to mean any version, and would keep an environment of another one.
+INTERPRETER = "$$($(PYTHON) -c 'import os, sys; print(os.path.realpath(sys.executable))')"
 UV_VERSION := 0.13.9
 UV := build/uv/bin/uv
 HELM_VERSION := 4.2.0
@@ -19,14 +26,17 @@ SCANNERS := build/scanners/bin
 PIP_AUDIT_VERSION := 2.10.1
 TWINE_VERSION := 7.0.0
 ZIZMOR_VERSION := 1.32.0
-TOOL := $(UV) tool run --quiet --python $(PYTHON)
+TOOL := $(UV) tool run --quiet --python $(INTERPRETER)
 NEWEST_PYTHON ?= build/python/bin/python3
 # Benchmarks run on a Python that was built with profile-guided optimisation (PGO), as the images' Python is.
 BENCH_PYTHON ?= build/bench-python/bin/python3
 BENCH := build/bench
 HAS_PGO := -c 'import sys, sysconfig; sys.exit("--enable-optimizations" not in (sysconfig.get_config_var("CONFIG_ARGS") or ""))'
-BIN := .venv/bin
-INSTALLED := .venv/.installed
+VENV := .venv
+BIN := $(VENV)/bin
+# Marks a complete environment. Another version of Python finds no mark, and uv then replaces the environment.
+MARK := .installed-$(PYTHON_VERSION)
+INSTALLED := $(VENV)/$(MARK)
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources webhook
 CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching manual releasing make_targets.py)
@@ -49,10 +59,17 @@ run-named = target=$$($(TARGETS) $@ $(1)) && $(MAKE) --no-print-directory $$targ
 help:
 	@$(TARGETS) help
 
+# Every target that runs Python comes through one of these, so a wrong version fails before anything is downloaded.
+help help-all test-long e2e measure release prepare scan $(UV): | supported-python
+
+.PHONY: supported-python
+supported-python:
+	@$(if $(filter $(PYTHON_VERSIONS),$(PYTHON_VERSION)),:,$(error $(WRONG_PYTHON)))
+
 ##@ Usage: make TARGET
 
 .PHONY: demo
-demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
+demo: $(DEMO)/$(MARK) ## run the demo on a simulated cluster (about a minute, no root)
 	@mkdir -p build
 	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
 
@@ -71,11 +88,10 @@ docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (
 	$(BIN)/python -m bayplan.doctor.crds
 	$(BIN)/python -m bayplan.chart_schema
 	$(BIN)/python -m releasing.pages
-	deploy/refresh-chart
 
 .PHONY: site
 site: $(UV) ## build the manual's site into build/site; a broken link or an unlisted page fails
-	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(PYTHON)
+	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(INTERPRETER)
 	rm -rf build/site
 	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
 
@@ -107,7 +123,7 @@ release: ## STEP=NAME: build or check a part of a release
 
 .PHONY: clean
 clean: ## remove the virtual environment and build output (keeps the cached control plane)
-	rm -rf .venv build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
+	rm -rf $(VENV) build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 .PHONY: help-all
@@ -171,7 +187,7 @@ test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every f
 
 .PHONY: test-mutants
 test-mutants: $(INSTALLED) ## mutate the code that permits evictions and holds; 95% of a sample must die (ARGS="--seed 2", RESUME=1)
-	$(UV) pip install --quiet --python $(BIN)/python --target build/mutmut --no-deps mutmut==3.10.0 libcst==1.10.0
+	$(UV) pip install --quiet --python $(BIN)/python --reinstall --target build/mutmut --no-deps mutmut==3.10.0 libcst==1.10.0
 	$(if $(RESUME),,rm -rf build/mutants && mkdir build/mutants && cp -a $(PACKAGES) tools deploy docs pyproject.toml build/mutants)
 	cp -a tests build/mutants
 	cd build/mutants && PYTHONPATH=../mutmut ../../$(BIN)/python -m pytest -p tests.mutants.plugin -q --tb=no --timeout=0 \
@@ -187,7 +203,7 @@ test-versions: build/oldest build/newest ## run the unit tests with the oldest a
 
 .PHONY: build/oldest build/newest
 build/oldest: $(UV)
-	$(UV) venv --quiet --clear --python $(PYTHON) $@
+	$(UV) venv --quiet --clear --python $(INTERPRETER) $@
 	$(UV) pip install --quiet --python $@ --group dev
 	$(UV) pip install --quiet --python $@ --upgrade --resolution lowest-direct --all-extras -r pyproject.toml -e .
 
@@ -197,7 +213,7 @@ build/newest: $(UV) $(NEWEST_PYTHON)
 
 .PHONY: fuzz
 fuzz: $(INSTALLED) ## fuzz each of Bayplan's own parsers for ten minutes (SECONDS_EACH=600)
-	$(UV) pip install --quiet --python $(BIN)/python --target build/atheris atheris
+	$(UV) pip install --quiet --python $(BIN)/python --reinstall --target build/atheris atheris
 	for target in names quantities durations recordings; do \
 		PYTHONPATH=build/atheris $(BIN)/python -m tests.fuzz $$target -max_total_time=$(or $(SECONDS_EACH),600); done
 
@@ -359,10 +375,10 @@ chart: $(HELM) ## check the Helm chart and package it into build/, with REGISTRY
 	$(HELM) package --destination build build/chart
 
 .PHONY: dist
-dist: $(UV) ## build sdist and wheel into build/dist, then install and run each
-	$(UV) build --quiet --clear --no-create-gitignore --python $(PYTHON) --out-dir build/dist
+dist: $(UV) ## build sdist and wheel into build/dist, then install and run each, and the last commit by its git URL
+	$(UV) build --quiet --clear --no-create-gitignore --python $(INTERPRETER) --out-dir build/dist
 	$(TOOL) twine@$(TWINE_VERSION) check --strict build/dist/*
-	.ci/check-dist $(UV) $(PYTHON) build/dist/*.tar.gz build/dist/*.whl
+	.ci/check-dist $(UV) $(INTERPRETER) build/dist/*.tar.gz build/dist/*.whl 'git+file://$(CURDIR)'
 
 .PHONY: audit
 audit: $(UV) ## look up the locked dependencies' known vulnerabilities (ARGS are pip-audit's)
@@ -386,6 +402,9 @@ demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo o
 	$(BIN)/python -m demo
 
 ##@ Setting up (the other targets do it for you)
+
+.PHONY: venv
+venv: $(INSTALLED) ## install the locked packages into .venv (PYTHON=python3.14, VENV=FOLDER)
 
 .PHONY: build-control-plane
 build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (about 10 minutes)
@@ -433,7 +452,7 @@ $(KUBEADM):
 
 # From conda-forge; without micromamba, name one in NEWEST_PYTHON.
 build/python/bin/python3:
-	micromamba create -q -y -p $(CURDIR)/build/python --override-channels -c conda-forge python=3.14
+	micromamba create -q -y -p $(CURDIR)/build/python --override-channels -c conda-forge python=$(lastword $(PYTHON_VERSIONS))
 
 # The machine's own if it has PGO, otherwise conda-forge's.
 build/bench-python/bin/python3:
@@ -455,15 +474,15 @@ $(SCANNERS)/syft:
 
 $(UV):
 	@echo "fetching uv $(UV_VERSION) from PyPI (25 MB)"
-	$(PYTHON) -m venv build/uv || { echo "python3-venv is missing: apt-get install python3-venv" >&2; exit 1; }
+	$(PYTHON) -m venv --clear build/uv || { echo "Python's module venv is missing: apt-get install python$(PYTHON_VERSION)-venv" >&2; exit 1; }
 	build/uv/bin/python -m pip install --quiet --disable-pip-version-check uv==$(UV_VERSION)
 
-# Of its own, as it holds a sixth of what .venv does; the checkout is in it as it stands.
-$(DEMO)/.installed: pyproject.toml uv.lock $(UV)
+# Of its own, as it holds a sixth of what .venv does; the checkout is in it as it stands. No pod of the demo uses DRA.
+$(DEMO)/$(MARK): pyproject.toml uv.lock $(UV)
 	@echo "installing what the demonstration needs into $(DEMO)"
 	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=$(DEMO) \
-		$(UV) sync --quiet --frozen --no-dev --extra optimiser --python $(PYTHON)
-	touch $@
+		$(UV) sync --quiet --frozen --no-dev --extra optimiser --no-install-package cel-expr-python --python $(INTERPRETER)
+	rm -f $(@D)/.installed* && touch $@
 
 # With bytecode, so that no measured start has to compile its imports.
 $(BENCH)/.installed: pyproject.toml uv.lock $(UV) $(filter build/%,$(BENCH_PYTHON))
@@ -475,6 +494,6 @@ $(BENCH)/.installed: pyproject.toml uv.lock $(UV) $(filter build/%,$(BENCH_PYTHO
 
 # No --python-downloads: the interpreter is the machine's own.
 $(INSTALLED): pyproject.toml uv.lock $(UV)
-	@echo "installing the locked packages into .venv (about 700 MB)"
-	UV_PYTHON_DOWNLOADS=never $(UV) sync --frozen --all-extras --python $(PYTHON)
-	touch $@
+	@echo "installing the locked packages into $(VENV) (about 700 MB)"
+	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=$(VENV) $(UV) sync --frozen --all-extras --python $(INTERPRETER)
+	rm -f $(@D)/.installed* && touch $@

@@ -1,7 +1,9 @@
 """`make` lists twelve targets, four of which take the name of another. The released targets keep their names."""
 
 import re
+import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -18,11 +20,11 @@ build-nodes build-virtual-nodes debian-packages chromium clean
 """
 
 
-def make(*arguments):
+def make(*arguments, folder=ROOT):
     """Run make, free from the variables of the make that runs the tests."""
     unset = [f"--unset={name}" for name in ("MAKEFLAGS", "SUITE", "STEP")]
-    command = ["/usr/bin/env", *unset, "make", "--no-print-directory", *arguments]
-    return subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False)
+    command = ["/usr/bin/env", *unset, f"PYTHON={sys.executable}", "make", "--no-print-directory", *arguments]
+    return subprocess.run(command, cwd=folder, text=True, capture_output=True, check=False)
 
 
 def names_in(printed):
@@ -82,3 +84,49 @@ def test_only_and_args_reach_the_end_to_end_tests():
 
     assert commands.count("tests.retrying") == 1
     assert "-k 'rails' -x" in commands
+
+
+@pytest.fixture
+def clone(tmp_path):
+    """Return a folder with what make reads first, in which nothing is installed."""
+    for name in ("Makefile", "pyproject.toml", "uv.lock"):
+        shutil.copy(ROOT / name, tmp_path)
+    return tmp_path
+
+
+def python_that_is(version, folder):
+    program = folder / f"python{version}"
+    program.write_text(f"#!/bin/sh\necho {version}\n")
+    program.chmod(0o755)
+    return f"PYTHON={program}"
+
+
+@pytest.mark.parametrize("version", ["3.10", "3.15", "3.14t"])
+@pytest.mark.parametrize("target", ["demo", "test", "site", "help"])
+def test_another_python_gets_one_sentence_before_anything_is_fetched(clone, version, target):
+    result = make(target, python_that_is(version, clone), folder=clone)
+
+    (sentence,) = result.stderr.splitlines()
+    assert result.returncode != 0
+    assert f"needs Python 3.11 to 3.14, but {clone}/python{version} is {version}: install 3.14 " in sentence
+    assert f"`make {target} PYTHON=python3.14`" in sentence
+    assert not result.stdout
+    assert not (clone / "build").exists()
+
+
+def test_without_any_python_make_says_so_and_can_still_clean(clone):
+    assert "but absent is not one of them" in make("demo", "PYTHON=absent", folder=clone).stderr
+    assert make("clean", "PYTHON=absent", folder=clone).returncode == 0
+
+
+@pytest.mark.parametrize(("target", "environment"), [("venv", ".venv"), ("demo", "build/demo")])
+def test_an_environment_is_made_again_whenever_the_python_changes(clone, target, environment):
+    for name in ("build/uv/bin/uv", "build/demo/bin/bayplan"):
+        (clone / name).parent.mkdir(parents=True)
+        (clone / name).symlink_to(shutil.which("true"))
+    (clone / environment).mkdir(exist_ok=True)
+
+    runs = [make(target, python_that_is(one, clone), folder=clone) for one in ("3.11", "3.11", "3.14", "3.14", "3.11")]
+
+    assert [run.returncode for run in runs] == [0] * 5
+    assert ["uv sync" in run.stdout for run in runs] == [True, False, True, False, True]
