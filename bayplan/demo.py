@@ -2,6 +2,9 @@
 
 import importlib.util
 import logging
+import shlex
+import shutil
+import sys
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
@@ -19,11 +22,11 @@ from rich.table import Table
 from rich.text import Text
 
 from bayplan.exits import Exit, NotInstalled
-from bayplan.extras import how_to_install_solver
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import html_option, in_writable_folder
 from bayplan.tables import console
 from policies.model.presets import DEFAULT_PRESET
+from policies.values.formatting import INSTALL_OPTIMISER
 from simulator.page import RunSummary, write_page
 from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion
@@ -45,9 +48,9 @@ _PAGE_NOTES: Final = (
 )
 _NEXT_STEPS: Final = """\
 Next steps:
-  bayplan policy preset {preset}  # print the preset that the demo's policy is based on
-  make demo-cluster                     # run a demo on a real control plane (needs a checkout)
-  docs/install.md                       # install on your cluster (it only observes at first)"""
+  Print the preset that the demo's policy is based on: {command} policy preset {preset}
+  See what your cluster would gain (this changes nothing): {command} assess
+  Install Bayplan (it only observes at first): docs/install.md"""
 
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
@@ -144,7 +147,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     checks fails.
     """
     if importlib.util.find_spec("ortools") is None:
-        raise NotInstalled(f"the plan solver needs OR-Tools: {how_to_install_solver()}")
+        raise NotInstalled(f"the plan solver needs OR-Tools: {INSTALL_OPTIMISER}")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out = console()
     stop = stop_on_signals()
@@ -167,9 +170,15 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
                 html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
             )
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
-    out.print("", *_NEXT_STEPS.format(preset=DEFAULT_PRESET).split("\n"), sep="\n", markup=False, soft_wrap=True)
+    next_steps = _NEXT_STEPS.format(command=_own_command(), preset=DEFAULT_PRESET)
+    out.print("", *next_steps.split("\n"), sep="\n", markup=False, soft_wrap=True)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
+
+
+def _own_command() -> str:
+    """Return what the reader types to run this command. After `make demo`, it is not on PATH."""
+    return "bayplan" if shutil.which("bayplan") else shlex.quote(sys.argv[0])
 
 
 @contextmanager

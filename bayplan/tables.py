@@ -9,7 +9,7 @@ from rich.console import Console, ConsoleOptions, RenderableType
 from rich.segment import Segment
 from rich.text import Text
 
-from bayplan.checkout import locate_pages
+from bayplan.shipped import locate_files
 from bayplan.terminal import writing
 from policies.values.formatting import printable
 
@@ -54,7 +54,7 @@ def _as_one_line(value: object) -> object:
     if not isinstance(value, str | Text):
         return value
     if isinstance(value, str):
-        value = locate_pages(value)
+        value = locate_files(value)
     text = str(value)
     inner = text.strip("\n")
     if printable(inner) == inner:

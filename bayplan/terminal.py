@@ -19,7 +19,7 @@ from typing import Final, TextIO
 
 import click
 
-from bayplan.checkout import locate_pages
+from bayplan.shipped import locate_files
 from policies.values.formatting import printable
 
 CLOSED_PIPE: Final = 141  # the exit status, as a shell reports it for SIGPIPE
@@ -31,8 +31,8 @@ _DOCUMENT_CONTROLS: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x8
 
 
 def echo(*lines: str, err: bool = False) -> None:
-    """Print each argument as exactly one line, with its control characters escaped and the manual's pages located."""
-    _write("".join(f"{printable(locate_pages(line))}\n" for line in lines), err=err)
+    """Print each argument as exactly one line, with its control characters escaped and shipped files located."""
+    _write("".join(f"{printable(locate_files(line))}\n" for line in lines), err=err)
 
 
 def echo_document(document: str | bytes) -> None:

@@ -15,7 +15,14 @@ _TWO_DIGITS = 10
 # Control characters, line separators, marks that reverse the direction of text, and bytes that were not UTF-8.
 _UNPRINTABLE = re.compile("[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _BYTE_UNITS = (("Ti", 2**40), ("Gi", 2**30), ("Mi", 2**20), ("Ki", 2**10))
-INSTALL_OPTIMISER = "run `pipx install --force '.[optimiser]'` in a checkout of Bayplan"
+
+
+def how_to_install(requirement: str) -> str:
+    """Return the step that adds an optional package, wherever the command came from."""
+    return f"run `pipx inject bayplan '{requirement}'` (without pipx: `pip install '{requirement}'`)"
+
+
+INSTALL_OPTIMISER = how_to_install("ortools>=9.15,<10")
 
 
 def printable(text: str) -> str:

@@ -22,11 +22,16 @@ import requests
 from requests.auth import AuthBase
 
 from policies.model.signals import Prometheus
+from policies.values.formatting import how_to_install
 from sources.prometheus.responses import SourceUnreachable
 
 _Signer: TypeAlias = Callable[[requests.PreparedRequest], None]
 
-_INSTALL: Final = "run `pipx install --force '.[optimiser,cloud]'` in a checkout of Bayplan"
+_INSTALL: Final = {
+    "aws": how_to_install("botocore>=1.34"),
+    "google": how_to_install("google-auth>=2.30"),
+    "azure": how_to_install("azure-identity>=1.19"),
+}
 _THREAD: Final = "cloud-auth"
 _LIBRARIES: Final = {
     "aws": ("botocore.auth", "botocore.session"),
@@ -62,7 +67,7 @@ class CloudAuth(AuthBase):
                 import_module(module)
             self._sign_in_time(request)
         except ModuleNotFoundError as problem:
-            raise SourceUnreachable(f"cloudAuth needs {problem.name}: {_INSTALL}") from problem
+            raise SourceUnreachable(f"cloudAuth needs {problem.name}: {_INSTALL[self._cloud]}") from problem
         except Exception as problem:  # the three libraries have no base class in common
             cause = " ".join(str(problem).split())[:_SHOWN]
             raise SourceUnreachable(f"cannot get credentials for cloudAuth {self._cloud}: {cause}") from problem

@@ -90,4 +90,4 @@ def test_without_the_solver_one_line_says_what_to_install(monkeypatch):
     result = CliRunner().invoke(main, ["demo"])
     assert result.exit_code == Exit.USAGE
     assert result.output.count("\n") == 1
-    assert f"pipx install --force '{Path(__file__).parents[2]}[optimiser]'" in result.output
+    assert "pipx inject bayplan 'ortools" in result.output

@@ -10,7 +10,7 @@ from functools import cache, lru_cache
 from typing import Any, Final
 
 from policies.values.devices import Device, ResourceSlice
-from policies.values.formatting import INSTALL_OPTIMISER
+from policies.values.formatting import how_to_install
 from policies.values.resources import parse_quantity
 
 _RELEASE: Final = re.compile(r"(\d+)\.(\d+)\.(\d+)(\+.*)?")
@@ -18,6 +18,7 @@ _DOMAIN: Final = re.compile(r"""\[\s*['"]([^'"]+)['"]\s*\]""")
 _SOUGHT: Final = re.compile(r"""['"]([^'"]+)['"]\s*in\b""")  # an unknown domain must not be found by `in`
 _MOST_REMEMBERED: Final = 256  # selections of one slice
 _LONGEST_QUOTE: Final = 120
+_INSTALL: Final = how_to_install("cel-expr-python>=0.1.4")
 
 
 class UncountableError(Exception):
@@ -107,7 +108,7 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
         from cel_expr_python import cel  # noqa: PLC0415  # few clusters need it
         from cel_expr_python.ext import ext_bindings, ext_optional, ext_strings  # noqa: PLC0415
     except ImportError as error:
-        raise UncountableError(f"selectors need the package cel-expr-python; {INSTALL_OPTIMISER}") from error
+        raise UncountableError(f"selectors need cel-expr-python; if your platform has it, {_INSTALL}") from error
     kinds = cel.Type
     text = [kinds.STRING]
     single = [kinds.BYTES]

@@ -2,6 +2,7 @@
 
 import json
 import math
+import sys
 from contextlib import ExitStack, closing
 from http import HTTPStatus
 
@@ -9,6 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from policies.feasibility.devices import selectors
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.faults import Fail
 from simulator.kube.objects import KINDS, Failure
@@ -159,6 +161,21 @@ def test_the_event_says_why_there_is_no_plan(scattered):
 
     assert phases(cluster) == []
     assert "uses matchAttribute" in no_plan(cluster)
+
+
+def test_without_the_library_for_selectors_no_pod_moves_and_the_event_says_what_to_install(scattered, monkeypatch):
+    def uninstall(_):
+        monkeypatch.setitem(sys.modules, "cel_expr_python", None)
+        for name in ("_environment", "_compile"):  # without their caches
+            monkeypatch.setattr(selectors, name, getattr(selectors, name).__wrapped__)
+
+    cluster = scattered(before=uninstall)
+
+    cluster.run(25)
+
+    assert phases(cluster) == []
+    assert (nodes_of(cluster, "left"), nodes_of(cluster, "right")) == (["n1"], ["n2"])
+    assert "pipx inject bayplan 'cel-expr-python>=0.1.4'" in no_plan(cluster)
 
 
 @pytest.mark.parametrize("form", ["dump", "snapshot", "masked"])

@@ -246,4 +246,4 @@ def test_without_the_library_for_selectors_a_pod_is_told_what_to_install(monkeyp
     for name in ("_environment", "_compile"):  # without their caches
         monkeypatch.setattr(selectors, name, getattr(selectors, name).__wrapped__)
 
-    assert "--force '.[optimiser]'" in answer(raw_slice("n1"), *raw_claimant("new", asking(1, SMALL)))
+    assert "inject bayplan 'cel-expr" in answer(raw_slice("n1"), *raw_claimant("new", asking(1, SMALL)))

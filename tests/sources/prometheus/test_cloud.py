@@ -236,6 +236,6 @@ def test_missing_credentials_and_a_missing_library_are_named(server, opening, mo
     with pytest.raises(SourceUnreachable, match="cloudAuth aws: none found; expected a role"):
         source.instant("up", AT)
     monkeypatch.setitem(sys.modules, "botocore.auth", None)
-    with pytest.raises(SourceUnreachable, match=r"pipx install --force '\.\[optimiser,cloud\]'` in a checkout"):
+    with pytest.raises(SourceUnreachable, match="pipx inject bayplan 'botocore"):
         source.instant("up", AT)
     assert not server.asked
