@@ -166,11 +166,11 @@ class _Ipv6Server(ThreadingHTTPServer):
 
 
 @contextmanager
-def serving(handler, port=0, address=POD_IP):
+def serving(handler, port=0, address=POD_IP, identity=(TLS / "server.pem", TLS / "server-key.pem")):
     with (_Ipv6Server if ":" in address else ThreadingHTTPServer)((address, port), handler) as server:
         if issubclass(handler, Kubelet):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(TLS / "server.pem", TLS / "server-key.pem")
+            context.load_cert_chain(*identity)
             server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         try:

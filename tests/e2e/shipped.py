@@ -25,21 +25,22 @@ _WORKLOADS = {"Deployment", "DaemonSet", "CronJob"}
 
 @dataclass(frozen=True)
 class Layout:
-    """One layout on one control plane, with the chart's `values` on top of an installation without components.
+    """One layout on one control plane, with further `values` of the chart.
 
-    `certificates` stands for the folders in which the manifests have them.
+    If `bare`, it has a CronJob and no component. `certificates` stands for the folders where the manifests have them.
     """
 
     plane: ControlPlane
     name: str
     certificates: Path = Path("/nowhere")
     values: Object = field(default_factory=dict)
+    bare: bool = True
 
     @cached_property
     def manifests(self) -> str:
         """Return what `helm template` prints for the cluster's version."""
         version = f"--kube-version={self.plane.admin.get('/version')['gitVersion']}"
-        values = merged(BARE | {"layout": self.name}, self.values)
+        values = merged((BARE if self.bare else {}) | {"layout": self.name}, self.values)
         return helm("template", "bayplan", CHART, "--no-hooks", version, values=values)
 
     def here(self, path: str) -> str:
@@ -48,7 +49,7 @@ class Layout:
 
     def apply(self) -> None:
         """Apply it as an operator without Helm's releases does, and wait for its kinds."""
-        self._kubectl("apply", *self._files())
+        self._kubectl("apply", "-f", self._write())
         self.plane.wait_established()
 
     def remove(self) -> None:
@@ -59,12 +60,13 @@ class Layout:
         for kinds in ("cronjobs,jobs,deployments,daemonsets", "pods"):
             force = ("--force", "--grace-period=0") if kinds == "pods" else ()
             self._kubectl("-n", NAMESPACE, "delete", kinds, "--all", "--ignore-not-found", *force)
-        self._kubectl("delete", *self._files(), "--ignore-not-found", "--wait=false")
+        self._kubectl("delete", "-f", self._write(), "--ignore-not-found", "--wait=false")
         wait_until(lambda: not self._terminating(), "the removal", timeout=120, interval=0.5, seen=self._terminating)
 
-    def _files(self) -> tuple[str, ...]:
-        rendered = self.plane.run.write("layout.yaml", self.manifests)
-        return f"--filename={DEPLOY / 'recipes/namespace.yaml'}", f"--filename={rendered}"
+    def _write(self) -> str:
+        level = "privileged" if "hostNetwork: true" in self.manifests else "restricted"
+        namespace = (DEPLOY / "recipes/namespace.yaml").read_text().replace(": restricted", f": {level}")
+        return str(self.plane.run.write("layout.yaml", f"{namespace}---\n{self.manifests}"))
 
     def _terminating(self) -> dict[str, object]:
         """Return the conditions of the namespace and of each CRD, as long as its deletion lasts."""

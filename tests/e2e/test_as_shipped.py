@@ -35,7 +35,7 @@ from tests.e2e.hosting.ways import (
     ChartDefaults,
     SecondScheduler,
     Webhook,
-    WebhookByKustomize,
+    WebhookByTemplate,
 )
 from tests.e2e.versions import PRESSURE
 from tests.manifests import NAMESPACE
@@ -79,6 +79,8 @@ def test_works_as_shipped(way, subtests):
 
     with installation.descheduling():
         installation.wait(lambda: observed(installation) >= {*leaving.values()}, "the moves to be observed")
+    with subtests.test("no pod of Bayplan would stop a drain"):
+        way.checkout.run(f"kubectl drain {' '.join(nodes_of_bayplan(cluster))} --ignore-daemonsets --dry-run=server")
     with subtests.test("the dry run has changed no pod"):
         before.check_unchanged()
     if isinstance(way, ChartDefaults):
@@ -116,13 +118,17 @@ def test_works_as_shipped(way, subtests):
             check_allow_from(installation)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
-    if not isinstance(way, WebhookByKustomize):
+    if not isinstance(way, WebhookByTemplate):
         way.checkout.run(UNINSTALL)
         assert "not installed" in installation.run("status").output
 
 
 def has_extender(way):
     return way.source and not isinstance(way, Webhook)
+
+
+def nodes_of_bayplan(cluster):
+    return {pod["spec"]["nodeName"] for pod in cluster.api.items(f"/api/v1/namespaces/{NAMESPACE}/pods")}
 
 
 def check_defaults(installation, notes):
@@ -170,7 +176,7 @@ def enforce(installation, way):
     before = installation.warnings()
     with installation.cluster.kubelets.between_syncs():  # else an eviction can precede its right, and be tried twice
         printed = way.enforce()
-    assert isinstance(way, WebhookByKustomize) or f"Bayplan acts in {SHOP}, and observes the other" in printed
+    assert isinstance(way, WebhookByTemplate) or f"Bayplan acts in {SHOP}, and observes the other" in printed
     installation.wait_for_policy()
     return {line for line in installation.warnings() if re.search(r"cannot \w+ resource \W+events", line)} - {*before}
 
@@ -194,7 +200,7 @@ def check_allow_from(installation):
 def expected_notes(way):
     notes = {
         "installation": way.named_scheduler,
-        "policy": way.source == "kubelet",
+        "policy": "kubelets: unverified" in way.settings,
         "steering": isinstance(way, Webhook),
         "pressure": way.source == "metrics-server" or (way.source and not PRESSURE.present),
         "drains": way.holds_drains,

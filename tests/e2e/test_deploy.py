@@ -12,7 +12,6 @@ import urllib.request
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import msgspec
 import pytest
@@ -32,17 +31,16 @@ from policies.values.evictions import EvictionRecord, Landing, RecordState, Veri
 from sources.kube.client import connect
 from sources.kube.custom_resources import decode_record, encode_record, encode_record_status, records_path
 from sources.kube.listing import list_raw
-from tests import manifests
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene
 from tests.e2e.shipped import Layout
-from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
+from tests.manifests import DEPLOY, NAMESPACE
 
 COMPONENTS = {
     "base": {"scheduler": 2},
     "control-plane-host": {"extender": 1},
     "service": {"extender": 2},
-    "webhook": {"steering": 2, "descheduler": 2},
+    "webhook": {"steering": 2, "page": 1},
 }
 CONTROL_PLANE_ROLE = {"node-role.kubernetes.io/control-plane": ""}
 MERGE = "application/merge-patch+json"
@@ -71,7 +69,7 @@ def base(cluster: ControlPlane) -> Iterator[Layout]:
 @pytest.fixture
 def looping(cluster: ControlPlane) -> Iterator[Layout]:
     """A layout whose descheduler is a loop."""
-    layout = Layout(cluster, "webhook")
+    layout = Layout(cluster, "webhook", values={"descheduler": {"kind": "Deployment"}, "enforce": ["*"]})
     layout.apply()
     yield layout
     layout.remove()
@@ -107,16 +105,19 @@ def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
 
 
 @pytest.mark.parametrize("name", COMPONENTS)
-def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
-    layout = Layout(cluster, name)
+def test_layout_applies_its_pods_are_let_in_and_drained_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
+    """Each has the chart's other defaults."""
+    layout = Layout(cluster, name, bare=False)
 
     try:
         layout.apply()
-        for component, count in COMPONENTS[name].items():
-            layout.wait_running(component, count)
-        if "descheduler" not in COMPONENTS[name]:
-            cluster.kubectl("-n", NAMESPACE, "create", "job", "--from=cronjob/bayplan-descheduler", "once")
-            layout.wait_running("descheduler", 1)
+        pods = [
+            pod
+            for component, count in (COMPONENTS[name] | {"descheduler": 2, "webhook": 2}).items()
+            for pod in layout.wait_running(component, count)
+        ]
+        for node in {pod["spec"]["nodeName"] for pod in pods}:
+            drain(cluster, node)
     finally:
         layout.remove()
 
@@ -124,26 +125,20 @@ def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPla
         cluster.admin.get(f"/api/v1/namespaces/{NAMESPACE}")
 
 
-@pytest.mark.parametrize("name", LAYOUTS)
-def test_kubectl_renders_what_the_unit_tests_read(cluster: ControlPlane, name: str) -> None:
-    text = cluster.kubectl("kustomize", str(DEPLOY / name))
-    shown = list(yaml.safe_load_all(re.sub(r"(bayplan-scheduler-configuration)-[a-z0-9]{10}", r"\1", text)))
-
-    read = manifests.rendered(name)
-
-    ours = {manifests.identity(raw): unlabelled(raw) for raw in read}
-    assert {manifests.identity(raw): unlabelled(raw) for raw in shown} == ours
-    assert all(raw["metadata"]["labels"]["app.kubernetes.io/name"] == "bayplan" for raw in shown)
+def drain(cluster: ControlPlane, node: str) -> None:
+    """Drain a node, after which only a DaemonSet's pod may be left of Bayplan there."""
+    try:
+        cluster.kubectl("drain", node, "--ignore-daemonsets")
+        left = cluster.admin.items(f"/api/v1/namespaces/{NAMESPACE}/pods", fieldSelector=f"spec.nodeName={node}")
+        assert {pod["metadata"]["ownerReferences"][0]["kind"] for pod in left} <= {"DaemonSet"}
+    finally:
+        cluster.kubectl("uncordon", node)
 
 
-def unlabelled(raw: Any) -> Any:
-    """Return an object without the label that Kustomize puts everywhere, and what is empty without it."""
-    if isinstance(raw, list):
-        return [unlabelled(entry) for entry in raw]
-    if not isinstance(raw, dict):
-        return raw
-    kept = {key: unlabelled(value) for key, value in raw.items() if key != "app.kubernetes.io/name"}
-    return {key: value for key, value in kept.items() if key not in {"labels", "metadata"} or value}
+def test_pod_of_the_cron_job_is_let_in(base: Layout) -> None:
+    base.plane.kubectl("-n", NAMESPACE, "create", "job", "--from=cronjob/bayplan-descheduler", "once")
+
+    base.wait_running("descheduler", 1)
 
 
 @pytest.mark.parametrize(

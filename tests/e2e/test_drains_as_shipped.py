@@ -5,7 +5,6 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-import yaml
 
 from controlplane.api import ApiRefusedError
 from controlplane.nodes.machine import execute
@@ -18,9 +17,10 @@ from sources.kube.holds import holds_path
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.ways import write_values
 from tests.e2e.scenes import is_ready
-from tests.manifests import FILES, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import DRAIN, REGISTRY, Checkout, command, section
+from tests.manifests import FILES, NAMESPACE
+from tests.nodes.guide import DRAIN, REGISTRY, Checkout, apply_command, command, namespace_command, section
 from tests.samples import sections_in, steps_in
 from tests.upgrade_page import DRAINS_OFF, UNINSTALL, WITH_ARGO_CD, commands
 
@@ -113,23 +113,17 @@ def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
         installation.checkout.run(UNINSTALL)
 
 
-def test_kustomize_turns_drains_off_during_a_hold(installation):
+def test_drains_are_turned_off_without_helm_during_a_hold(installation):
     checkout = installation.checkout
-    overlay = {
-        "resources": ["deploy/overlays/descheduler"],
-        "components": [f"deploy/components/{name}" for name in FOR_DRAINS],
-    }
-    (checkout.folder / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
-    policy = "deploy/overlays/descheduler/policy.yaml"
-    checkout.edit(policy, "enforce: []", f"enforce: [{SHOP}]")
-    checkout.edit(policy, "drains:\n  enabled: false", "drains:\n  enabled: true")
-    checkout.run("kubectl apply -k .")
+    write_values(checkout, "layout: descheduler", f"enforce: [{SHOP}]")
+    checkout.render()
+    checkout.run(namespace_command(), apply_command())
     installation.wait_ready()
     with keeping_certificates(installation.api):
-        checkout.run("kubectl apply -k .")
+        checkout.run(apply_command())
 
     with removing_during_hold(installation):
-        checkout.run(*commands(DRAINS_OFF), "kubectl delete -k deploy/components/drains --ignore-not-found")
+        checkout.run(*commands(DRAINS_OFF), "kubectl delete -f bayplan.yaml --ignore-not-found")
 
 
 @pytest.mark.long_installation

@@ -16,6 +16,8 @@ import yaml
 
 from controlplane.observer import Observer
 from controlplane.waiting import wait_until
+from policies.model.loading import load, load_preset
+from policies.model.presets import DEFAULT_PRESET
 from tests.e2e.drain_trials import gaps_in
 from tests.e2e.hosting.cluster import CONTROL, INTERNAL, SHOP, empty_cluster
 from tests.e2e.hosting.installation import Installation
@@ -46,10 +48,11 @@ POOLS = {
 }
 OVERLOADED, SLOW, UNLISTED, WITH_CHECKOUT, WITH_DNS = (f"node-{number}" for number in (1, 4, 8, 10, 11))
 ASSESS, INSTALL, UPGRADE = guide.quick_start()
+ENFORCE, *FURTHER_BLOCKS = guide.readme_values()
 STATUS, DOCTOR = "bayplan status", "bayplan doctor"
 # The README leaves these to the pages of the tasks.
 SET_OBJECTIVE = f"kubectl -n {SHOP} annotate deployment {SERVICE} 'bayplan.dev/latency=p99 <= 250ms'"
-DRAIN = "kubectl drain NODE --ignore-daemonsets --delete-emptydir-data"
+DRAIN = "kubectl drain NODE --ignore-daemonsets"
 PLANS = f"kubectl -n {NAMESPACE} get placementplans"
 HOLDS = f"kubectl -n {NAMESPACE} get evictionholds"
 TO_OBSERVE, TO_ACT = 180, 120  # the README's minutes
@@ -127,7 +130,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
         reader.check_doctor()
 
     with subtests.test("the list enforce lets it act"):
-        assert f"Bayplan acts in {SHOP}," in reader.change_values(guide.readme_yaml("enforce: "))
+        assert f"Bayplan acts in {SHOP}," in reader.paste(ENFORCE)
         reader.look(STATUS, "State: acting", within=TO_ACT)
     reader.run(SET_OBJECTIVE)
     with subtests.test("a Pending pod gets a node"):
@@ -155,6 +158,9 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     with subtests.test("no workload was ever without a Ready pod"):
         assert reader.gaps() == {}
     assert [line for line in reader.installation.warnings() if "state: paused" not in line] == []
+    with subtests.test("the README's other blocks keep Prometheus and the list"):
+        for block in FURTHER_BLOCKS:
+            reader.paste(block)
 
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")  # the stand-in kubelets back-date their first samples
@@ -178,7 +184,7 @@ def follow(installation, section):
     """Make a section's edits, and run its commands. Each must print what the page shows."""
     for step in steps_in(section):
         if isinstance(step, ValuesEdit):
-            installation.checkout.edit_values(step.text)
+            installation.checkout.paste_values(step.text)
         elif step.command.startswith("helm upgrade"):
             assert step.matches(installation.upgrade(step.command)), step
         elif step.command == STATUS or " get " in step.command:
@@ -201,13 +207,18 @@ class Reader:
     def __init__(self, installation, pods):
         self.installation, self.cluster, self.run = installation, installation.cluster, installation.checkout.run
         self._pods, self._doctor = pods, DOCTOR
+        self._values = installation.checkout.folder / "values.yaml"
+        self._prometheus = None  # the address that `assess` has found
 
     def install(self, layout):
         """Run the first two commands, and give kube-scheduler the lines that `assess` prints, if any."""
         screen = self.run(ASSESS).replace(f"{guide.ROOT}/", "")  # it names the chart that came with the command
         assert INSTALL in screen
         assert UPGRADE in screen
-        assert yaml.safe_load(self.run("cat values.yaml"))["layout"] == layout
+        written = yaml.safe_load(self._values.read_text())
+        assert written["layout"] == layout
+        self._prometheus = written["assessed"]["signals"]["prometheus"]["url"]
+        assert self._prometheus != load_preset(DEFAULT_PRESET).policy.signals.prometheus.url
 
         assert "Bayplan only observes" in self.run(INSTALL)
         lines = re.search(r"(?ms)^ *apiVersion: kubescheduler.*?ignorable.*?$", screen)
@@ -219,10 +230,14 @@ class Reader:
             (self.installation.checkout.folder / "scheduler.yaml").write_text(textwrap.dedent(lines[0]))
             self._doctor = guide.readme_command("--scheduler-config")
 
-    def change_values(self, text):
-        """Add YAML to values.yaml and upgrade; return what Helm printed."""
-        self.installation.checkout.edit_values(text)
-        return self.installation.upgrade(UPGRADE)
+    def paste(self, text):
+        """Append a block to values.yaml and upgrade, which must lose nothing; return what Helm printed."""
+        self.installation.checkout.paste_values(text)
+        printed = self.installation.upgrade(UPGRADE)
+
+        policy = load(self.installation.policy_text(), file="policy.yaml").policy
+        assert (policy.signals.prometheus.url, [*policy.enforce]) == (self._prometheus, [SHOP])
+        return printed
 
     def look(self, command, *patterns, within=TO_CURE):
         """Repeat a command until it succeeds and shows all the patterns."""
@@ -245,7 +260,9 @@ class Reader:
 
     def drain_add_on(self):
         """Name kube-system for drains alone, and drain the node with both replicas of CoreDNS."""
-        self.change_values(f"drains: {{enforce: [{SYSTEM}]}}")
+        readme_only = self._values.read_text()
+        self.paste(f"drains: {{enforce: [{SYSTEM}]}}\n")
+        self._values.write_text(readme_only)  # the README's CronJob could not serve that list
         self.installation.wait_for_policy()
         self.drain(WITH_DNS, f"{SYSTEM} +coredns")
 

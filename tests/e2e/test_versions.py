@@ -9,7 +9,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.loading import load
 from tests.e2e.charts import CHART, by_identity, helm
 from tests.e2e.versions import ENROLMENT, PRESSURE
-from tests.manifests import DEPLOY, NAMESPACE, pod_spec
+from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
@@ -20,7 +20,6 @@ LAYOUTS = {
     "webhook": EVERYTHING | {"steering": {"gates": True}},
     **dict.fromkeys(("base", "control-plane-host", "service"), EVERYTHING),
 }
-OVERLAYS = sorted((DEPLOY / "overlays").iterdir())
 
 
 @pytest.fixture(scope="module")
@@ -47,13 +46,6 @@ def test_chart_is_accepted_with_everything_on(server, layout):
     release = planned(server, layout=layout, **LAYOUTS[layout])
 
     check_accepted(server, "\n---\n".join(one["manifest"] for one in (release, *release["hooks"])))
-
-
-@pytest.mark.parametrize("folder", OVERLAYS, ids=lambda folder: folder.name)
-def test_overlay_is_accepted(server, folder):
-    objects = by_identity(server.kubectl("kustomize", str(folder))).values()
-
-    check_accepted(server, "\n".join(json.dumps(one) for one in objects if one["kind"] != "Namespace"))
 
 
 @pytest.mark.parametrize("enrolment", [{}, ON], ids=["by the preset", "asked for"])

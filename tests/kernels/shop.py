@@ -4,6 +4,7 @@ The services are processes of this machine, since an emulated processor is too s
 """
 
 import json
+import os
 import subprocess
 from contextlib import ExitStack, contextmanager
 from functools import partial

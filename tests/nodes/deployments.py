@@ -42,7 +42,7 @@ class ProbePlacement(NamedTuple):
 
 
 class GuidedInstallation:
-    """One layout, installed with Kustomize, or with Helm and the further values `helm`."""
+    """One layout, rendered and applied with kubectl, or installed with Helm and the further values `helm`."""
 
     def __init__(self, cluster, folder, layout, *, helm=None):
         self.cluster = cluster
@@ -51,7 +51,7 @@ class GuidedInstallation:
         self.run = self.checkout.run
         self.layout = layout
         self.base = layout == "base"
-        self.path = f"deploy/overlays/{layout}"  # has the files for the control-plane host
+        self.path = f"deploy/recipes/{layout}"  # has the files for the control-plane host
         self.scheduler = "bayplan-scheduler" if self.base else "default-scheduler"
         self.doctor = "bayplan doctor"
         if not self.base:
@@ -61,11 +61,10 @@ class GuidedInstallation:
 
     def install(self):
         """Write the policy, apply it, and configure the control-plane host."""
-        if self._helm is None:
-            self._write_overlay()
-        else:
-            values = {"image": {"registry": guide.REGISTRY}, "layout": self.layout} | self._helm
-            (self.checkout.folder / "values.yaml").write_text(yaml.safe_dump(values))
+        values = {"image": {"registry": guide.REGISTRY}, "layout": self.layout} | (self._helm or {})
+        (self.checkout.folder / "values.yaml").write_text(yaml.safe_dump(values))
+        if self.layout == "control-plane-host":
+            self.checkout.edit("deploy/recipes/namespace.yaml", ": restricted", ": privileged")
         self.configure(**_POLICY)
         if self.layout == "service":
             self.run(*(one for one in guide.commands(guide.OWN_SCHEDULER) if "kubeadm" not in one))
@@ -79,25 +78,17 @@ class GuidedInstallation:
                 shutil.copy(folder / "certificates" / name, self.host_files)
             self._reconfigure(yaml.safe_load((folder / self.path / "kubeadm-scheduler.yaml").read_text())["scheduler"])
 
-    def _write_overlay(self):
-        def for_layout(text):
-            return text.replace("overlays/recommended-v2", f"overlays/recommended-v2-{self.layout}")
-
-        self.run(for_layout(guide.command(guide.KUSTOMIZE, "cp deploy/")))
-        self.run("bayplan policy check policy.yaml --live")
-        (self.checkout.folder / "kustomization.yaml").write_text(for_layout(guide.overlay()))
-
     def configure(self, *namespaces, **policy):
         """Write where else Bayplan acts, and further settings of its policy. `apply` brings them in."""
-        enforce = [_PROBED, *namespaces]
-        if self._helm is None:
-            self.checkout.set_policy(enforce=enforce, **policy)
-        else:
-            self.checkout.edit_values(yaml.safe_dump({"enforce": enforce, "policy": policy}))
+        self.checkout.edit_values(yaml.safe_dump({"enforce": [_PROBED, *namespaces], "policy": policy}))
 
     def apply(self):
         """Install or upgrade."""
-        printed = self.run(guide.command(guide.KUSTOMIZE, "apply -k") if self._helm is None else _HELM)
+        if self._helm is None:
+            self.checkout.render()
+            printed = self.run(guide.namespace_command(), guide.apply_command())
+        else:
+            printed = self.run(_HELM)
         assert "Warning" not in printed
 
     def wait_rolled_out(self):
@@ -120,10 +111,7 @@ class GuidedInstallation:
 
     def upgrade(self):
         """Upgrade to the same images under another tag."""
-        if self._helm is None:
-            self.checkout.edit("kustomization.yaml", ", newName: ", f", newTag: {NEXT_TAG}, newName: ")
-        else:
-            self.checkout.edit_values(yaml.safe_dump({"image": {"tag": NEXT_TAG}}))
+        self.checkout.edit_values(yaml.safe_dump({"image": {"tag": NEXT_TAG}}))
         self.apply()
         self.wait_rolled_out()
         assert all(pod["spec"]["containers"][-1]["image"].endswith(NEXT_TAG) for pod in self.extenders())
@@ -141,7 +129,7 @@ class GuidedInstallation:
             shutil.rmtree(self.host_files)
         self.run(upgrade_page.command(upgrade_page.SAVE, "get evictionrecords"))
         if self._helm is None:
-            self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "delete -k"))
+            self.run(upgrade_page.command(upgrade_page.WITH_KUSTOMIZE, "delete -f"))
         else:
             self.run(*upgrade_page.commands(upgrade_page.WITH_HELM))
         self.run(upgrade_page.command(upgrade_page.CHECK, "bayplan give-back"))

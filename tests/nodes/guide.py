@@ -1,6 +1,5 @@
 """Takes the commands from the installation guide and runs them in a shell, as its reader does."""
 
-import math
 import os
 import re
 import shutil
@@ -21,7 +20,7 @@ from tests.samples import samples_in
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
 OWN_SCHEDULER = "Add the extender to kube-scheduler"
-KUSTOMIZE = "Install with Kustomize"
+TEMPLATE = "Install with kubectl or Kustomize"
 PAGES = ("install.md", "setup/layouts.md", "setup/platforms.md")
 PROTECT = "tasks/protect-a-service"
 MEND = "tasks/fix-placement"
@@ -73,11 +72,17 @@ def readme_yaml(words):
     return found
 
 
-def add_kubelet_config(plane):
-    """Leave kubeadm's ConfigMap, by which `assess` sees that the kubelets sign their own certificates."""
+def readme_values():
+    """Return the README's blocks for values.yaml, in its order."""
+    return [one for one in _YAML.findall(read("README.md")) if one.startswith("# values.yaml\n")]
+
+
+def add_kubelet_config(plane, *, signed=False):
+    """Leave kubeadm's ConfigMap, by which `assess` sees whether the cluster's CA signs the kubelets' certificates."""
+    data = {"kubelet": "serverTLSBootstrap: true" if signed else "{}"}
     maps = "/api/v1/namespaces/kube-system/configmaps"
     if not plane.admin.find(f"{maps}/kubelet-config"):
-        plane.admin.create(maps, {"metadata": {"name": "kubelet-config"}, "data": {"kubelet": "{}"}})
+        plane.admin.create(maps, {"metadata": {"name": "kubelet-config"}, "data": data})
 
 
 def command(heading, words):
@@ -92,14 +97,14 @@ def images():
     return {f"{REGISTRY}/{name}:{version('bayplan')}": ROOT / f"build/images/{name}.tar" for name in names}
 
 
-def overlay():
-    """Return the manual's kustomization, which builds on the overlay recommended-v2."""
-    return _YAML.search(section(KUSTOMIZE))[1]
+def namespace_command():
+    """Return the manual's command that makes the namespace for the rendered chart."""
+    return command(TEMPLATE, "apply -f deploy/recipes/namespace.yaml")
 
 
-class _ListsOnOneLine(yaml.SafeDumper):
-    def represent_sequence(self, tag, sequence, flow_style=None):  # noqa: ARG002
-        return super().represent_sequence(tag, sequence, flow_style=True)
+def apply_command():
+    """Return the manual's command that applies the rendered chart."""
+    return command(TEMPLATE, "apply -f bayplan.yaml")
 
 
 class Checkout:
@@ -108,6 +113,7 @@ class Checkout:
     def __init__(self, folder, plane):
         self.folder = folder
         self._plane = plane
+        self._pasted = set()  # top-level keys
         shutil.copytree(DEPLOY, folder / "deploy")
         (folder / ".kube").mkdir()
         shutil.copy(plane.admin_kubeconfig, folder / ".kube/config")
@@ -147,13 +153,22 @@ class Checkout:
         values = merged(yaml.safe_load(file.read_text()), yaml.safe_load(text))
         file.write_text(yaml.safe_dump(values))
 
+    def paste_values(self, text):
+        """Append a block of the guide to values.yaml as text. Only a key of an earlier block is merged by hand."""
+        keys = yaml.safe_load(text).keys()
+        if keys & self._pasted:
+            self.edit_values(text)
+        else:
+            with (self.folder / "values.yaml").open("a") as file:
+                file.write(text)
+        self._pasted |= keys
+
+    def render(self):
+        """Write bayplan.yaml from values.yaml, for the cluster's version, as the manual says."""
+        found = self._plane.admin.get("/version")["gitVersion"]
+        return self.run(command(TEMPLATE, "> bayplan.yaml").replace("VERSION", found))
+
     def enforce(self):
         """Let Bayplan act in the shop as the README says; return what Helm printed."""
-        self.edit_values(readme_yaml("enforce: "))
+        self.paste_values(readme_yaml("enforce: "))
         return self.run(readme_command("helm upgrade"))
-
-    def set_policy(self, **sections):
-        """Set fields of policy.yaml. Its lists stay on one line, as Kustomize needs them."""
-        file = self.folder / "policy.yaml"
-        policy = merged(yaml.safe_load(file.read_text()), sections)
-        file.write_text(yaml.dump(policy, Dumper=_ListsOnOneLine, width=math.inf))

@@ -147,7 +147,7 @@ class TwoReplicas(EveryInstallation):
         try:
             with site.load(record_property) as placed:
                 # --force is for the bare pods of the load.
-                site.run(f"kubectl drain {node} --ignore-daemonsets --delete-emptydir-data --force")
+                site.run(f"kubectl drain {node} --ignore-daemonsets --force")
                 site.wait_rolled_out()
         finally:
             site.run(f"kubectl uncordon {node}")

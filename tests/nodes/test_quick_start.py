@@ -1,6 +1,7 @@
-"""The README's quick start, run as written on real nodes that have no Prometheus.
+"""The README's quick start, on real nodes that have no Prometheus.
 
-The kubelets check tokens and have self-signed certificates, as on kubeadm. The load and its measurement are real.
+The kubelets check tokens and have self-signed certificates, as on kubeadm, so the reader accepts those by hand.
+The load and its measurement are real.
 The hot node has a kernel of its own, since a pod moves only if its memory is known, and this machine's cgroup v2 may
 lack that controller. Bayplan's pods run on the other node, which is not emulated.
 """
@@ -10,6 +11,7 @@ import time
 from contextlib import closing
 
 import pytest
+import yaml
 
 from controlplane import objects
 from controlplane.nodes.namespaced import NamespacedShape
@@ -85,8 +87,12 @@ def test_quick_start_relieves_a_hot_node(start_cluster, tmp_path, record_propert
 
     checkout = guide.Checkout(tmp_path, plane)
     guide.add_kubelet_config(plane)
-    checkout.run(*guide.quick_start()[:2])
-    assert "kubelets: unverified" in (tmp_path / "values.yaml").read_text()
+    assess, install, _ = guide.quick_start()
+    checkout.run(assess)
+    written = yaml.safe_load((tmp_path / "values.yaml").read_text())
+    assert (written["layout"], written.get("kubelets")) == ("descheduler", None)
+    checkout.edit_values("{layout: webhook, kubelets: unverified}")
+    checkout.run(install)
     checkout.enforce()
 
     wait(lambda: "not enough history" in str(state()), "the descheduler to say that it is blind", seen=state)

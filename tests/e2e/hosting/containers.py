@@ -33,12 +33,16 @@ def is_runnable(pod):
 
 
 class PodSandbox:
-    """One pod's network and containers. `hosts` is its /etc/hosts, which stands in for the cluster's DNS."""
+    """One pod's network and containers. `hosts` is its /etc/hosts, which stands in for the cluster's DNS.
+
+    `authorities` are certificates that it trusts besides the API server's.
+    """
 
     def __init__(self, plane, pod, *, node_address, hosts, releases):
         self.pod, self.name = pod, pod["metadata"]["name"]
         self.address = node_address
         self.programs = {}
+        self.authorities = ""
         self._plane, self._hosts, self._releases = plane, hosts, releases
         self._folder = plane.run.subfolder(pod["metadata"]["uid"])
         self._pause = None
@@ -116,6 +120,8 @@ class PodSandbox:
         metadata = self.pod["metadata"]
         namespace = f"/api/v1/namespaces/{metadata['namespace']}"
         match source:
+            case {"configMap": {"name": "kube-root-ca.crt"}}:
+                return {"ca.crt": Path(api.ca_file).read_text() + self.authorities}
             case {"configMap": {"name": name}}:
                 return (api.find(f"{namespace}/configmaps/{name}") or {}).get("data", {})
             case {"secret": {"secretName": name}}:
@@ -129,7 +135,7 @@ class PodSandbox:
                     account = f"{namespace}/serviceaccounts/{self.pod['spec']['serviceAccountName']}"
                     self._token = api.create(f"{account}/token", {"spec": {"boundObjectRef": bound}})["status"]["token"]
                 return {path: self._token}
-            case {"emptyDir": _}:
+            case {"emptyDir": _}:  # release 0.3.0 has them
                 return {}
         raise AssertionError(f"expected a kind of volume that is supported here, got {source}")
 
@@ -166,6 +172,7 @@ class PodSandbox:
         steps = [["mount", "--bind", root, root]]
         for path in sorted(mounts):  # the checkout may be below the container's /tmp
             steps += [["mkdir", "-p", f"{root}{path}"], ["mount", "--rbind", mounts[path], f"{root}{path}"]]
+        steps.append(["mount", "-t", "tmpfs", "-o", "size=64m", "shm", root / "dev/shm"])  # as a runtime makes it
         steps.append(["mount", "-o", "remount,bind,ro", root])
         variables = {
             "PATH": f"{Path(sys.executable).parent}:{programs}:/usr/bin",

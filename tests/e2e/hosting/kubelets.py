@@ -10,6 +10,7 @@ import requests
 
 from controlplane import objects
 from controlplane.api import ApiRefusedError
+from controlplane.keys import make_server_certificate
 from simulator.kube.objects import seconds, timestamp
 from sources.kube.decode.fields import rfc3339
 from tests.e2e import isolated
@@ -30,7 +31,7 @@ class Kubelets:
 
     `grace_seconds` overrides the pods' own grace periods, so that cleaning up takes no time. Pods with a container
     that `killed` names get none. `releases` has the folder of an image's tag. While `slow_starts` is set, new pods
-    other than Bayplan's do not start.
+    other than Bayplan's do not start. Pods find the kubelets' certificate among the cluster's authorities.
     """
 
     def __init__(self, plane, usage, *, hosts):
@@ -43,6 +44,8 @@ class Kubelets:
         self.slow_starts = False
         self._syncs_volumes = True
         self._hosts = hosts
+        self._certificate, key = make_server_certificate(usage.addresses.values())
+        self._identity = plane.run.write("kubelets.pem", self._certificate + key)
         self._endings = {}  # by UID
         self._threads = []
         self._stopped = threading.Event()
@@ -87,7 +90,7 @@ class Kubelets:
         lease = {"metadata": {"name": name}, "spec": {"renewTime": rfc3339(time.time())}}
         self.plane.admin.create(isolated.NODE_LEASES, lease)
         handler = type("Handler", (_Server,), {"kubelets": self, "node": name})
-        self._stack.enter_context(isolated.serving(handler, PORT, address))
+        self._stack.enter_context(isolated.serving(handler, PORT, address, [self._identity]))
 
     def running(self, container):
         """Return the pods in which a container of this name runs now."""
@@ -143,6 +146,7 @@ class Kubelets:
         """Run a pod until it is deleted or a container exits. None is restarted, so that a crash is noticed."""
         address = self.usage.addresses[pod["spec"]["nodeName"]]
         sandbox = PodSandbox(self.plane, pod, node_address=address, hosts=self._hosts, releases=self.releases)
+        sandbox.authorities = self._certificate
         self.sandboxes.append(sandbox)
         try:
             sandbox.start(api)

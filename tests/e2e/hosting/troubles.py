@@ -72,7 +72,7 @@ def jobs_cluster(binaries, *, monitored=False):
         for namespace in (SHOP, INTERNAL):
             cluster.api.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
         _reset_workers(cluster)
-        guide.add_kubelet_config(cluster.plane)
+        guide.add_kubelet_config(cluster.plane, signed=True)
         if monitored:
             cluster.add_monitoring(_SYSTEM)
         cluster.start_scheduler()

@@ -13,7 +13,6 @@ import pytest
 import yaml
 
 from tests.e2e.hosting import network
-from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import DEPLOY
 from tests.nodes import guide
@@ -73,7 +72,7 @@ class ChartDefaults(Webhook):
 
 
 class QuickStart(Webhook):
-    """The README's three commands. Here, `assess` chooses the layout `webhook` and the kubelets.
+    """The README's three commands. Here, `assess` chooses the layout `webhook` and the signed kubelets.
 
     CI runs this one on the oldest Kubernetes.
     """
@@ -81,20 +80,25 @@ class QuickStart(Webhook):
     source = "kubelet"
 
     def install(self):
-        guide.add_kubelet_config(self.cluster.plane)
+        guide.add_kubelet_config(self.cluster.plane, signed=True)
         return self.checkout.run(ASSESS, INSTALL, AWAIT_ROLLOUT)
 
 
-class WebhookByKustomize(Webhook):
-    """The manual's kustomization."""
+class WebhookByTemplate(Webhook):
+    """The manual's `helm template` and `kubectl apply`."""
 
     def install(self):
-        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
-        return self.checkout.run(guide.command(guide.KUSTOMIZE, "cp deploy/overlays/"), "kubectl apply -k .")
+        write_values(self.checkout)
+        self.checkout.run(guide.namespace_command())
+        return self._apply()
 
     def enforce(self):
-        self.checkout.set_policy(enforce=[SHOP])
-        return self.checkout.run("kubectl apply -k .")
+        self.checkout.paste_values(guide.readme_yaml("enforce: "))
+        return self._apply()
+
+    def _apply(self):
+        self.checkout.render()
+        return self.checkout.run(guide.apply_command())
 
 
 class QuickStartWithExtender(Way):
@@ -157,7 +161,7 @@ class DeschedulerAlone(Way):
 WAYS = (
     ChartDefaults,
     QuickStart,
-    WebhookByKustomize,
+    WebhookByTemplate,
     QuickStartWithExtender,
     ExtenderAsService,
     SecondScheduler,
