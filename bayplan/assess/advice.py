@@ -10,16 +10,19 @@ from typing import Final
 
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.fitting.distribution import minor_of
+from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
-from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command, is_published
+from bayplan.helm import VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
+from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
 
+NO_DRAINS: Final = "this version of Karpenter would add needless nodes for delayed evictions"
 _MOST_NAMESPACES: Final = 3
 _OF_THE_PLATFORM: Final = ("kube-", "openshift-", "gke-", "gmp-", "cattle-")
 
@@ -56,7 +59,7 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     minor = minor_of(layout.version)
     adapted = f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else ""
     yield f"preset: {DEFAULT_PRESET}{adapted}"
-    yield "# The chart adds the layout's settings. For Kustomize, copy them from the overlay's policy.yaml."
+    yield "# The chart adds the layout's settings."
     if layout.name is Layout.ALONE:
         yield f"signals: {{source: none}}  # the layout {layout.name} measures no load"
         return
@@ -70,6 +73,14 @@ def scope_lines(layout: LayoutChoice) -> Iterator[str]:
     extra = [name for name in layout.served if name not in STEERED_BY_DEFAULT]
     if layout.name is Layout.WEBHOOK and extra:
         yield f"scope: {{schedulerNames: {{add: {json.dumps(extra)}}}}}  # so that the webhook steers their pods"
+
+
+def known_policy(assessment: Assessment) -> Policy | None:
+    """Return the policy whose `enforce` the values must keep, or None if Bayplan is installed with an unknown one."""
+    chosen = assessment.judged_by
+    if chosen.installed:
+        return chosen.policy
+    return None if chosen.installations else load_preset(DEFAULT_PRESET).policy
 
 
 def gains_from_drains(assessment: Assessment) -> bool:
@@ -88,7 +99,7 @@ def _lines_without_prometheus(signals: SignalsChoice) -> Iterator[str]:
         return
     yield f"# {printable(signals.why_kubelets)}, so load is read from the kubelets."
     if signals.certificates.signed is None:
-        yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."
+        yield "# If their certificates are self-signed, as on kubeadm and kind, that fails: install metrics-server."
     yield "source: kubelet"
 
 
@@ -104,17 +115,13 @@ def prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[s
     if signals.selector:
         settings.append(f"selector: {json.dumps(signals.selector)}  # it also holds other clusters' series")
     if given is not None and given.cloud_auth is not None:
-        settings.append(f"cloudAuth: {given.cloud_auth}  # the pods need a cloud identity: see deploy/recipes")
+        settings.append(f"cloudAuth: {given.cloud_auth}  # the pods need a cloud identity that may query it")
     resources = [*resource_lines(signals.missing, load_preset(DEFAULT_PRESET).policy)]
     return [*nested("prometheus", settings), *nested("resources", resources)]
 
 
-def next_commands(assessment: Assessment, given: Invocation, *, for_script: bool = True) -> list[str]:
-    """Return the commands that write the values, install Bayplan, and let it act.
-
-    A person is told to edit the values file, since the next upgrade from that file would undo a `--set`.
-    A script cannot follow a comment, so its last command has the placeholder NAMESPACE.
-    """
+def next_commands(assessment: Assessment, given: Invocation) -> list[str]:
+    """Return the commands that write the values, install Bayplan, and let it act once the values are edited."""
     if obstacle := assessment.layout.obstacle:
         instead = assessment.layout.instead
         remedy = f"assess it again with --layout {instead}" if instead else "upgrade the cluster, then assess it again"
@@ -123,21 +130,20 @@ def next_commands(assessment: Assessment, given: Invocation, *, for_script: bool
     chosen = assessment.judged_by
     namespace = given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
-    verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
-    names = _namespaces(assessment)
-    if for_script:
-        how_to_act = "name where it may act" + (f", such as {','.join(names)}" if names else "")
-    else:
-        example = json.dumps(names or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
-        how_to_act = f"list namespaces in {printable(str(given.values))}, such as `enforce: {example}`"
+    file = printable(str(given.values))
+    upgrade = helm_command("upgrade", *flags, namespace=namespace)
+    before = [*_writing_values(given), *_opening_prometheus(layout, given), *_preparing(layout, given)]
+    if (known := known_policy(assessment)) is None or known.acts:  # pasted, it would act without the user's own limits
+        copying = f"# FIRST copy your own settings into {file}, and check its `enforce`; then run:"
+        return [*before, copying, f"#   {upgrade}", *_scheduler_step(layout, given)]
+    example = json.dumps(_namespaces(assessment) or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
+    how_to_act = f"list namespaces in {file}, such as `enforce: {example}`"
     return [
-        *_writing_values(given),
-        *_opening_prometheus(layout, given),
-        *_preparing(layout, given),
-        helm_command(verb, *flags, namespace=namespace),
+        *before,
+        upgrade if chosen.installed else helm_command("install", *flags, namespace=namespace),
         *_scheduler_step(layout, given),
         f"# it now observes; when `bayplan status` looks right, {how_to_act}",
-        helm_command("upgrade", *flags, ENFORCE_FLAG * for_script, namespace=namespace),
+        upgrade,
     ]
 
 
@@ -154,11 +160,12 @@ def _writing_values(given: Invocation) -> Iterator[str]:
 
 def _opening_prometheus(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     """Print the commands as comments: they open a port, and the values work without them."""
-    if layout.name is Layout.ALONE:
+    if layout.name is Layout.ALONE and not layout.signals.is_untrusted:
         return
+    purpose = "for load, and before you assess again" if layout.name is Layout.ALONE else "for latency objectives"
     for barrier in layout.signals.access.barriers:
         if barrier.objects:
-            yield f"# for latency objectives, {barrier.remedy}:"
+            yield f"# {purpose}, {barrier.remedy}:"
         for manifest in barrier.objects:
             as_json = json.dumps(manifest, separators=(",", ":"))
             yield f"#   echo {shlex.quote(as_json)} | kubectl{given.cluster_options()} apply -f -"
@@ -166,8 +173,14 @@ def _opening_prometheus(layout: LayoutChoice, given: Invocation) -> Iterator[str
 
 def _preparing(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     yield from (f"# {line}" for line in layout.platform.first)
-    if layout.name is Layout.HOST and layout.platform.enforces_pod_security:  # which refuses the host's network
-        kubectl = f"kubectl{given.cluster_options()}"
+    if layout.name is not Layout.HOST:
+        return
+    kubectl = f"kubectl{given.cluster_options()}"
+    hosts = layout.platform.control_plane.hosts
+    if hosts.unlabelled:  # the extender's DaemonSet would get no pod there
+        words = shlex.join([*hosts.unlabelled, f"{CONTROL_PLANE_LABEL}={hosts.label_value}"])
+        yield f"{kubectl} label --overwrite node {words}"
+    if layout.platform.enforces_pod_security:  # which refuses the host's network
         namespace = f"namespace {given.namespace}"
         yield f"{kubectl} get {namespace} 2>/dev/null || {kubectl} create {namespace}"
         yield f"{kubectl} label --overwrite {namespace} pod-security.kubernetes.io/enforce=privileged"

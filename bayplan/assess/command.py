@@ -18,6 +18,7 @@ from bayplan.assess.advice import Invocation, next_commands
 from bayplan.assess.assessment import Assessment, assess_cluster
 from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
+from bayplan.assess.images import how_to_push
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.installation import with_installation
 from bayplan.assess.layout import Layout
@@ -218,7 +219,7 @@ def _answer(
     values = write_values_text(assessment, prometheus, registry=given.registry)
     advice = _Advice(
         policy=write_policy_text(assessment, prometheus),
-        commands=looking or next_commands(assessment, given, for_script=output == "json"),
+        commands=looking or next_commands(assessment, given),
         values=None if looking or assessment.layout.obstacle else values,
     )
     try:  # files first, so that a closed pipe does not lose them
@@ -238,14 +239,14 @@ def _warnings(assessment: Assessment, given: Invocation, *, installs: bool) -> I
     if installs and chosen.name != DEFAULT_PRESET:
         warning = f"this assessment is for {chosen}, but --write-values writes the preset {DEFAULT_PRESET}"
         if chosen.origin is Origin.FILE:
-            warning += f". To install your file instead, give Helm --set-file policyText={chosen.name}"
+            warning += ". To install your file instead, put its text into the values, below `policyText: |`"
         yield warning
     if given.wrote_values and (chosen.installed or chosen.installations):
-        yield f"{given.values} has none of the installation's own settings: copy those you need from `helm get values`"
+        yield f"{given.values} has none of the installation's own settings: copy them from `helm get values`"
     if given.wrote_values and given.lacks_registry:
         yield (
-            f"{given.values} lacks image.registry, which only a release can omit. Push the images from a checkout "
-            "with `make push REGISTRY=HOST/PATH`, then run this again with --registry HOST/PATH"
+            f"{given.values} lacks image.registry, which only a release can omit. Push the images with "
+            f"{how_to_push()}, then run this again with --registry HOST/PATH"
         )
 
 

@@ -5,15 +5,14 @@ and the estimate all follow that layout. For `descheduler`, which moves nothing 
 that could go show what another layout would do.
 """
 
-import json
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Final
 
 from bayplan.assess.fitting.autoscalers import AutoscalerAdvice, advise_on_autoscalers
+from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.fitting.distribution import (
-    CONTROL_PLANE_LABEL,
     OPENSHIFT_DNS_PORT,
     chart_values,
     find_version,
@@ -21,7 +20,8 @@ from bayplan.assess.fitting.distribution import (
     minor_of,
     why_not_installable,
 )
-from bayplan.assess.fitting.platforms import Part, Platform, find_platform
+from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
+from bayplan.assess.fitting.platforms import ONLY_AS_SERVICE, Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
@@ -46,6 +46,7 @@ from policies.values.pods import DEFAULT_SCHEDULER, Pod, live_pods
 STEERED_BY_DEFAULT: Final = (DEFAULT_SCHEDULER, GKE_SCHEDULER)
 _FARGATE_SCHEDULER: Final = "fargate-scheduler"
 _ENROLS_SINCE: Final = 36
+_NEEDS_TRUST: Final = "load needs a Prometheus, metrics-server or signed kubelet certificates"
 _MOST_ON_AUTOSCALERS: Final = 2  # remarks on the screen; JSON has all
 
 
@@ -71,7 +72,7 @@ class LayoutChoice:
     """A layout, why it was chosen, and what speaks against it.
 
     `served` names the schedulers whose pods it would move for load. `can_enrol` is whether pods may be enrolled.
-    `pods` are those that it would serve. `values` are further flags of Helm, and `obstacle` is why Helm would refuse.
+    `pods` are those that it would serve. `values` are further ones for the chart. `obstacle` is why it cannot work.
     `instead` is a layout without that obstacle, if there is one. `all_nodes` is whether the policy needs kube-scheduler
     to weigh every node.
     """
@@ -87,7 +88,7 @@ class LayoutChoice:
     signals: SignalsChoice = field(default_factory=SignalsChoice)
     autoscalers: AutoscalerAdvice = field(default_factory=AutoscalerAdvice)
     pods: Sequence[str] = ()
-    values: Sequence[tuple[str, str]] = ()
+    values: Sequence[ChartValue] = ()
     obstacle: str | None = None
     instead: Layout | None = None
     platform: Platform = field(default_factory=Platform)
@@ -115,7 +116,10 @@ def choose_layout(
     namespace: str = DEFAULT_NAMESPACE,
     all_nodes: bool = False,
 ) -> LayoutChoice:
-    """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work."""
+    """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work.
+
+    If load could come only from kubelets that cannot be verified, the layout is `descheduler`, whatever was asked.
+    """
     cluster = inputs.cluster
     version = find_version(inputs)
     too_old = why_not_installable(version, of_kubelets=not inputs.server_version)
@@ -127,16 +131,14 @@ def choose_layout(
     pods = _pods_to_serve(cluster)
     moving = find_schedulers(cluster, pods)
     advised, why = _first_that_suits(platform, _rank(inputs, moving, signals))
-    name, why = (asked, "you asked for it") if asked else (advised, why)
+    name = advised
+    if asked not in {None, Layout.ALONE} and signals.is_untrusted:
+        why = f"you asked for {asked}, but {_NEEDS_TRUST}"
+    elif asked:
+        name, why = asked, "you asked for it"
     obstacle = too_old or (platform.refused.get(_PARTS[name]) if name in _PARTS else None)
     fixed = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
     served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(scheduler.name for scheduler in moving)))]
-    autoscalers = advise_on_autoscalers(inputs, api, preset)
-    settings = [*platform.settings]
-    if autoscalers.against_drains:
-        settings.append("drains.enabled=false")
-    if name is Layout.HOST and len(cluster.nodes) > ALWAYS_SEARCHED and not all_nodes:
-        settings.append("extender.nominate=true")
     choice = LayoutChoice(
         name=name,
         why=why,
@@ -146,9 +148,8 @@ def choose_layout(
         served=served,
         can_enrol=_can_enrol(version) is not False,
         signals=signals,
-        autoscalers=autoscalers,
+        autoscalers=advise_on_autoscalers(inputs, api, preset),
         pods=[str(pod) for pod in pods if pod.scheduler_name in served],
-        values=[*_values(name, inputs, signals), *(("--set", setting) for setting in settings)],
         obstacle=obstacle,
         instead=advised if obstacle and not too_old else None,
         platform=platform,
@@ -158,7 +159,7 @@ def choose_layout(
     if name is Layout.WEBHOOK and not obstacle:
         whom = "the pods that wait now" if pods_wait else "waiting pods"
         warnings.insert(0, f"the extender would also keep new pods off overloaded nodes, and reserve room for {whom}")
-    return replace(choice, warnings=warnings)
+    return replace(choice, warnings=warnings, values=[*_values(choice, cluster)])
 
 
 def _pods_to_serve(cluster: Cluster) -> list[Pod]:
@@ -169,16 +170,22 @@ def _pods_to_serve(cluster: Cluster) -> list[Pod]:
     return [pod for pod in owned if pod.node not in fargate and pod.scheduler_name != _FARGATE_SCHEDULER]
 
 
-def _values(name: Layout, inputs: AssessInputs, signals: SignalsChoice) -> Iterator[tuple[str, str]]:
-    ports = [(OPENSHIFT_DNS_PORT, "UDP"), (OPENSHIFT_DNS_PORT, "TCP")] if is_openshift(inputs.cluster) else []
-    if name is not Layout.ALONE:
-        ports += [(port, "TCP") for port in signals.ports]
-        if signals.url is None and not signals.metrics_server:
-            yield "--set", f"kubelets={'unverified' if signals.certificates.signed is False else 'verified'}"
-    yield from chart_values(inputs.cluster, inputs.server_version, on_hosts=name is Layout.HOST)
+def _values(choice: LayoutChoice, cluster: Cluster) -> Iterator[ChartValue]:
+    yield from chart_values(cluster, choice.version)
+    yield from choice.platform.values
+    if choice.name is Layout.HOST:
+        if role := choice.platform.control_plane.hosts.label_value:
+            why = "this cluster's control-plane nodes have this label"
+            yield ChartValue(("extender", "nodeSelector", CONTROL_PLANE_LABEL), role, why)
+        if len(cluster.nodes) > ALWAYS_SEARCHED and not choice.all_nodes:
+            why = f"above {ALWAYS_SEARCHED} nodes, kube-scheduler's sample may lack a replacement's node"
+            yield ChartValue(("extender", "nominate"), value=True, reason=why)
+    ports = [(OPENSHIFT_DNS_PORT, "UDP"), (OPENSHIFT_DNS_PORT, "TCP")] if is_openshift(cluster) else []
+    if choice.name is not Layout.ALONE:
+        ports += [(port, "TCP") for port in choice.signals.ports]
     if ports:
-        listed = json.dumps([{"port": port, "protocol": protocol} for port, protocol in ports], separators=(",", ":"))
-        yield "--set-json", f"networkPolicy.extraEgressPorts={listed}"
+        listed = [{"port": port, "protocol": protocol} for port, protocol in ports]
+        yield ChartValue(("networkPolicy", "extraEgressPorts"), listed, "where the pods of DNS or Prometheus listen")
 
 
 def _first_that_suits(platform: Platform, ranked: Sequence[tuple[Layout, str]]) -> tuple[Layout, str]:
@@ -201,6 +208,7 @@ def _rank(inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: Signa
             Layout.ALONE,
             f"above {MAX_NODES} nodes, moves for load need a Prometheus or metrics-server",
         ),
+        (signals.is_untrusted, Layout.ALONE, _NEEDS_TRUST),
         (busiest == SECOND_SCHEDULER, Layout.BASE, f"most pods already use {SECOND_SCHEDULER}"),
         (provider, Layout.WEBHOOK, f"{provider} manages the scheduler, so it cannot be given the extender"),
         (busiest != DEFAULT_SCHEDULER, Layout.WEBHOOK, f"most pods use {busiest}, and can keep it"),
@@ -219,18 +227,18 @@ def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[Found
     if against := choice.platform.against(_PARTS.get(name)):
         yield against
     if name is Layout.ALONE:
-        has_other = not all(map(choice.platform.against, Part))
+        has_other = not (choice.signals.is_untrusted or all(map(choice.platform.against, Part)))
         alternative = ": moves for load and emptying nodes need another layout" if has_other else ""
         yield f"it only fixes placement and cleans up{alternative}"
     elif _lacks_signals(inputs, choice.signals):
         yield f"above {MAX_NODES} nodes, moves for load need metrics-server or a Prometheus: pass --prometheus-url"
     if name is Layout.HOST:
-        yield from _host_warnings(choice, inputs.cluster)
+        yield from _host_warnings(choice)
     for scheduler in moving:
         if scheduler.at_admission:
             yield f"{describe_admission(scheduler)}, which defeats enrolment in the layout base"
         if name is Layout.WEBHOOK and scheduler.name not in STEERED_BY_DEFAULT:
-            yield f"take {scheduler.name} out of the policy unless it honours preferred node affinity"
+            yield f"take {scheduler.name} out of the values unless it honours preferred node affinity"
     if len(inputs.cluster.nodes) > ALWAYS_SEARCHED:
         yield from _large_cluster_warnings(choice)
     if name is Layout.BASE:
@@ -241,10 +249,11 @@ def _large_cluster_warnings(choice: LayoutChoice) -> Iterator[str]:
     if choice.name is Layout.WEBHOOK:
         yield (
             f"above {ALWAYS_SEARCHED} nodes a preference is often missed, and emptying nodes needs gates; "
-            "with --set steering.gates=true, a replacement waits for Bayplan to nominate its node"
+            "with `steering: {gates: true}` in the values, a replacement waits for Bayplan to nominate its node"
         )
     if choice.name is Layout.HOST:
         yield describe_cost(all_nodes=choice.all_nodes)
+    yield "Bayplan's default requests and limits suit smaller clusters: see docs/setup/large-clusters.md"
 
 
 def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:
@@ -255,19 +264,21 @@ def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:
     if choice.name is Layout.WEBHOOK:
         yield from autoscalers.against_steering
     yield from autoscalers.against_drains
-    if choice.name is not Layout.ALONE:
+    if choice.name is not Layout.ALONE or choice.signals.is_untrusted:
         yield from choice.signals.warnings
+    if choice.name is not Layout.ALONE:
         yield from autoscalers.settings[:_MOST_ON_AUTOSCALERS]
         if more := autoscalers.settings[_MOST_ON_AUTOSCALERS:]:
             yield f"-o json has {len(more)} more on autoscalers"
 
 
-def _host_warnings(choice: LayoutChoice, cluster: Cluster) -> Iterator[str]:
+def _host_warnings(choice: LayoutChoice) -> Iterator[str]:
     if choice.managed_by:
         yield f"{choice.managed_by} does not let you configure its kube-scheduler"
     yield from scheduler_warnings(choice.scheduler_files)
-    if not any(CONTROL_PLANE_LABEL in node.labels for node in cluster.nodes.values()):
-        yield f"no node has the label {CONTROL_PLANE_LABEL}: select kube-scheduler's hosts in extender.nodeSelector"
+    if not choice.platform.control_plane.hosts.names:
+        yield f"no node was found to run kube-scheduler: give those that do the label {CONTROL_PLANE_LABEL}="
+        yield f"if kube-scheduler runs on no node, {ONLY_AS_SERVICE}"
     if choice.signals.url is not None and not choice.signals.access.admits_hosts:
         yield (
             "the extender uses the hosts' network, so a NetworkPolicy keeps it from Prometheus: "
@@ -284,7 +295,7 @@ def _base_warnings(version: str) -> Iterator[str]:
 
 
 def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:
-    return signals.url is None and not signals.metrics_server and len(inputs.cluster.nodes) > MAX_NODES
+    return signals.reads_kubelets and len(inputs.cluster.nodes) > MAX_NODES
 
 
 def _can_enrol(version: str) -> bool | None:

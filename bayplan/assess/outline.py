@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.images import how_to_push
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, sections
 from bayplan.cluster.schedulers import describe_admission
 from bayplan.policy.choice import Origin
@@ -54,10 +55,10 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
 def steps_title(assessment: Assessment, commands: Sequence[str] = ()) -> str:
     """Return the words above the next commands."""
     if assessment.judged_by.installed or assessment.judged_by.installations:
-        switches = any(command.startswith("helm ") for command in commands)
+        switches = any("helm upgrade " in command for command in commands)
         return "To switch to these values" if switches else "To see what Bayplan is doing"
     if any(command.endswith(" REGISTRY") for command in commands):
-        return f"{NEXT_STEPS}, once `make push REGISTRY=HOST/PATH` in its repository has pushed the images"
+        return f"{NEXT_STEPS}, once {how_to_push()} has pushed the images"
     if assessment.layout.instead:
         return "This layout cannot be installed here"
     return "Bayplan cannot be installed here yet" if assessment.layout.obstacle else NEXT_STEPS

@@ -19,7 +19,7 @@ _HEAD: Final = """\
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 """
-# What the extender needs of deploy/overlays/control-plane-host/scheduler-configuration.yaml.
+# What the extender needs of deploy/recipes/control-plane-host/scheduler-configuration.yaml.
 _EXTENDER_SETTINGS: Final = """\
 extenders:
 - {urlPrefix: "http://127.0.0.1:8888/v1", filterVerb: filter, prioritizeVerb: prioritize, preemptVerb: preempt,

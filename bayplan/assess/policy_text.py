@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bayplan.assess.advice import gains_from_drains, setup_lines
+from bayplan.assess.advice import NO_DRAINS, gains_from_drains, setup_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
 from bayplan.assess.proposals import Proposal, Proposals
@@ -27,7 +27,7 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
         pods = format_count(assessment.drains.saved, "pod")
         yield f"drains: {{enabled: true}}  # spares {pods} downtime or a stuck drain; needs the drains' webhook"
     elif assessment.layout.autoscalers.against_drains:
-        yield "drains: {enabled: false}  # this version of Karpenter would add needless nodes for delayed evictions"
+        yield f"drains: {{enabled: false}}  # {NO_DRAINS}"
     yield from _eviction_lines(assessment.proposals)
 
 

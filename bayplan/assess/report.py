@@ -13,6 +13,7 @@ from bayplan.assess.html.workload_table import render_workload_table
 from bayplan.assess.outline import outline, steps_title
 from bayplan.assess.summary import summarise
 from bayplan.assess.wording import Detail, Section, alerts, describe_source
+from bayplan.shipped import locate_files
 from policies.totals.wording import in_node_hours
 
 _MOST_DETAILS: Final = 200
@@ -21,15 +22,15 @@ _OPEN_DETAILS: Final = 4
 
 def render_report(assessment: Assessment, *, policy: str, commands: list[str], values: str | None = None) -> str:
     """Return the whole document."""
-    steps = "\n".join(map(text, commands))
+    steps = "\n".join(text(locate_files(command)) for command in commands)
     advised = f"<p>The values:</p><pre>{escape(values)}</pre>" if values else ""
     if not assessment.judged_by.installed:
         advised += f"<details><summary>A policy to tune later</summary><pre>{escape(policy)}</pre></details>"
     scheduler = ""
     if values:
         for file in assessment.layout.scheduler_files:
-            steps = text(" ".join(file.steps))
-            scheduler += f"<p>{text(file.heading)}</p><pre>{escape(file.text)}</pre><p>{steps}</p>"
+            how = text(locate_files(" ".join(file.steps)))
+            scheduler += f"<p>{text(file.heading)}</p><pre>{escape(file.text)}</pre><p>{how}</p>"
     cards = render_cards(
         (topic, statement.gist, statement.sentence, "") for topic, statement in summarise(assessment).items()
     )
@@ -37,7 +38,7 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str], v
         f'{_panel("alerts", "Read this first", alerts(assessment), gain=None)}<div id="summary">{cards}</div>'
         f"{render_node_map(assessment)}{render_workload_table(assessment)}"
         f"{_panel('findings', 'Findings', outline(assessment), gain=assessment.gain)}"
-        f"<section><h2>Next steps</h2>{scheduler}<p>{prose(steps_title(assessment, commands))}:</p>"
+        f"<section><h2>Next steps</h2>{scheduler}<p>{prose(locate_files(steps_title(assessment, commands)))}:</p>"
         f"<pre>{steps}</pre>{advised}</section>"
     )
     return render_file("Bayplan assessment", body, at=assessment.at, intro=f"{describe_source(assessment)}.")
@@ -58,12 +59,12 @@ def _article(section: Section, *, more: str) -> str:
     if rest := items[shown:]:
         more += f"<details><summary>{len(section.details) - shown:,} more</summary><ul>{''.join(rest)}</ul></details>"
     first = f"<ul>{''.join(items[:shown])}</ul>" if items else ""
-    return f"<article><h3>{prose(section.headline)}</h3>{first}{more}</article>"
+    return f"<article><h3>{prose(locate_files(section.headline))}</h3>{first}{more}</article>"
 
 
 def _item(detail: Detail) -> str:
-    notes = "".join(f"<small>{prose(note)}</small>" for note in detail.notes)
-    return f"<li>{text(detail.subject)}{prose(detail.text)}{notes}</li>"
+    notes = "".join(f"<small>{prose(locate_files(note))}</small>" for note in detail.notes)
+    return f"<li>{text(detail.subject)}{prose(locate_files(detail.text))}{notes}</li>"
 
 
 def _gain_bars(gain: Gain) -> str:

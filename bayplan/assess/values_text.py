@@ -1,42 +1,32 @@
-"""Writes the chart's values for an assessed cluster, each with its reason."""
+"""Writes the chart's values for an assessed cluster, each with its reason.
+
+Of two equal top-level keys, Helm silently takes the last. Settings of the policy therefore go under `assessed`, which
+leaves `policy` free for the blocks that users append.
+"""
 
 import hashlib
 import json
 import math
-import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import Any, Final
+from typing import Any
 
 import yaml
 
-from bayplan.assess.advice import prometheus_lines, scope_lines
+from bayplan.assess.advice import NO_DRAINS, known_policy, prometheus_lines, scope_lines
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.fitting.series import nested
 from bayplan.assess.fitting.signals import SignalsChoice
-from bayplan.assess.layout import Layout, LayoutChoice
+from bayplan.assess.layout import Layout
 from bayplan.helm import is_published
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from sources.input_files import LARGEST_SETTINGS
 
-_SIZED_FOR: Final = 100  # nodes, by the chart's default requests and limits
-_ON_FARGATE: Final = "on Fargate, the kubelet has the default port"
-_REASONS: Final = {
-    "criticalPodsQuota": "GKE admits the system's priority classes only under a quota",
-    "descheduler.kind": "AKS Automatic asks for probes, which a CronJob lacks",
-    "drains.enabled": "this version of Karpenter would add needless nodes for delayed evictions",
-    "drains.port": _ON_FARGATE,
-    "extender.nodeSelector": "this cluster's control-plane nodes have this label",
-    "extender.nominate": "above 100 nodes, kube-scheduler's sample may lack a replacement's node",
-    "fixedUser": "OpenShift assigns the user IDs",
-    "networkPolicy.extraEgressPorts": "where the pods of DNS or Prometheus listen",
-    "steering.port": _ON_FARGATE,
-}
-
 
 def write_values_text(assessment: Assessment, prometheus: Prometheus | None, *, registry: str | None) -> str:
-    """Return values under which Bayplan only observes. `prometheus` has the settings that the user gave, if any."""
+    """Return values that let Bayplan act nowhere new. `prometheus` has the settings that the user gave, if any."""
     body = "".join(f"{line}\n" for line in _lines(assessment, prometheus, registry))
     return f"{_heading(body)}\n{body}"
 
@@ -59,43 +49,56 @@ def _lines(assessment: Assessment, prometheus: Prometheus | None, registry: str 
     does = "fixes placement" if alone else "rebalances nodes, protects services and makes room"
     yield _line("preset", DEFAULT_PRESET, does + ("" if layout.autoscalers.against_drains else "; protects drains"))
     yield _line("layout", layout.name.value, layout.why)
-    yield from _settings(layout)
-    if not alone:
-        yield from nested("policy", [*scope_lines(layout), *_signal_lines(layout.signals, prometheus)])
-    yield _line("enforce", [], "the namespaces where Bayplan acts; it observes all others")
+    if layout.signals.reads_kubelets and not alone:
+        yield _line("kubelets", "verified", _why_kubelets(layout.signals))
+    known = known_policy(assessment)
+    kept = []
+    if known is not None and known.drains.enforce:
+        kept.append(
+            ChartValue(("drains", "enforce"), [*known.drains.enforce], "where Bayplan already helps with drains")
+        )
+    yield from _settings([*layout.values, *kept])
+    yield from nested("assessed", [*_assessed_lines(assessment, prometheus)])
+    if known is None:
+        yield "# FILL THIS IN: `enforce`, as your installation has it. Without it, Bayplan would stop acting."
+    else:
+        yield _line("enforce", [*known.enforce], "the namespaces where Bayplan acts; it observes all others")
     if registry is not None:
         yield _line("image", {"registry": registry}, "where you pushed the images" if registry else "nodes have them")
     elif not is_published():
         yield _line(
             "image", {"registry": ""}, "FILL THIS IN: where you pushed the images; only a release knows its own"
         )
-    if len(assessment.use.nodes) > _SIZED_FOR:
-        yield f"# The default requests and limits suit {_SIZED_FOR} nodes; see docs/setup/large-clusters.md."
 
 
-def _settings(layout: LayoutChoice) -> Iterator[str]:
-    """Turn the layout's flags of Helm into a line for each top-level key."""
+def _settings(settings: Sequence[ChartValue]) -> Iterator[str]:
+    """Yield a line for each top-level key."""
     values: dict[str, Any] = {}
     reasons: dict[str, list[str]] = {}
-    known = _REASONS | {"kubelets": _why_kubelets(layout.signals)}
-    for flag, setting in layout.values:
-        path, _, text = setting.partition("=")
-        keys = [key.replace(r"\.", ".") for key in re.split(r"(?<!\\)\.", path)]
+    for path, value, reason in settings:
         parent = values
-        for key in keys[:-1]:
+        for key in path[:-1]:
             parent = parent.setdefault(key, {})
-        parent[keys[-1]] = text if flag == "--set-string" else yaml.safe_load(text)
-        reasons.setdefault(keys[0], []).append(known[".".join(keys[:2])])
+        parent[path[-1]] = value
+        reasons.setdefault(path[0], []).append(reason)
     return (_line(key, value, "; ".join(reasons[key])) for key, value in values.items())
 
 
+def _assessed_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
+    layout = assessment.layout
+    if layout.name is not Layout.ALONE:
+        yield from scope_lines(layout)
+        yield from _signal_lines(layout.signals, prometheus)
+    known = known_policy(assessment)
+    if layout.autoscalers.against_drains and not (known and known.drains.enforce):
+        yield _line("drains", {"enabled": False}, NO_DRAINS)
+
+
 def _why_kubelets(signals: SignalsChoice) -> str:
-    certificates = {
-        True: "the cluster signs their certificates",
-        False: "their certificates are self-signed",
-        None: "say unverified if their certificates are self-signed",
-    }
-    return f"{_why_not_prometheus(signals)}, so they give the load; {certificates[signals.certificates.signed]}"
+    why = f"{_why_not_prometheus(signals)}, so they give the load"
+    if signals.certificates.signed:
+        return f"{why}; the cluster signs their certificates"
+    return f"{why}; CHECK with `bayplan doctor`, as that fails if their certificates are self-signed"
 
 
 def _why_not_prometheus(signals: SignalsChoice) -> str:

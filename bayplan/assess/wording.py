@@ -285,7 +285,7 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
     ]
     if outlook.saved and outlook.why_off is not None:
         example = next(pod.pod for pod in outlook.pods if pod.with_drains.outcome is Outcome.SURGES)
-        step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
+        step = f"but {outlook.why_off}" if outlook.enabled else "with `drains: {enabled: true}` in the values"
         step = step if assessment.judged_by.installed else "once `enforce` lists their namespaces"
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
     assumed = []

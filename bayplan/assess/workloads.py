@@ -237,10 +237,8 @@ class WorkloadTable:
             return ""
         steps = [] if worst.with_drains.outcome is Outcome.SURGES else ["add a node before the drain"]
         if self._drains.why_off is not None:
-            enabled = self._drains.enabled
-            steps.append(
-                "list its namespace in `enforce`" if enabled else "enforce with the chart value `drains.enabled=true`"
-            )
+            enabling = "" if self._drains.enabled else ", with `drains: {enabled: true}` in the values"
+            steps.append(f"list its namespace in `enforce`{enabling}")
         return f"To drain it without downtime: {', and '.join(steps)}" if steps else ""
 
 

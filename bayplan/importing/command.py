@@ -21,9 +21,11 @@ from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 _HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until `enforce` lists a namespace.\n"
 _ABOVE_QUERIES: Final = f"# How load is measured. The queries are those of the preset {DEFAULT_PRESET}.\n"
 _QUERY_WIDTH: Final = 100
-# With --set-file, an upgrade that forgets the flag would replace the policy by the preset, while `enforce` stays.
+# In this layout `assess` writes no source of load, which would contradict the imported policy's.
+_WRITE_VALUES: Final = f"bayplan assess --layout descheduler --write-values {VALUES_FILE} --registry REGISTRY"
 _ADD_TO_VALUES: Final = f"(echo 'policyText: |'; sed 's/^/  /' FILE) >> {VALUES_FILE}"
 _FOR_CONSOLIDATION: Final = (
+    f"Write the chart's values: {_WRITE_VALUES}",
     f"Add the policy to the chart's values: {_ADD_TO_VALUES}",
     "Consolidation must choose the new pods' nodes, so use the layout webhook, control-plane-host or service.",
     "To empty nodes, set plan.consolidation.mode: enforce in the policy.",
@@ -90,7 +92,7 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
     return [
         *lines,
         "Install it, and let it observe:",
-        f"  bayplan assess --layout descheduler --write-values {VALUES_FILE} --registry REGISTRY",
+        f"  {_WRITE_VALUES}",
         *(steering if policy.needs_extender else ()),
         f"  {_ADD_TO_VALUES}",
         f"  {helm_command('install', flags)}",

@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
+from bayplan.assess.fitting.hosts import Hosts, find_hosts
 from bayplan.assess.fitting.pod_flags import Flags, read_flags
 from bayplan.assess.surroundings import UNREADABLE
 from policies.values.cluster import Cluster
@@ -61,7 +62,10 @@ _DISTRIBUTIONS: Final = (
         name="k0s",
         sign=r"\+k0s|k0sproject\.io/",
         usual_flags=_without_profiling("/var/lib/k0s/pki/scheduler.conf"),
-        how_to_configure=f"In k0s.yaml, set spec.scheduler.extraArgs.config to {SCHEDULER_FILE}. Then restart k0s.",
+        how_to_configure=(
+            f"In k0s.yaml, set spec.scheduler.extraArgs.config to {SCHEDULER_FILE}. Then restart k0s. "
+            "Every controller must be a node (--enable-worker), or its kube-scheduler has no extender."
+        ),
     ),
     Distribution(
         name="MicroK8s",
@@ -83,7 +87,11 @@ _DISTRIBUTIONS: Final = (
         name="Talos",
         sign=r"^osImage=Talos|talos\.dev/|=/system/secrets/kubernetes/",
         usual_flags={"config": "/system/config/kubernetes/kube-scheduler/scheduler-config.yaml"},
-        how_to_configure="Talos writes that file: put the settings under cluster.scheduler.config of each machine.",
+        how_to_configure=(
+            "Talos writes that file, so put the settings into each machine's configuration. If that has a document "
+            "KubeSchedulerConfig (new ones do from Talos 1.14), they go under its `config`. "
+            "Otherwise they go under cluster.scheduler.config. Talos refuses both together."
+        ),
     ),
     Distribution(
         name="kOps",
@@ -128,6 +136,7 @@ class ControlPlane:
     """
 
     scheduler_flags: Mapping[str, Flags] = field(default_factory=dict)
+    hosts: Hosts = field(default_factory=Hosts)
     distribution: Distribution | None = None
     configures_admission: bool = False
 
@@ -142,6 +151,7 @@ def find_control_plane(api: KubeApi, cluster: Cluster, version: str) -> ControlP
     api_servers = [_flags_of(api, pod, "kube-apiserver") for pod in _static_pods(cluster, "kube-apiserver")[:1]]
     return ControlPlane(
         scheduler_flags=flags_by_host,
+        hosts=find_hosts(cluster, flags_by_host),
         distribution=_recognise(signs),
         configures_admission=any("admission-control-config-file" in flags.values for flags in api_servers),
     )

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final, NamedTuple
 
+from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.surroundings import UNREADABLE
 from bayplan.cluster.providers import find_provider
@@ -13,11 +14,10 @@ from policies.values.cluster import Cluster
 from sources.kube.api import KubeApi
 
 OPENSHIFT_DNS_PORT: Final = 5353
-CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
 _AKS_CA: Final = "kubernetes.azure.com/kubelet-serving-ca"
 _APPROVER: Final = re.compile("(cert|csr)-approver|talos-cloud-controller-manager")
 _KUBEADM: Final = "/api/v1/namespaces/kube-system/configmaps/kubelet-config"
-_METRICS_SERVER: Final = "/apis/apps/v1/namespaces/kube-system/deployments/metrics-server"
+METRICS_SERVER: Final = "/apis/apps/v1/namespaces/kube-system/deployments/metrics-server"
 
 
 def minor_of(version: str) -> int | None:
@@ -58,15 +58,13 @@ def is_talos(api: KubeApi, cluster: Cluster) -> bool:
     return any("talos.dev/" in key for node in cluster.nodes.values() for key in node.labels)
 
 
-def chart_values(cluster: Cluster, version: str, *, on_hosts: bool) -> Iterator[tuple[str, str]]:
-    """Yield the flags of Helm without which pods would not start. `on_hosts` is for the layout control-plane-host."""
+def chart_values(cluster: Cluster, version: str) -> Iterator[ChartValue]:
+    """Yield the values without which pods would not start."""
     if find_provider(cluster, version) == "GKE":
-        yield "--set", "criticalPodsQuota=true"
+        why = "GKE admits the system's priority classes only under a quota"
+        yield ChartValue(("criticalPodsQuota",), value=True, reason=why)
     if is_openshift(cluster):
-        yield "--set", "fixedUser=false"
-    roles = {node.labels[CONTROL_PLANE_LABEL] for node in cluster.nodes.values() if CONTROL_PLANE_LABEL in node.labels}
-    if on_hosts and roles == {"true"}:  # k3s and RKE2
-        yield "--set-string", "extender.nodeSelector." + CONTROL_PLANE_LABEL.replace(".", r"\.") + "=true"
+        yield ChartValue(("fixedUser",), value=False, reason="OpenShift assigns the user IDs")
 
 
 class KubeletCertificates(NamedTuple):
@@ -105,7 +103,7 @@ def _by_kubeadm(api: KubeApi) -> Iterator[KubeletCertificates]:
 
 def _by_metrics_server(api: KubeApi) -> Iterator[KubeletCertificates]:
     """It reads the same port, and is Ready only while that works."""
-    raw = api.request("GET", _METRICS_SERVER).body
+    raw = api.request("GET", METRICS_SERVER).body
     containers = raw["spec"]["template"]["spec"]["containers"]
     flags = " ".join(
         word for container in containers for key in ("command", "args") for word in container.get(key) or ()

@@ -10,6 +10,7 @@ from sources.snapshots.kubectl import Raw, field_at, mappings_at, text_at
 
 _LINKERD: Final = "policy.linkerd.io"
 _LINKERD_OPEN: Final = frozenset({"all-unauthenticated", "cluster-unauthenticated", "audit"})
+_SERVER_VERSIONS: Final = ("v1beta3", "v1beta1")  # only the first shows accessPolicy, and an older Linkerd lacks it
 _VIZ_SERVER: Final = "prometheus-admin"  # which the chart linkerd-viz always installs
 _ISTIO: Final = "security.istio.io/v1beta1"
 _ISTIO_ROOT: Final = "istio-system"
@@ -37,7 +38,8 @@ def linkerd_barrier(api: KubeApi, target: Target, *, was_refused: bool) -> Barri
 
 
 def _linkerd_server(api: KubeApi, target: Target) -> Raw | None:
-    for server in _listed(api, f"{_LINKERD}/v1beta1", target.service.namespace, "servers"):
+    lists = (_listed(api, f"{_LINKERD}/{version}", target.service.namespace, "servers") for version in _SERVER_VERSIONS)
+    for server in next(filter(None, lists), []):
         spec = server["spec"]
         selects_pod = "podSelector" in spec and selects(spec["podSelector"], target.backend.labels)
         if selects_pod and target.backend.is_port(spec["port"]):

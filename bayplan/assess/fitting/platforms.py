@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import Final
 
+from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.fitting.control_plane import ControlPlane, find_control_plane
 from bayplan.assess.fitting.distribution import is_openshift, is_talos, minor_of
 from bayplan.assess.fitting.own_namespace import namespace_labels
@@ -20,7 +21,10 @@ _OF_AKS: Final = (
     *("azure-extensions-usage-system", "azureml", "azuresecuritylinuxagent"),
     *("dataprotection-microsoft", "flux-system", "gatekeeper-system", "sc-system", "tigera-system"),
 )
-_FARGATE_PORTS: Final = ("drains.port=10270", "steering.port=10272")  # the kubelet has 10250 on the pod's address
+_FARGATE_PORTS: Final = {"drains": 10270, "steering": 10272}  # the kubelet has 10250 on the pod's address
+ONLY_AS_SERVICE: Final = (
+    "only the layout service can give it the extender: see docs/setup/layouts.md#certificates-for-the-layout-service"
+)
 
 
 class Part(Enum):
@@ -35,13 +39,13 @@ class Part(Enum):
 class Platform:
     """How a platform differs from plain Kubernetes.
 
-    A `refused` part gets no command, and a `discouraged` one only on request; both say why. `settings` are for Helm's
-    `--set`, and `first` is what the user must see to before. `own_namespaces` are prefixes, and get no label.
+    A `refused` part gets no command, and a `discouraged` one only on request; both say why. `values` are for the
+    chart, and `first` is what the user must see to before. `own_namespaces` are prefixes, and get no label.
     """
 
     refused: Mapping[Part, str] = field(default_factory=dict)
     discouraged: Mapping[Part, str] = field(default_factory=dict)
-    settings: Sequence[str] = ()
+    values: Sequence[ChartValue] = ()
     first: Sequence[str] = ()
     warnings: Sequence[str] = ()
     own_namespaces: Sequence[str] = ()
@@ -59,6 +63,10 @@ def find_platform(api: KubeApi, cluster: Cluster, version: str, *, namespace: st
     control_plane = find_control_plane(api, cluster, version)
     distribution = control_plane.distribution
     level = namespace_labels(api, namespace).get("pod-security.kubernetes.io/enforce", "privileged")
+    refused = {}
+    # These distributions label their hosts. Nodes that were only inferred from pods have no labels at all.
+    if distribution and not control_plane.hosts.names and any(node.labels for node in cluster.nodes.values()):
+        refused[Part.HOST_EXTENDER] = f"{distribution.name} runs kube-scheduler on no node here, so {ONLY_AS_SERVICE}"
     against_host = {}
     if distribution is not None:
         against_host[Part.HOST_EXTENDER] = f"{distribution.name} manages kube-scheduler, and undoes edits of its flags"
@@ -68,6 +76,7 @@ def find_platform(api: KubeApi, cluster: Cluster, version: str, *, namespace: st
     may_have_default = control_plane.configures_admission or (distribution is not None and distribution.name == "RKE2")
     return replace(
         platform,
+        refused={**refused, **platform.refused},
         discouraged={**against_host, **platform.discouraged},
         enforces_pod_security=platform.enforces_pod_security or may_have_default or level != "privileged",
         control_plane=control_plane,
@@ -97,7 +106,6 @@ def _aks_automatic(version: str) -> Platform:
         refused[Part.WEBHOOK] = f"AKS Automatic refuses mutating webhooks before Kubernetes 1.{_AKS_WEBHOOKS_SINCE}"
     return Platform(
         refused=refused,
-        settings=["descheduler.kind=Deployment"],  # its safeguards ask for probes, which the CronJob lacks
         first=[f"Helm's hooks have no probes: add {DEFAULT_NAMESPACE} to `az aks safeguards update --excluded-ns`"],
         warnings=["AKS Automatic restricts edits of nodes, so leave emptying them to its autoscaler"],
         own_namespaces=_OF_AKS,
@@ -109,7 +117,10 @@ def _only_fargate() -> Platform:
     return Platform(
         refused={Part.SECOND_SCHEDULER: why, Part.HOST_EXTENDER: why},
         discouraged={Part.WEBHOOK: "on Fargate each pod has a node of its own, so no pod moves there"},
-        settings=_FARGATE_PORTS,
+        values=[
+            ChartValue((webhook, "port"), port, "on Fargate, the kubelet has the default port")
+            for webhook, port in _FARGATE_PORTS.items()
+        ],
         first=[
             "Bayplan's pods stay Pending unless a Fargate profile selects their namespace:",
             f"eksctl create fargateprofile --cluster CLUSTER --name bayplan --namespace {DEFAULT_NAMESPACE}",
@@ -119,9 +130,10 @@ def _only_fargate() -> Platform:
 
 def _partly_fargate(nodes: int) -> Platform:
     """Keep the default port, since the security groups of other nodes may open no other."""
+    ports = " and ".join(f"`{webhook}: {{port: {port}}}`" for webhook, port in _FARGATE_PORTS.items())
     return Platform(
         warnings=[
             f"no pod moves from or to Fargate ({format_count(nodes, 'node')})",
-            f"if a Fargate profile selects {DEFAULT_NAMESPACE}, add --set {','.join(_FARGATE_PORTS)}",
+            f"if a Fargate profile selects {DEFAULT_NAMESPACE}, add {ports} to the values",
         ]
     )

@@ -6,7 +6,12 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 from urllib.parse import SplitResult, urlsplit
 
-from bayplan.assess.fitting.distribution import KubeletCertificates, find_kubelet_certificates, is_openshift
+from bayplan.assess.fitting.distribution import (
+    METRICS_SERVER,
+    KubeletCertificates,
+    find_kubelet_certificates,
+    is_openshift,
+)
 from bayplan.assess.fitting.prometheus_access import Access, check_access
 from bayplan.assess.fitting.series import Needed, describe_missing, find_missing
 from bayplan.assess.inputs import AssessInputs
@@ -30,6 +35,10 @@ _OPENSHIFT_CA: Final = (
     "OpenShift's kubelets have a CA of their own, which changes monthly: to read them, "
     "mount a synced copy of the ConfigMap openshift-config-managed/kubelet-serving-ca as signals.kubelet.caFile"
 )
+_UNCHECKED: Final = (
+    "the kubelets' certificates were not checked: if they are self-signed, Bayplan measures no load, "
+    "and `bayplan doctor` says so; then install metrics-server, and assess again"
+)
 _WITHOUT_LATENCIES: Final = "until Bayplan's pods can query Prometheus, latency objectives get no data and move no pod"
 
 
@@ -51,6 +60,16 @@ class SignalsChoice:
     metrics_server: bool = False
     latency_url: str | None = None
     access: Access = field(default_factory=Access)
+
+    @property
+    def reads_kubelets(self) -> bool:
+        """Whether only the kubelets are left to give the load."""
+        return self.url is None and not self.metrics_server
+
+    @property
+    def is_untrusted(self) -> bool:
+        """Whether only kubelets are left whose certificates cannot be verified, so that no load can be read."""
+        return self.reads_kubelets and self.certificates.signed is False
 
 
 def choose_signals(
@@ -110,7 +129,7 @@ def _describe_barriers(access: Access) -> list[str]:
 
 def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why: str) -> SignalsChoice:
     """The kubelets report more than metrics-server, but come first only if their certificates can be verified."""
-    has_metrics = _metrics_server_works(inputs, preset)
+    has_metrics = _metrics_server_works(inputs, api, preset)
     has_some_metrics = has_metrics or inputs.basis == "metrics-server"
     if has_some_metrics and len(inputs.cluster.nodes) > MAX_NODES:  # the kubelets are too many to be read at all
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
@@ -123,18 +142,16 @@ def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why:
         return SignalsChoice(why_kubelets=why, certificates=found)
     if has_metrics:
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
-    if found.signed is None:
-        doubt = "the kubelets' certificates were not checked; if they are self-signed, say kubelets=unverified"
-        return SignalsChoice(why_kubelets=why, certificates=found, warnings=[doubt])
-    risk = (
-        f"according to {found.evidence}, the kubelets' certificates are self-signed; "
-        "with kubelets=unverified, whoever impersonates a kubelet can falsify its load"
-    )
-    instead = "if `kubectl top nodes` works, read load from metrics-server instead: docs/setup/metrics-sources.md"
-    return SignalsChoice(why_kubelets=why, certificates=found, warnings=[risk, instead])
+    if found.signed is None:  # verifying them is safe either way, and gives up nothing that might work
+        return SignalsChoice(why_kubelets=why, certificates=found, warnings=[_UNCHECKED])
+    warnings = [
+        f"{why}, metrics-server gave no usage, and the kubelets' certificates are self-signed ({found.evidence})",
+        "to get load, pass --prometheus-url or install metrics-server, and assess again: docs/setup/metrics-sources.md",
+    ]
+    return SignalsChoice(why_kubelets=why, certificates=found, warnings=warnings)
 
 
-def _metrics_server_works(inputs: AssessInputs, preset: Policy) -> bool:
+def _metrics_server_works(inputs: AssessInputs, api: KubeApi, preset: Policy) -> bool:
     """One that cannot read the kubelets may still answer, so count the nodes that it measures."""
     live = inputs.surroundings.live
     measured = inputs.surroundings.saved.get(NODE_METRICS)
@@ -143,12 +160,18 @@ def _metrics_server_works(inputs: AssessInputs, preset: Policy) -> bool:
             measured = list_raw(live, NODES_PATH).items
         except UNREADABLE:
             return False
-    if measured is None:  # the files may have the metrics of pods alone
-        return inputs.basis == "metrics-server"
+    if measured is None:  # the files may have the metrics of pods alone, or none
+        return inputs.basis == "metrics-server" or _metrics_server_is_ready(api)
     nodes = inputs.cluster.nodes
     expected = {name for name, node in nodes.items() if node.ready} - left_out_nodes(nodes, preset).keys()
     covered = expected & {text_at(raw, "metadata", "name") for raw in measured}
     return bool(covered) and len(covered) >= preset.signals.min_coverage * len(expected)
+
+
+def _metrics_server_is_ready(api: KubeApi) -> bool:
+    with suppress(*UNREADABLE):
+        return bool(api.request("GET", METRICS_SERVER).body["status"]["readyReplicas"])
+    return False
 
 
 def _find_unused_prometheus(api: KubeApi, *, live: bool) -> tuple[str | None, str]:
@@ -176,5 +199,5 @@ def _within_cluster(api: KubeApi, local: str) -> tuple[str, str]:
     with suppress(*UNREADABLE):
         for url in find_prometheus_urls(api):
             if _split(url).path == _split(local).path.rstrip("/"):
-                return url, f"pods cannot reach {local}, so the policy names {url}: check that it is the same server"
-    return local, f"pods cannot reach {local}: put Prometheus' address within the cluster into the policy"
+                return url, f"pods cannot reach {local}, so the values name {url}: check that it is the same server"
+    return local, f"pods cannot reach {local}: put Prometheus' address within the cluster into the values"

@@ -1,7 +1,7 @@
 """The objects by which `bayplan assess` recognises a platform, such as Fargate or OpenShift."""
 
 from tests.bayplan.assess.objects import STATIC, WEB, nodes, workload
-from tests.raw import raw_node
+from tests.raw import raw_node, raw_pod
 
 COMPUTE = "eks.amazonaws.com/compute-type"
 ON_FARGATE = [f"fargate-{at}" for at in range(4)]
@@ -24,3 +24,5 @@ FARGATE = [
     *workload("api", "fargate-scheduler", ON_FARGATE, namespace="serverless"),
 ]
 TALOS = [*(node(f"n{at}", osImage="Talos (v1.11.2)") for at in (1, 2, 3)), STATIC, *WEB]
+# With it, Talos' kubelets have signed certificates.
+APPROVER = raw_pod("kubelet-serving-cert-approver-0", scheduler_name="default-scheduler")

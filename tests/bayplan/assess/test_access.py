@@ -9,13 +9,14 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from sources.prometheus.responses import Series
-from tests.bayplan.assess.objects import NAMES, URL, WEB, config_map, nodes, prometheus
+from tests.bayplan.assess.objects import NAMES, URL, WEB, config_map, deployment, nodes, prometheus
 from tests.raw import raw_object
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
 GIVEN = f"--prometheus-url={URL}"
 SELF_SIGNED = config_map("kubelet-config", kubelet="port: 10250")
+INSECURE = deployment("metrics-server", "--kubelet-insecure-tls")
 NODE_METRICS = [
     raw_object("metrics.k8s.io/v1beta1", "NodeMetrics", name, namespace=None, usage={"cpu": "1", "memory": "1Gi"})
     for name in NAMES
@@ -44,7 +45,7 @@ def network_policy(*rules):
 
 def reads_load_from_prometheus(found):
     values = yaml.safe_load(found["values"])
-    return "kubelets" not in values and "source" not in values["policy"]["signals"]
+    return "kubelets" not in values and "source" not in values["assessed"]["signals"]
 
 
 def objects_to_apply(found):
@@ -79,7 +80,7 @@ def test_a_closed_prometheus_gives_no_load_until_the_printed_objects_are_applied
     kept = [raw for raw in objects if (raw["kind"], "m", raw["metadata"]["name"]) not in replaced]
     afterwards = assess([*nodes(), *NODE_METRICS, *kept, *remedy], GIVEN)
 
-    assert yaml.safe_load(found["values"])["policy"]["signals"]["source"] == "metrics-server"
+    assert yaml.safe_load(found["values"])["assessed"]["signals"]["source"] == "metrics-server"
     assert cause in found["warnings"]
     assert "latency objectives get no data" in found["warnings"]
     assert reads_load_from_prometheus(afterwards)
@@ -117,11 +118,30 @@ def test_an_extender_on_the_hosts_is_not_admitted_by_its_namespace(assess):
     assert "by an ipBlock" in assess(objects, GIVEN, "--layout=control-plane-host")["warnings"]
 
 
-@pytest.mark.parametrize(("measured", "kubelets"), [(NODE_METRICS, None), (NODE_METRICS[:1], "unverified")])
-def test_a_working_metrics_server_is_preferred_to_unverified_kubelets(assess, measured, kubelets):
+@pytest.mark.parametrize(
+    ("measured", "layout"),
+    [
+        (NODE_METRICS, "webhook"),
+        (NODE_METRICS[:1], "descheduler"),
+        ([INSECURE], "webhook"),
+        ([INSECURE | {"status": {}}], "descheduler"),
+        ([INSECURE, *NODE_METRICS[:1]], "descheduler"),
+    ],
+)
+def test_beside_self_signed_kubelets_only_a_working_metrics_server_gives_load(assess, measured, layout):
     values = yaml.safe_load(assess([*nodes(), *WEB, SELF_SIGNED, *measured])["values"])
 
-    assert values.get("kubelets") == kubelets
+    assert (values["layout"], values.get("kubelets")) == (layout, None)
+    assert values.get("assessed") == ({"signals": {"source": "metrics-server"}} if layout == "webhook" else None)
+
+
+def test_a_closed_prometheus_is_offered_as_the_way_to_get_load(assess):
+    closed = [*nodes(), SELF_SIGNED, *guarded(), network_policy()]
+
+    found = assess(closed, GIVEN)
+
+    assert found["layout"]["name"] == "descheduler"
+    assert reads_load_from_prometheus(assess([*closed, *objects_to_apply(found)], GIVEN))
 
 
 class _ForwardedPort:
@@ -141,8 +161,8 @@ def assess_live(tmp_path, monkeypatch):
     """Assess a cluster with a Prometheus in each of some namespaces, given the proxy's reply for each."""
     monkeypatch.setattr("bayplan.assess.live_inputs._open_service", lambda *_: _ForwardedPort())
 
-    def run(policies=(), **replies):
-        service, pod = prometheus()
+    def run(policies=(), more=None, **replies):
+        service, pod = guarded(sidecar="linkerd-proxy" if more else None)
         services = [service | {"metadata": service["metadata"] | {"namespace": name}} for name in replies]
         lists = {"/api/v1/nodes": nodes(), "/api/v1/pods": [], "/api/v1/services": services}
         lists["/apis/metrics.k8s.io/v1beta1/nodes"] = NODE_METRICS
@@ -152,7 +172,7 @@ def assess_live(tmp_path, monkeypatch):
                 lists[f"/apis/networking.k8s.io/v1/namespaces/{name}/networkpolicies"] = [*policies]
                 server.script(f"/api/v1/namespaces/{name}/services/prometheus", Reply(body=service))
                 server.script(f"/api/v1/namespaces/{name}/services/http:prometheus:80/proxy/api/v1/query", reply)
-            for path, items in lists.items():
+            for path, items in (lists | (more or {})).items():
                 server.script(path, Reply(body={"metadata": {}, "items": items}))
             words = ["assess", "-ojson", "--past=1h", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
             return json.loads(CliRunner().invoke(main, words, catch_exceptions=False).stdout)
@@ -180,6 +200,18 @@ def test_only_a_refusal_by_the_pod_itself_rules_a_prometheus_out(assess_live, re
     assert reads_load_from_prometheus(found) == is_open
     assert ("source: metrics-server" in found["values"]) != is_open
     assert said in "\n".join(found["layout"]["warnings"])
+
+
+@pytest.mark.parametrize(("versions", "is_open"), [(["v1beta1", "v1beta3"], True), (["v1beta1"], False)])
+def test_a_linkerd_server_is_read_in_the_version_that_shows_its_access_policy(assess_live, versions, is_open):
+    def server(version):
+        spec = {"podSelector": {}, "port": 9090} | ({"accessPolicy": "audit"} if version == "v1beta3" else {})
+        return raw_object(f"policy.linkerd.io/{version}", "Server", "p", namespace="m", spec=spec)
+
+    served = {f"/apis/policy.linkerd.io/{version}/namespaces/m/servers": [server(version)] for version in versions}
+    unreached = status(503, "ServiceUnavailable", "dial tcp: i/o timeout")
+
+    assert reads_load_from_prometheus(assess_live(more=served, m=unreached)) == is_open
 
 
 def test_of_two_prometheus_servers_the_open_one_is_chosen(assess_live):

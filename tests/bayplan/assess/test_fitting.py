@@ -5,7 +5,17 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from policies.model.loading import load
-from tests.bayplan.assess.objects import NAMES, URL, WEB, config_map, deployment, nodes, prometheus, single_replica
+from tests.bayplan.assess.objects import (
+    NAMES,
+    STATIC,
+    URL,
+    WEB,
+    config_map,
+    deployment,
+    nodes,
+    prometheus,
+    single_replica,
+)
 from tests.raw import raw_object, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
@@ -29,15 +39,15 @@ def test_files_have_the_version_of_their_newest_kubelet(assess, newest, installs
     ("objects", "flag"),
     [
         (nodes("v1.35.1-gke.1"), "criticalPodsQuota: true"),
-        (nodes(labels={"node.openshift.io/os_id": "rhcos"}), "fixedUser: false"),
+        ([*nodes(labels={"node.openshift.io/os_id": "rhcos"}), STATIC], "fixedUser: false"),
         (nodes(labels={"node-role.kubernetes.io/control-plane": "true"}), "kubernetes.io/control-plane: 'true'"),
         (nodes(), "kubelets: verified"),
-        ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "kubelets: unverified"),
+        ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "layout: descheduler"),
         ([*nodes(), config_map("kubelet-config", kubelet="serverTLSBootstrap: true")], "kubelets: verified"),
         ([*nodes(), config_map("kubelet-config", kubelet=None)], "kubelets: verified"),
-        ([*nodes(), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets: unverified"),
+        ([*nodes(), deployment("metrics-server", "--kubelet-insecure-tls")], "source: metrics-server"),
         ([*nodes("v1.35.1-eks-1"), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets: verified"),
-        (nodes(labels={"kubernetes.azure.com/role": "agent"}), "kubelets: unverified"),
+        (nodes(labels={"kubernetes.azure.com/role": "agent"}), "layout: descheduler"),
         (nodes(labels={"kubernetes.azure.com/kubelet-serving-ca": "cluster"}), "kubelets: verified"),
     ],
 )
@@ -45,7 +55,7 @@ def test_helms_values_suit_the_distribution(assess, objects, flag):
     found = assess(objects, "--layout=control-plane-host")
 
     assert flag in found["values"]
-    assert ("can falsify its load" in found["warnings"]) == ("unverified" in flag)
+    assert ("certificates are self-signed (" in found["warnings"]) == ("descheduler" in flag)
 
 
 @pytest.mark.parametrize(("target", "opened"), [(9090, None), (80, None), (8080, 8080), ("web", 10902)])
@@ -130,5 +140,5 @@ def test_the_examples_are_namespaces_whose_pods_may_move(assess):
 
     others = [*workload("shop"), *workload("db", local_storage=("data",)), *workload("gke-managed"), *workload("m")]
 
-    assert "such as shop,default\n" in assess([*nodes(), *WEB, *others], f"--prometheus-url={URL}")["next"]
+    assert '`enforce: ["shop", "default"]`' in assess([*nodes(), *WEB, *others], f"--prometheus-url={URL}")["next"]
     assert "kubectl" not in assess(nodes())["next"]

@@ -17,7 +17,7 @@ from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
 WEB = workload(cpu=2000)
-AKS = raw_node("n4", labels={"kubernetes.azure.com/cluster": "c"})
+AKS = raw_node("n4", labels={"kubernetes.azure.com/kubelet-serving-ca": "cluster"})
 
 
 @pytest.fixture
@@ -94,7 +94,7 @@ def test_gates_are_only_mentioned_where_the_scheduler_samples_nodes(assess_file,
 
     assert "gates" not in found["policy"]
     assert "gates" not in found["values"]
-    assert ("--set steering.gates=true" in " ".join(found["layout"]["warnings"])) == gates
+    assert ("`steering: {gates: true}`" in " ".join(found["layout"]["warnings"])) == gates
 
 
 @pytest.mark.parametrize(("layout", "said"), [("descheduler", "need another layout"), ("base", "version is unknown")])

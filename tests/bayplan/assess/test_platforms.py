@@ -4,21 +4,25 @@ import pytest
 
 from policies.model.loading import load
 from tests.bayplan.assess.objects import STATIC, WAITING, WEB, deployment, nodes, workload
-from tests.bayplan.assess.platforms import FARGATE, OPENSHIFT, TAINT, TALOS, aks_automatic, node
-from tests.raw import raw_pod
+from tests.bayplan.assess.platforms import APPROVER, FARGATE, OPENSHIFT, TAINT, TALOS, aks_automatic, node
 
 
 @pytest.mark.parametrize(
     ("objects", "layout", "why", "printed"),
     [
-        (aks_automatic("v1.35.2"), "descheduler", "refuses mutating webhooks", "{kind: Deployment}"),
+        (aks_automatic("v1.35.2"), "descheduler", "refuses mutating webhooks", "az aks safeguards"),
         (aks_automatic(""), "descheduler", "before Kubernetes 1.36", "az aks safeguards"),
         ([*aks_automatic("v1.36.0"), *WAITING], "webhook", "AKS manages", "kubelets: verified"),
         (FARGATE, "descheduler", "no pod moves there", "eksctl create fargateprofile"),
-        (TALOS, "webhook", "on Talos", "kubelets: unverified"),
-        ([*TALOS, raw_pod("kubelet-serving-cert-approver-0")], "webhook", "on Talos", "kubelets: verified"),
+        (TALOS, "descheduler", "signed kubelet certificates", "helm install"),
+        ([*TALOS, APPROVER], "webhook", "on Talos", "kubelets: verified"),
         ([*TALOS, deployment("metrics-server", "--secure-port=1")], "webhook", "on Talos", "kubelets: verified"),
-        ([*nodes(labels={"extensions.talos.dev/zfs": "2"}), STATIC], "webhook", "on Talos", "kubelets: unverified"),
+        (
+            [*nodes(labels={"extensions.talos.dev/zfs": "2"}), STATIC, APPROVER],
+            "webhook",
+            "on Talos",
+            "kubelets: verified",
+        ),
     ],
 )
 def test_the_advised_layout_is_one_that_the_platform_admits(assess, objects, layout, why, printed):
@@ -50,8 +54,8 @@ def test_a_refused_layout_gets_the_reason_and_no_command(assess, objects, asked,
     ("objects", "asked", "warning", "printed"),
     [
         (FARGATE, "webhook", "no pod moves there", "steering: {port: 10272}"),
-        (TALOS, "control-plane-host", "machine configuration", "enforce=privileged\nhelm "),
-        (OPENSHIFT, "control-plane-host", "reverts changes", "fixedUser: false"),
+        ([*TALOS, APPROVER], "control-plane-host", "machine configuration", "enforce=privileged\nhelm "),
+        ([*OPENSHIFT, STATIC], "control-plane-host", "reverts changes", "fixedUser: false"),
     ],
 )
 def test_a_discouraged_layout_gets_its_commands_and_a_warning(assess, objects, asked, warning, printed):
@@ -64,7 +68,7 @@ def test_a_discouraged_layout_gets_its_commands_and_a_warning(assess, objects, a
 def test_beside_fargate_only_the_pods_of_other_nodes_are_served(assess):
     found = assess([*FARGATE, *nodes("v1.36.0-eks-1"), *WEB])
 
-    assert "such as default\n" in found["next"]
+    assert '`enforce: ["default"]`' in found["next"]
     assert found["mobility"]["movable"] == 3
     assert "port:" not in found["values"]
     assert "fargate-scheduler" not in found["policy"]
@@ -79,7 +83,7 @@ def test_fargates_own_taint_makes_no_pod_misplaced(assess):
 def test_namespaces_that_aks_manages_are_no_examples(assess):
     found = assess([*aks_automatic("v1.36.0"), *workload("nginx", namespace="app-routing-system")])
 
-    assert "such as default\n" in found["next"]
+    assert '`enforce: ["default"]`' in found["next"]
 
 
 def test_openshift_is_read_through_metrics_server(assess):

@@ -5,6 +5,7 @@ import yaml
 
 from bayplan.assess.own_scheduler import CONFIGURATION
 from tests.bayplan.assess.objects import nodes
+from tests.bayplan.assess.platforms import APPROVER
 from tests.raw import raw_node, raw_object, raw_pod
 
 HOST = "--layout=control-plane-host"
@@ -121,14 +122,15 @@ def annotated(key):
         (annotated("rke.cattle.io/internal-ip"), "RKE", "kubecfg-kube-scheduler.yaml"),
         (nodes(labels={"kops.k8s.io/instancegroup": "a"}), "kOps", "kops replace"),
         (nodes(labels={"extensions.talos.dev/zfs": "2"}), "Talos", "cluster.scheduler.config"),
+        (nodes(labels={"extensions.talos.dev/zfs": "2"}), "Talos", "document KubeSchedulerConfig"),
         (nodes(labels={"node.openshift.io/os_id": "rhcos"}), "OpenShift", "supports no extender"),
         (nodes(labels={"minikube.k8s.io/name": "m"}), "minikube", "minikube start"),
         (annotated("cluster.x-k8s.io/machine"), "Cluster API", "KubeadmControlPlane"),
     ],
 )
 def test_a_distribution_that_owns_the_manifest_gets_the_webhook_unless_asked(assess, hosts, name, said):
-    advised = assess([*hosts, static_pod()])
-    asked = assess([*hosts, static_pod()], HOST)
+    advised = assess([*hosts, static_pod(), APPROVER])
+    asked = assess([*hosts, static_pod(), APPROVER], HOST)
 
     assert (advised["layout"]["name"], advised["schedulerFiles"]) == ("webhook", [])
     assert name in advised["layout"]["why"]

@@ -126,7 +126,7 @@ def test_an_emptied_field_counts_as_absent(assess, patch):
 
 
 def test_the_screen_admits_a_guess_about_the_kubelets(assess):
-    assert "if they are self-signed, say kubelets=unverified" in assess(HEALTHY)
+    assert "if they are self-signed, Bayplan measures no load" in assess(HEALTHY)
 
 
 def test_with_prices_the_saving_is_money(assess):

@@ -31,10 +31,10 @@ def test_five_lines_with_their_reasons_and_the_two_commands_that_follow(write):
     assert "list namespaces in values.yaml, such as `enforce: [" in how_to_act
 
 
-def test_json_keeps_a_last_command_that_a_script_can_fill_in(write):
-    result = write(EKS, REGISTRY, "--output=json")
+def test_json_has_the_commands_of_the_screen(write):
+    commands = json.loads(write(EKS, REGISTRY, "--output=json").stdout)["next"]
 
-    assert json.loads(result.stdout)["next"][-1].endswith(" -f values.yaml --set 'enforce={NAMESPACE}'")
+    assert write(EKS, REGISTRY).stdout.endswith("".join(f"  {command}\n" for command in commands))
 
 
 def test_a_missing_registry_is_said_everywhere_and_a_second_run_adds_it(write):
@@ -70,14 +70,14 @@ def test_no_file_is_written_that_cannot_be_installed_or_would_be_replaced(write)
 def test_a_prometheus_that_gives_no_load_is_kept_for_objectives(write):
     write([*EKS, *prometheus("web")])
 
-    assert (written()["kubelets"], written()["policy"]) == ("verified", {"signals": {"prometheus": {"url": URL}}})
+    assert (written()["kubelets"], written()["assessed"]) == ("verified", {"signals": {"prometheus": {"url": URL}}})
     assert written()["networkPolicy"] == {"extraEgressPorts": [{"port": 10902, "protocol": "TCP"}]}
 
 
 def test_metrics_server_is_preferred_to_kubelets_of_which_nothing_is_known(write):
     write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)])
 
-    assert (written().get("kubelets"), written()["policy"]) == (None, {"signals": {"source": "metrics-server"}})
+    assert (written().get("kubelets"), written()["assessed"]) == (None, {"signals": {"source": "metrics-server"}})
 
 
 def test_the_advised_policy_has_the_source_of_the_values(write):
@@ -89,14 +89,14 @@ def test_the_advised_policy_has_the_source_of_the_values(write):
 def test_a_name_from_the_cluster_cannot_add_a_value(write):
     write([*nodes(), *workload(scheduler="x\nfixedUser: false #\u2028podLabels: 1")])
 
-    assert written().keys() == {"preset", "layout", "kubelets", "policy", "enforce", "image"}
+    assert written().keys() == {"preset", "layout", "kubelets", "assessed", "enforce", "image"}
 
 
 def test_the_schedulers_lines_are_printed_and_are_the_shipped_ones(write):
     screen = write([*nodes(), STATIC], "--html=report.html").stdout
 
     assert all(line in screen for line in CONFIGURATION.splitlines())
-    assert "KubeSchedulerConfiguration" in Path("report.html").read_text()
+    assert all(words in Path("report.html").read_text() for words in ("KubeSchedulerConfiguration", "helm install"))
     shipped = yaml.safe_load((DEPLOY / "recipes/control-plane-host/scheduler-configuration.yaml").read_text())
     printed = yaml.safe_load(CONFIGURATION)
     assert printed.pop("clientConnection").items() <= shipped["clientConnection"].items()
@@ -105,9 +105,9 @@ def test_the_schedulers_lines_are_printed_and_are_the_shipped_ones(write):
 
 def test_a_wheel_names_its_own_chart_and_a_release_the_published_one(write, tmp_path, monkeypatch):
     monkeypatch.setattr(helm, "_PACKAGE", package := tmp_path / "my env")
-    (package / "chart").mkdir(parents=True)
-    (package / "chart/Chart.yaml").touch()
-    assert "helm install bayplan 'my env/chart' -n " in write(EKS).stdout
+    (package / "deploy/chart").mkdir(parents=True)
+    (package / "deploy/chart/Chart.yaml").touch()
+    assert "helm install bayplan 'my env/deploy/chart' -n " in write(EKS).stdout
 
     (package / "published-chart.txt").write_text("oci://r.example/charts/bayplan --version 1.0.0\n")
     output = write(EKS).output

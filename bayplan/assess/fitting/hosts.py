@@ -1,0 +1,40 @@
+"""Finds the nodes on which kube-scheduler runs, so that the extender's DaemonSet can select them."""
+
+from collections import Counter
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from policies.values.cluster import Cluster
+
+CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
+_ROLE_LABELS: Final = frozenset(
+    {
+        CONTROL_PLANE_LABEL,
+        "node-role.kubernetes.io/master",
+        "node-role.kubernetes.io/controlplane",  # RKE
+        "node.kubernetes.io/microk8s-controlplane",
+    }
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Hosts:
+    """The nodes with a kube-scheduler. Most have CONTROL_PLANE_LABEL with `label_value`, and `unlabelled` do not.
+
+    The chart lets values change the value of that label in the DaemonSet's selector, but not remove it.
+    """
+
+    names: Sequence[str] = ()
+    label_value: str = ""
+    unlabelled: Sequence[str] = ()
+
+
+def find_hosts(cluster: Cluster, with_static_pod: Collection[str]) -> Hosts:
+    """Go by kube-scheduler's static pods. Where it is no pod, go by the nodes' roles."""
+    by_role = [name for name, node in cluster.nodes.items() if not _ROLE_LABELS.isdisjoint(node.labels)]
+    names = sorted(cluster.nodes.keys() & with_static_pod or by_role)
+    values = {name: cluster.nodes[name].labels.get(CONTROL_PLANE_LABEL) for name in names}
+    counts = Counter(value for value in values.values() if value is not None)
+    commonest = max(counts, key=counts.__getitem__, default="")
+    return Hosts(names=names, label_value=commonest, unlabelled=[name for name in names if values[name] != commonest])
