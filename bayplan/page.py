@@ -12,6 +12,7 @@ import click
 from flask import Flask, Response, redirect, request
 
 from bayplan.exits import ClusterUnreachable
+from bayplan.helm import write_value
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import kube_context, kubeconfig_option, namespace_option
 from bayplan.terminal import echo
@@ -23,10 +24,8 @@ from sources.kube.extender_proxy import AdminPage, ExtenderPod, ForwardingForbid
 
 _HOST: Final = "127.0.0.1"
 _TIMEOUT: Final = 10.0
-_SWITCH_ON: Final = (
-    "enable it with the chart's `page.enabled=true`, the Kustomize component `page`, or `extender run --page`"
-)
-_NO_PAGE: Final = "no pod serves the page: set the chart's `page.enabled=true`, or add the component `page-deployment`"
+_SWITCH_ON: Final = f"{write_value('page.enabled', 'true')}, and apply it the way you installed Bayplan"
+_NO_PAGE: Final = f"no pod serves the page: {_SWITCH_ON}"
 _RIGHTS: Final = "You need `list` on pods, and `get` and `create` on pods/portforward; see the Role bayplan-page"
 
 

@@ -57,7 +57,7 @@ class PolicyFile:
         self.reloaded = 0
         self.rejected = 0
         _log_warnings(loaded)
-        if once:
+        if once and loaded.left_out_of_single_runs:
             _LOG.info("%s", loaded.left_out_of_single_runs)
 
     @property

@@ -41,7 +41,7 @@ def stop(*, kubeconfig: Path | None, namespace: str) -> None:
     This matters only in the layout `base`, which runs a second scheduler. Pods that still wait for that scheduler are
     recreated, and running pods stay. The command exits with 5 if a pod is left waiting.
 
-    `helm uninstall` runs this command for you. With Kustomize, run it yourself, before or after you uninstall.
+    `helm uninstall` runs this command for you. Without a Helm release, run it yourself, before or after you uninstall.
     """
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:

@@ -27,6 +27,7 @@ from bayplan.doctor import (
     objectives,
     other_admission,
     other_schedulers,
+    overlays,
     pods,
     reach,
     rights,
@@ -82,7 +83,12 @@ _NOT_WITH_THE_WEBHOOK: Final = (pods.check_scheduler_names, pods.check_reservati
 # Causes come before their effects: a missing right stops a service, a wrong clock makes samples look old, and
 # almost any fault makes the CronJob fail. A step that lacks an input does not stop the others.
 CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
-    "installation": (installation.check_installed, versions.check_cluster_version, versions.check_scheduler_version),
+    "installation": (
+        installation.check_installed,
+        overlays.check_overlay,
+        versions.check_cluster_version,
+        versions.check_scheduler_version,
+    ),
     "crds": (crds.check_crds,),
     "policy": (installation.check_policy,),
     "rights": (
@@ -121,7 +127,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         reach.check_reach,
         reach.check_nominations,
         surge.check_component,
-        surge.check_fence,
+        surge.check_rollouts,
         surge.check_admission,
         surge.check_detached,
         keepers.check_keepers,
@@ -171,7 +177,7 @@ def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) ->
         return tuple(dict.fromkeys(findings))
 
     checks = {name: None if name in skip else run_check(steps) for name, steps in CHECKS.items()}
-    return DoctorResult(checks, own_pods=_own_pods(installation))
+    return DoctorResult(checks, own_pods=_own_pods(installation), applying=installation.applying)
 
 
 def _with_outages(installation: InstallationReader, result: DoctorResult) -> DoctorResult:

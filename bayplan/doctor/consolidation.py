@@ -7,8 +7,9 @@ from bayplan.doctor import drains
 from bayplan.doctor.closable import about_hand_over
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
-from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, REAPPLY, RUN_AS_LOOP, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.helm import VALUES_FILE, write_value
 from bayplan.importing.finding import find_policies
 from bayplan.importing.profiles import read_profiles
 from bayplan.importing.settings import CannotImportError, Settings
@@ -20,10 +21,10 @@ from policies.values.pods import DO_NOT_DISRUPT, OPENED_BECAUSE, SCALE_DOWN_DISA
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "bayplan-consolidation"
-_INSTALL: Final = "set `consolidation.enabled=true` with Helm, or add deploy/components/consolidation with Kustomize"
+_INSTALL: Final = write_value("consolidation.enabled", "true")
 _GRACE_SECONDS: Final = 60.0
 _CHART_LABEL: Final = "app.kubernetes.io/name=descheduler"
-_KUSTOMIZE_POLICY: Final = "/api/v1/namespaces/kube-system/configmaps/descheduler-policy-configmap"
+_UNLABELLED_POLICY: Final = "/api/v1/namespaces/kube-system/configmaps/descheduler-policy-configmap"
 _KEEPS_NODE: Final = {SCALE_DOWN_DISABLED: "", DO_NOT_DISRUPT: "  # Bayplan then evicts no pod there either"}
 _TAINTS_PLUGIN: Final = "RemovePodsViolatingNodeTaints"
 
@@ -38,7 +39,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         if enforced and "--once" in container.words:
             yield error(
                 f"plan.consolidation.mode is enforce, but {container} closes no node, as it runs only once",
-                "set `descheduler.kind=Deployment` with Helm, or add deploy/components/descheduler-deployment",
+                RUN_AS_LOOP,
             )
         if not is_allowed(installation, account, NeededRight("patch", "nodes")):
             if enforced:
@@ -47,7 +48,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 )
         elif why := why_unfenced(installation, account, fence=_NAME):
             finding = error if enforced else warning
-            yield finding(f"{account} may patch any field of a node: {why}", f"{_INSTALL}, unchanged")
+            yield finding(f"{account} may patch any field of a node: {why}", REAPPLY)
 
 
 def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
@@ -63,8 +64,9 @@ def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
     if kept and installation.policy.consolidates:
         yield warning(
             f"consolidation rests, because no autoscaler removed the nodes that it emptied: {first_and_count(kept)}",
-            "check the node group's minimum size, and limit plan.consolidation.nodeSelector to nodes that may go; "
-            f"then end the rest with `{give_back}`",
+            "check the node group's minimum size\n"
+            f"in {VALUES_FILE}, limit `policy.plan.consolidation.nodeSelector` to nodes that may go\n"
+            f"end the rest with `{give_back}`",
         )
 
 
@@ -76,7 +78,7 @@ def check_packing(installation: InstallationReader) -> Iterator[Finding]:
         yield warning(
             f"plan.consolidation.pack is true, but drains are not protected ({why}): packing leaves more nodes "
             "for an autoscaler to drain, so single replicas have more downtime",
-            f"{drains.INSTALL}; or set `pack: false`",
+            f"{drains.INSTALL}; or {write_value('policy.plan.consolidation.pack', 'false')}",
         )
 
 
@@ -107,7 +109,7 @@ def check_other_descheduler(installation: InstallationReader) -> Iterator[Findin
     if not installation.policy.consolidates:
         return
     labelled = installation.api.request("GET", "/api/v1/configmaps", query={"labelSelector": _CHART_LABEL}).body
-    for raw in filter(None, (*(labelled.get("items") or ()), installation.find(_KUSTOMIZE_POLICY))):
+    for raw in filter(None, (*(labelled.get("items") or ()), installation.find(_UNLABELLED_POLICY))):
         where = f"the descheduler policy in ConfigMap {raw['metadata']['namespace']}/{raw['metadata']['name']}"
         for name, args in _plugins((raw.get("data") or {}).get("policy.yaml", "")):
             if name == "LowNodeUtilization":

@@ -1,6 +1,6 @@
 """Compares the cluster's CRDs with the CRDs of this release.
 
-The Python package contains no manifests, so `make docs` runs this module to list the fields and enum values of each CRD
+The images contain no manifests, so `make docs` runs this module to list the fields and enum values of each CRD
 in `crds.json`.
 """
 
@@ -12,7 +12,7 @@ from typing import Final
 import yaml
 
 from bayplan.doctor.findings import Finding, error, warning
-from bayplan.doctor.installation import InstallationReader, Raw
+from bayplan.doctor.installation import REAPPLY, InstallationReader, Raw
 from sources.kube.custom_resources import API_VERSION
 from sources.signals.reader import first_and_count
 
@@ -43,7 +43,7 @@ def _served(crd: Raw) -> dict[str, Raw]:
 
 
 def render(folder: Path) -> str:
-    """Return the content of `crds.json` for deploy/common/crds, and the CRD of the component `drains`."""
+    """Return the content of `crds.json` for the CRDs in a folder, and the CRD of the component `drains`."""
     files = [*sorted(folder.glob("*.yaml")), folder.parents[1] / _DRAINS_FILE]
     crds = [yaml.safe_load(file.read_text(encoding="utf-8")) for file in files]
     return json.dumps({crd["metadata"]["name"]: outline(_served(crd)[_VERSION]) for crd in crds}, indent=1) + "\n"
@@ -57,16 +57,14 @@ def check_crds(installation: InstallationReader) -> Iterator[Finding]:
     for name, expected in json.loads(OUTLINES.read_text(encoding="utf-8")).items():
         if name == _OF_DRAINS and not installation.webhooks:
             continue
-        source = _DRAINS_FILE if name == _OF_DRAINS else "common/crds"
-        fix = f"kubectl apply -f deploy/{source}  # use the same release as this command"
         crd = installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         if crd is None:
-            yield error(f"CRD {name} is not installed", fix).explained_by(name.partition(".")[0])
+            yield error(f"CRD {name} is not installed", REAPPLY).explained_by(name.partition(".")[0])
         elif _VERSION not in (served := _served(crd)):
-            yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", fix)
+            yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", REAPPLY)
         elif missing := sorted(set(expected) - set(outline(served[_VERSION]))):
             lacks = f"it lacks {first_and_count(missing)}, so the API server drops or rejects such values"
-            yield error(f"CRD {name} is of another release: {lacks}", fix)
+            yield error(f"CRD {name} is of another release: {lacks}", REAPPLY)
         elif extra := sorted(set(outline(served[_VERSION])) - set(expected)):
             yield warning(
                 f"CRD {name} is newer than this command: it has {first_and_count(extra)}",

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from bayplan.doctor.findings import Finding, note, warning
-from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
 from policies.eviction.rails.storage import why_devices_uncounted
 from policies.scope import PodScope
@@ -27,7 +27,7 @@ def check_devices(installation: InstallationReader) -> Iterator[Finding]:
     if pods and (missing := sorted({*_unreadable(installation)})):
         yield warning(
             f"the descheduler may not read {', '.join(missing)}, so it cannot count DRA devices",
-            "add deploy/components/devices, or upgrade the chart with this policy",
+            REAPPLY,
         )
     by_reason: dict[str, list[str]] = defaultdict(list)
     for pod in pods:

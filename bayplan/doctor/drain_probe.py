@@ -1,16 +1,14 @@
 """Proves by a dry run that the API server calls the webhook for drains."""
 
-import re
 from collections.abc import Iterator
-from contextlib import suppress
 from time import monotonic
 from typing import Final
 
 from bayplan.doctor.drains import CONFIGURATION_PATH, INSTALL
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
-from bayplan.doctor.installation import REAPPLY, WEBHOOK, InstallationReader, Raw
-from bayplan.doctor.reach import names_in
+from bayplan.doctor.installation import FOLLOW_POLICY, REAPPLY, WEBHOOK, InstallationReader, Raw
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
+from bayplan.helm import VALUES_FILE
 from policies.scope import protected_namespaces
 from policies.values.drains import PROBE_POD
 from policies.values.messages import IdleCause, cause_of, decode_message
@@ -19,10 +17,7 @@ from sources.kube.decode.fields import label_selector
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"
-_PROBE_ANSWER: Final = "probe answered: "  # the webhooks of earlier releases give their cause only after these words
 _NAMESPACES_TRIED: Final = 20  # arbitrary; each costs a request
-_UNLESS_NAMED: Final = re.compile(r"!\(request\.namespace in (\[.*?\])\) \|\| request\.namespace in (.*)", re.DOTALL)
-_SELECT: Final = "change the policy through Helm, or patch the webhook's namespaceSelector with Kustomize"
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
@@ -43,34 +38,27 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     selector = label_selector(entry.get("namespaceSelector") or {})
     wanted = policy.drains.namespace_selector.compiled()
     selected = {name for name, its in labels.items() if selector is not None and selector.matches(its)}
-    selected -= _left_out_by_condition(entry)
     named = (labels.keys() & {*policy.drains.enforce}) - {installation.namespace}
     covered = named | ({*filter(policy.scope.namespaces.cover, labels)} - protected)
     served = {name for name in covered if wanted.matches(labels[name])}
     if unmatched := sorted(named - served):
         yield warning(
             f"drains.enforce names namespaces that drains.namespaceSelector leaves out: {first_and_count(unmatched)}",
-            "label them to match, or remove the selector",
+            f"label them to match, or widen `policy.drains.namespaceSelector` in {VALUES_FILE}",
         )
     if needless := sorted((selected & protected) - named):
-        yield warning(f"the webhook is asked about protected namespaces: {first_and_count(needless)}", _SELECT)
+        yield warning(f"the webhook is asked about protected namespaces: {first_and_count(needless)}", FOLLOW_POLICY)
     if missed := sorted(served - selected):
-        yield error(f"the webhook's namespaceSelector leaves out served namespaces: {first_and_count(missed)}", _SELECT)
+        yield error(
+            f"the webhook's namespaceSelector leaves out served namespaces: {first_and_count(missed)}", FOLLOW_POLICY
+        )
     if not served:
         yield warning(
-            "drains serve no namespace", "label one to match drains.namespaceSelector, or widen scope.namespaces"
+            "drains serve no namespace",
+            f"label one to match drains.namespaceSelector, or widen `policy.scope.namespaces` in {VALUES_FILE}",
         )
     if both := sorted(served & selected, key=lambda name: (name in protected, name)):
         yield from _check_probe(installation, entry, both)
-
-
-def _left_out_by_condition(entry: Raw) -> frozenset[str]:
-    """Return the protected namespaces that the overlays recommended-v2 keep from the webhook without a selector."""
-    for condition in entry.get("matchConditions") or ():
-        if parts := _UNLESS_NAMED.fullmatch(condition["expression"]):
-            with suppress(TypeError, ValueError):  # another's condition of a like form
-                return names_in(parts[1]) - names_in(parts[2])
-    return frozenset()
 
 
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:
@@ -109,9 +97,6 @@ def _send_probe(installation: InstallationReader, namespace: str) -> str | None:
     except StatusError as refusal:
         if ours := next((cause for cause in refusal.causes if cause.reason in {*IdleCause}), None):
             return decode_message(ours.message, ours.reason, IdleCause)
-        _, answered, state = refusal.message.partition(_PROBE_ANSWER)
-        if answered:
-            return decode_message(state, None, IdleCause)
         raise CannotCheckError(
             f"something else refused the dry run of an eviction in {namespace}: {refusal}",
             f"try again; if another admission rule is named, exempt the pod name {PROBE_POD} from it",

@@ -7,19 +7,22 @@ from typing import Final
 from bayplan.doctor import services
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
-from bayplan.doctor.installation import DESCHEDULER, WEBHOOK, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, REAPPLY, RUN_AS_LOOP, WEBHOOK, InstallationReader
+from bayplan.helm import VALUES_FILE, write_value
 from policies.drains.callers import is_listed, is_sign_of_impatience
 from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import API_VERSION
 from sources.kube.holds import decode_hold
-from sources.kube.surge.fence import FENCE_PATH, is_extended
+from sources.kube.surge.fence import FENCE, FENCE_PATH, is_extended
 from sources.signals.reader import first_and_count
 
 CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"
-INSTALL: Final = "set `drains.enabled=true` with Helm, or add deploy/components/drains with Kustomize"
+INSTALL: Final = write_value("drains.enabled", "true")
+_DO_WITHOUT: Final = f"to do without, {write_value('drains.enabled', 'false')}"
 NO_REPLICA: Final = "the webhook has no replica"
+_NO_FENCE: Final = f"the admission policy {FENCE} is missing, or is not this release's"
 _GRACE_SECONDS: Final = 60.0  # for a change of leader
 
 
@@ -31,7 +34,7 @@ def why_not_held(installation: InstallationReader) -> str | None:
         return "the webhook is not installed"
     if not any(webhook.workload["spec"].get("replicas", 1) for webhook in installation.webhooks):
         return NO_REPLICA
-    return None if is_extended(installation.find(FENCE_PATH)) else "the extended admission policy is not installed"
+    return None if is_extended(installation.find(FENCE_PATH)) else _NO_FENCE
 
 
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
@@ -41,36 +44,33 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
             if installation.webhooks or installation.find(CONFIGURATION_PATH):
                 yield warning(
                     "the component drains is installed, but the policy's drains.enabled is false: it protects nothing",
-                    "set drains.enabled: true, or remove the component, beginning with:\n"
-                    "kubectl delete validatingwebhookconfiguration bayplan-drains",
+                    f"{write_value('policy.drains.enabled', 'true')}; {_DO_WITHOUT}\n"
+                    "if the webhook then stays: kubectl delete validatingwebhookconfiguration bayplan-drains",
                 )
     elif installation.makes_single_runs:
         if installation.webhooks:
             yield error(
                 "the webhook for drains is installed, but a CronJob starts no replacements: evictions wait for nothing",
-                "run the descheduler as a Deployment, or set drains.enabled: false",
+                f"{RUN_AS_LOOP}; {_DO_WITHOUT}",
             )
     elif not installation.webhooks:
         yield error(
             f"drains.enabled is true, but no workload in {installation.namespace} runs the {WEBHOOK}",
-            f"{INSTALL}; to do without, set drains.enabled: false",
+            f"{INSTALL}; {_DO_WITHOUT}",
         )
     for container in installation.webhooks:
         yield from services.check_pods(installation, container)
 
 
 def check_fences(installation: InstallationReader) -> Iterator[Finding]:
-    """Report a surge fence that is not the extended one, and a webhook that may rewrite its configuration."""
+    """Report a surge fence that is not this release's, and a webhook that may rewrite its configuration."""
     if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
         finding = error if installation.policy.acts else warning
-        yield finding(
-            "drains need the extended admission policy, which is not installed",
-            "upgrade the chart with this policy, or add deploy/components/surge and surge-extended with Kustomize",
-        )
+        yield finding(f"no replacement can start for a drain: {_NO_FENCE}", REAPPLY)
     for account in (webhook.account for webhook in installation.webhooks if not webhook.option("--tls-dir")):
-        why = why_unfenced(installation, account, fence="bayplan-webhook-certificates", fenced="bayplan-webhook")
+        why = why_unfenced(installation, account, fence="bayplan-webhook-certificates")
         if why:
-            yield error(f"{account} may change any field of its webhook configuration: {why}", f"{INSTALL}, unchanged")
+            yield error(f"{account} may change any field of its webhook configuration: {why}", REAPPLY)
 
 
 def check_holds(installation: InstallationReader) -> Iterator[Finding]:
@@ -101,5 +101,6 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         yield warning(
             "callers did not wait for a replacement, "
             f"so for eight days Bayplan does not delay their evictions: {first_and_count(callers)}",
-            "add each to drains.exemptCallers if a refusal fails it, or to drains.patientCallers if it can wait",
+            f"in {VALUES_FILE}, add each to `policy.drains.exemptCallers` if a refusal fails it, "
+            "or to `policy.drains.patientCallers` if it can wait",
         )

@@ -7,6 +7,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, error, note
 from bayplan.doctor.installation import EXTENDER, InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
+from bayplan.helm import VALUES_FILE, write_value
 from policies.scope import excluded_namespaces, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLLED_KINDS, NONE_LISTED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
@@ -16,7 +17,7 @@ from sources.signals.reader import first_and_count
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _POLICIES: Final = f"{_ADMISSION}/mutatingadmissionpolicies"
 _NAME: Final = "bayplan-enrolment"
-_INSTALL: Final = "set `enrolment.enabled=true` with Helm, or add deploy/components/enrolment with Kustomize"
+_INSTALL: Final = write_value("enrolment.enabled", "true")
 
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
@@ -32,7 +33,8 @@ def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
         if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without enrolment
-            yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or turn enrolment off")
+            fix = f"add it to `policy.scope.schedulerNames`, or {write_value('policy.scope.enrolment', 'false')}"
+            yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", fix)
         return
     if installation.find(_POLICIES) is None:
         yield error(
@@ -93,10 +95,10 @@ def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str
     unlisted = sorted({pod.namespace for pod in pods if not policy.acts_in(pod.namespace)})
     if policy.scope.enrolment:
         return opt_in_step(unlisted) if unlisted else "fix enrolment first: see the check `scope`"
-    turn_on = "turn enrolment on (docs/setup/layouts.md#a-second-scheduler)"
+    turn_on = f"{write_value('policy.scope.enrolment', 'true')} (docs/setup/layouts.md#a-second-scheduler)"
     return f"{turn_on}, then {opt_in_step(unlisted)}" if unlisted else turn_on
 
 
 def opt_in_step(namespaces: Sequence[str]) -> str:
     """Return the instruction that lets Bayplan act in these namespaces."""
-    return f"add {', '.join(namespaces)} to `enforce`"
+    return f"add {', '.join(namespaces)} to `enforce` in {VALUES_FILE}"

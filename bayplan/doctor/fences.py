@@ -10,7 +10,6 @@ from bayplan.doctor.installation import DESCHEDULER, EXTENDER, REAPPLY, SCHEDULE
 from sources.kube.api import Forbidden
 
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
-_SHIPPED_ACCOUNT: Final = "bayplan-(?:descheduler|extender|scheduler|steering|webhook)"
 _BY_NAME: Final = re.compile(r"request\.userInfo\.username\.matches\('([^']+)'\)")
 # Those of optional rights are checked with their components.
 _FENCES: Final = {
@@ -37,26 +36,18 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
         )
 
 
-def why_unfenced(
-    installation: InstallationReader, account: str, *, fence: str, fenced: str = _SHIPPED_ACCOUNT
-) -> str | None:
-    """Return why the admission policy shipped as `fence` does not restrict an account, or None if it does.
-
-    `fenced` matches the account's shipped name. Kustomize gives the fence the same prefix and suffix.
-    """
-    renamed = re.fullmatch(f"(.*){fenced}(.*)", account)
-    for name in dict.fromkeys((fence.join(renamed.groups()) if renamed else fence, fence)):
-        if policy := installation.find(f"{_ADMISSION}/validatingadmissionpolicies/{name}"):
-            break
-    else:
+def why_unfenced(installation: InstallationReader, account: str, *, fence: str) -> str | None:
+    """Return why the admission policy `fence` does not restrict an account, or None if it does."""
+    policy = installation.find(f"{_ADMISSION}/validatingadmissionpolicies/{fence}")
+    if policy is None:
         return f"the ValidatingAdmissionPolicy {fence} does not exist"
-    binding = (installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{name}") or {}).get("spec", {})
+    binding = (installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{fence}") or {}).get("spec", {})
     if "Deny" not in binding.get("validationActions", ()):
-        return f"the ValidatingAdmissionPolicyBinding {name} is missing or does not deny"
-    if binding.get("policyName") != name:  # an old Kustomize does not rename it
-        return f"the ValidatingAdmissionPolicyBinding {name} names another policy, {binding.get('policyName')}"
+        return f"the ValidatingAdmissionPolicyBinding {fence} is missing or does not deny"
+    if binding.get("policyName") != fence:
+        return f"the ValidatingAdmissionPolicyBinding {fence} names another policy, {binding.get('policyName')}"
     if _leaves_out(policy, f"system:serviceaccount:{installation.namespace}:{account}"):
-        return f"the matchConditions of the ValidatingAdmissionPolicy {name} leave out the ServiceAccount {account}"
+        return f"the matchConditions of the ValidatingAdmissionPolicy {fence} leave out the ServiceAccount {account}"
     return None
 
 

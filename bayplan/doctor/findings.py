@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Any, Final
 
 from bayplan.cluster.schedulers import FoundScheduler
+from bayplan.doctor.applying import Applying
 from bayplan.doctor.repeats import say_once
 from bayplan.exits import Exit
 from policies.values.formatting import format_count, name_some
@@ -28,6 +29,7 @@ class Severity(StrEnum):
 class Finding:
     """An observation, and the commands or settings that fix it. Either text may span several lines.
 
+    A fix that names the values file is printed with the way to apply that.
     `needs` names parts, such as Prometheus or the extender. If all of them are down, they explain the finding.
     """
 
@@ -87,6 +89,7 @@ class DoctorResult:
     own_pods: Collection[str] = ()  # findings that differ only in these names are printed as one
     outages: Sequence[Outage] = ()
     impact: str = ""  # what the outages have stopped, and what still works
+    applying: Applying = field(default_factory=Applying)
 
     @property
     def findings(self) -> list[tuple[str, Finding]]:
@@ -124,7 +127,7 @@ class DoctorResult:
     def as_json(self) -> dict[str, Any]:
         """Return the diagnosis as a JSON object."""
         findings = [
-            {"check": name, "severity": finding.severity.value, "seen": finding.seen, "fix": finding.fix}
+            {"check": name, "severity": finding.severity.value, "seen": finding.seen, "fix": self._fix(finding)}
             for name, finding in self.findings
         ]
         schedulers = None if self.schedulers is None else [scheduler.as_json() for scheduler in self.schedulers]
@@ -164,6 +167,9 @@ class DoctorResult:
         and_notes = f" and {format_count(len(notes), 'note')}" if notes else ""
         yield f"`bayplan doctor -o wide` shows every check{and_notes}."
 
+    def _fix(self, finding: Finding) -> str:
+        return self.applying.complete(finding.fix)
+
     def _outage_lines(self) -> Iterator[str]:
         # Pods that crash on an invalid policy are down too, but only the policy needs a fix.
         causes = [
@@ -173,7 +179,7 @@ class DoctorResult:
         ]
         yield " ".join([*(outage.headline for outage in causes), self.impact]).rstrip()
         for group in self._alike([("", finding) for outage in causes for finding in outage.own_findings]):
-            yield from _describe(group, f"   {group[0][1].seen}")
+            yield from _describe(group, f"   {group[0][1].seen}", self._fix(group[0][1]))
 
     def _count_consequences(self) -> Iterator[str]:
         consequences = [(name, finding) for name, finding in self.findings if _follows(finding, self.parts_down)]
@@ -188,7 +194,7 @@ class DoctorResult:
         for number, (group, seen) in enumerate(zip(groups, texts, strict=True), start=1):
             first = group[0][1]
             checks = ", ".join(dict.fromkeys(name for name, _ in group))
-            yield from _describe(group, f"{number}. {first.severity} [{checks}] {seen}")
+            yield from _describe(group, f"{number}. {first.severity} [{checks}] {seen}", self._fix(first))
             yield ""
 
     def _alike(self, findings: Sequence[tuple[str, Finding]]) -> list[list[tuple[str, Finding]]]:
@@ -205,14 +211,14 @@ def _follows(finding: Finding, parts_down: frozenset[str]) -> bool:
     return bool(finding.needs) and finding.needs <= parts_down
 
 
-def _describe(group: Sequence[tuple[str, Finding]], title: str) -> Iterator[str]:
+def _describe(group: Sequence[tuple[str, Finding]], title: str, fix: str) -> Iterator[str]:
     """Yield the title of findings that are alike, the other pods that they name, and their fix."""
     first = group[0][1]
     yield title.replace("\n", "\n     ")
     named = {word for _, finding in group for word in _NAME.findall(finding.seen)}
     if others := sorted(named.difference(_NAME.findall(first.seen))):
         yield f"     the same goes for {name_some(others)}"
-    yield f"   fix: {first.fix}".replace("\n", "\n        ")
+    yield f"   fix: {fix}".replace("\n", "\n        ")
 
 
 def _highest_severity(findings: Sequence[Finding]) -> str:

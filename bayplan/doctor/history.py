@@ -7,6 +7,7 @@ from typing import Final
 import numpy as np
 
 from bayplan.doctor.findings import Finding, note, warning
+from bayplan.helm import VALUES_FILE
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
 from sources.signals.prometheus.large_clusters import SparingSource
@@ -28,7 +29,8 @@ def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, 
             if failure := reader.failures().get(name):
                 yield warning(
                     f"{name}: past usage cannot be read, so decisions rest on present usage alone: {failure}",
-                    "raise `signals.prometheus.timeout`, or use a recording rule for this query",
+                    f"raise `policy.signals.prometheus.timeout` in {VALUES_FILE}, "
+                    "or use a recording rule for this query",
                 )
             elif not len(measured) or measured[0] > history.times[0]:
                 hours = (at - measured[0]) // _HOUR if len(measured) else 0

@@ -12,8 +12,9 @@ from urllib.parse import urlsplit
 from bayplan.doctor.enrolment import is_installed
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader, Raw
+from bayplan.doctor.overlays import FROM_OVERLAY, is_from_overlay
 from bayplan.doctor.scheduler import lacks_entry
-from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, cluster_flags, helm_command
+from bayplan.helm import VALUES_FILE, setting, write_value
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
 from policies.rules.registry import rules_for
@@ -30,72 +31,51 @@ _UNREADABLE: Final = (ApiError, CannotCheckError, MalformedObject)
 _SAMPLED_PODS: Final = 500
 _MARGIN: Final = 60.0  # seconds, for calls to a replica that was being replaced, or since the metrics were read
 _OWN_SCHEDULER: Final = "docs/setup/layouts.md#add-the-extender-to-kube-scheduler"
-# A later upgrade from the values file would undo a `--set`, so messages tell the user to edit that file.
-# `--reuse-values` keeps what the file lacks, such as a policy that was passed by `--set-file`.
-_FROM_VALUES: Final = f"--reuse-values -f {VALUES_FILE}"
-_ADD_NAMESPACE: Final = "`enforce: [NAMESPACE]`"
+_SOURCES: Final = "Load needs Prometheus, metrics-server, or signed kubelet certificates (`kubelets: verified`)."
+# Under `policy`, these win over what `assess` found, and over `kubelets`.
+_ADDRESS: Final = setting("policy.signals.prometheus.url", "ADDRESS")
+_METRICS_SERVER: Final = setting("policy.signals.source", "metrics-server")
+_PROMETHEUS: Final = "`source: prometheus` and `prometheus: {url: ADDRESS}` under `policy.signals`"
+_KUBELETS: Final = f"`kubelets: verified` and, under `policy.signals`, `source: kubelet` into {VALUES_FILE}"
+_IN_OWN_POLICY: Final = f"Change that under `policyText` in {VALUES_FILE}"  # the chart adapts only a preset to values
+_TO_WEBHOOK: Final = write_value("layout", "webhook")
 
 
 class _Idle(NamedTuple):
-    """`flags` end it in one command. `edit` is what to write into the values file instead, if that is enough."""
+    """`advice` is a change of the values file, and ends with that file's name."""
 
     reason: str
-    flags: str
-    purpose: str = "To change that"
+    advice: str
     only_load: bool = True
-    edit: str = ""
 
 
 def find_idle(installation: InstallationReader) -> dict[str, str] | None:
-    """Return the `reason` why Bayplan can do nothing, the `command` that ends that, and both as a `message`."""
+    """Return the `reason` why Bayplan can do nothing, and a `message` that also says what to change.
+
+    The message ends with the `command` that applies the change. Without a Helm release, that is empty.
+    """
     for find in (_unused, _without_source, _without_rules, _never_called, _lists_nothing):
         with suppress(*_UNREADABLE):
             if idle := find(installation):
-                policy = installation.policy
-                command = _upgrade(installation, idle.flags)
+                policy, applying = installation.policy, installation.applying
                 unaided = installation.serves_drains or any(not rule.needs_signals for rule in rules_for(policy))
                 about = " about load" if idle.only_load and unaided else ""
-                how = "" if _release(installation) else " (without Helm, see docs/setup/platforms.md)"
-                if "kubelets=unverified" in command:
-                    how += ", and without checking the kubelets' certificates"
-                remedy = f"{how}: {command}"
-                if idle.edit and _release(installation):
-                    remedy = _edit_values(installation, idle.edit)
-                message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{remedy}"
-                return {"reason": idle.reason, "command": command, "message": message}
+                message = f"Bayplan can do nothing{about}: {idle.reason}. {applying.sentence(idle.advice)}"
+                return {"reason": idle.reason, "command": applying.command, "message": message}
     return None
 
 
 def next_steps(installation: InstallationReader) -> Iterator[str]:
     """Yield what a new installation may still need: its scheduler's configuration, and a namespace to act in."""
+    if is_from_overlay(installation):
+        yield f"As {FROM_OVERLAY.seen}, {FROM_OVERLAY.fix}"
+        return
     with suppress(*_UNREADABLE):
         if _awaits_call(installation):
             yield f"kube-scheduler has not called the extender yet. If you have not configured it: {_OWN_SCHEDULER}"
     with suppress(*_UNREADABLE):
         if not installation.policy.enforce:
-            if _release(installation):
-                yield f"To let it act{_edit_values(installation, _ADD_NAMESPACE)}"
-            else:
-                yield "To let it act in a namespace: add it to `enforce` (docs/setup/platforms.md)"
-
-
-def _edit_values(installation: InstallationReader, edit: str) -> str:
-    """Return the end of a sentence that tells the user to change the values file, and to upgrade."""
-    return f", write {edit} into {VALUES_FILE}, and run: {_upgrade(installation, _FROM_VALUES)}"
-
-
-def _release(installation: InstallationReader) -> str | None:
-    for container in installation.containers:
-        annotations = container.workload["metadata"].get("annotations") or {}
-        release: str | None = annotations.get("meta.helm.sh/release-name")
-        if release:
-            return release
-    return None
-
-
-def _upgrade(installation: InstallationReader, flags: str) -> str:
-    release = _release(installation) or "bayplan"
-    return helm_command("upgrade", flags, cluster_flags(), namespace=installation.namespace, release=release)
+            yield installation.applying.sentence(f"To let it act, {write_value('enforce', '[NAMESPACE]')}")
 
 
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
@@ -103,7 +83,7 @@ def _lists_nothing(installation: InstallationReader) -> _Idle | None:
     if not names or {*installation.absent_namespaces(installation.policy)} != {*names}:
         return None
     reason = f"no listed namespace exists ({', '.join(names)})"
-    return _Idle(reason, f"--reuse-values {ENFORCE_FLAG}", "To name another", only_load=False, edit=_ADD_NAMESPACE)
+    return _Idle(reason, f"Create one, or add another to `enforce` in {VALUES_FILE}", only_load=False)
 
 
 def _unused(installation: InstallationReader) -> _Idle | None:
@@ -113,22 +93,28 @@ def _unused(installation: InstallationReader) -> _Idle | None:
     can_enrol = is_installed(installation)
     if (can_enrol and policy.enrols) or _is_scheduler_named(installation):
         return None
-    setting = "policy.scope.enrolment=true" if can_enrol else "layout=webhook"
-    return _Idle(f"no pod uses {SECOND_SCHEDULER}", _switch(installation, setting))
+    change = write_value("policy.scope.enrolment", "true") if can_enrol else _TO_WEBHOOK
+    return _of_preset(installation, f"no pod uses {SECOND_SCHEDULER}", f"To change that, {change}")
 
 
 def _without_source(installation: InstallationReader) -> _Idle | None:
     signals = installation.policy.signals
     if _lacks_prometheus(installation):
-        return _lacking(installation, f"there is no Prometheus at {signals.prometheus.url}")
+        advice = f"{_SOURCES} To name your Prometheus, write {_ADDRESS} into {VALUES_FILE}"
+        if _known(_serves_metrics, installation):
+            advice = f"Write {_ADDRESS} if you have one, or else {_METRICS_SERVER} into {VALUES_FILE}"
+        return _of_preset(installation, f"there is no Prometheus at {signals.prometheus.url}", advice)
     if _lacks_metrics(installation):
-        return _lacking(installation, "there is no metrics-server")
+        advice = f"{_SOURCES} If the cluster's CA signs those, write {_KUBELETS}"
+        return _of_preset(installation, "there is no metrics-server", advice)
     if signals.source == "kubelet" and _reads_no_kubelet(installation):
-        source = _other_source(installation)
-        if "metrics-server" in source or not signals.kubelet.insecure_skip_verify:  # else `doctor` has the fix
-            if "metrics-server" in source:
-                source += " --set kubelets="
-            return _Idle("no kubelet can be read", _flags(source))
+        if _known(_serves_metrics, installation):
+            advice = f"To change that, write {_METRICS_SERVER} into {VALUES_FILE}"
+        elif signals.kubelet.insecure_skip_verify:  # certificates are not the cause, and `doctor` has the fix
+            return None
+        else:
+            advice = f"{_SOURCES} To use your Prometheus, write {_PROMETHEUS} into {VALUES_FILE}"
+        return _of_preset(installation, "no kubelet can be read", advice)
     return None
 
 
@@ -137,10 +123,8 @@ def _without_rules(installation: InstallationReader) -> _Idle | None:
         return None
     if any(not rule.needs_signals for rule in rules_for(installation.policy)):
         return None
-    reason = "the policy has no rule that works in this layout"
-    if installation.loaded.preset is None:
-        return _in_own_policy(reason)
-    return _Idle(reason, _FROM_VALUES, edit="a rule under `policy.rules`")
+    advice = f"To change that, write a rule under `policy.rules` into {VALUES_FILE}"
+    return _of_preset(installation, "the policy has no rule that works in this layout", advice)
 
 
 def _never_called(installation: InstallationReader) -> _Idle | None:
@@ -148,40 +132,17 @@ def _never_called(installation: InstallationReader) -> _Idle | None:
         return None
     if not (installation.scheduler_config and lacks_entry(installation)) and not _has_placed_pods(installation):
         return None
-    purpose = f"Configure it ({_OWN_SCHEDULER}), or switch to the layout webhook"
-    return _Idle("kube-scheduler does not call the extender", _switch(installation, "layout=webhook"), purpose)
+    return _Idle("kube-scheduler does not call the extender", f"Configure it ({_OWN_SCHEDULER}). Or {_TO_WEBHOOK}")
 
 
-def _lacking(installation: InstallationReader, reason: str) -> _Idle:
-    """The chart can give another source of load only to a preset."""
-    return _in_own_policy(reason) if installation.loaded.preset is None else _Idle(reason, _switch(installation))
-
-
-def _in_own_policy(reason: str) -> _Idle:
-    return _Idle(reason, "--reset-then-reuse-values --set-file policyText=FILE", "Change that in your policy, and run")
-
-
-def _switch(installation: InstallationReader, *settings: str) -> str:
-    """Return Helm's flags for these settings, and for another source of load if the policy's does not exist."""
-    if _known(_lacks_metrics, installation):
-        return _flags(*settings, "policy.signals.source=kubelet", "kubelets=unverified")
-    if _known(_lacks_prometheus, installation):
-        return _flags(*settings, _other_source(installation))
-    return _flags(*settings)
-
-
-def _flags(*settings: str) -> str:
-    return " --set ".join(("--reset-then-reuse-values", *settings))
+def _of_preset(installation: InstallationReader, reason: str, advice: str) -> _Idle:
+    return _Idle(reason, _IN_OWN_POLICY if installation.loaded.preset is None else advice)
 
 
 def _known(fact: Callable[[InstallationReader], bool], installation: InstallationReader) -> bool:
     with suppress(*_UNREADABLE):
         return fact(installation)
     return False
-
-
-def _other_source(installation: InstallationReader) -> str:
-    return "policy.signals.source=metrics-server" if _known(_serves_metrics, installation) else "kubelets=unverified"
 
 
 def _serves_metrics(installation: InstallationReader) -> bool:

@@ -11,8 +11,10 @@ from itertools import pairwise
 from pathlib import Path, PurePosixPath
 from typing import Any, Final, TypeAlias
 
+from bayplan.doctor.applying import Applying
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
+from bayplan.helm import VALUES_FILE, upgrade_command, write_value
 from bayplan.options import DEFAULT_POLICY
 from bayplan.policy.choice import data_changed_at
 from descheduler.reporting import reporter
@@ -39,19 +41,17 @@ STEERING: Final = "steering"
 PAGE: Final = "page"  # the extender's program, which no scheduler calls
 POLICY: Final = "policy"
 PROMETHEUS: Final = "prometheus"
-REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
-INSTALL_GATES: Final = (
-    "set `steering.gates=true` with Helm; with Kustomize, set it in the policy and add deploy/components/steering-gates"
-)
+REAPPLY: Final = f"let the chart restore it: take this version's chart, and your {VALUES_FILE}"
+FOLLOW_POLICY: Final = f"change the policy in {VALUES_FILE}, not in its ConfigMap"
+INSTALL_GATES: Final = write_value("steering.gates", "true")
+RUN_AS_LOOP: Final = write_value("descheduler.kind", "Deployment")
 NEW_POLICY: Final = note(
     "the policy has just changed, and not every service uses it yet",
     "no action needed; it reaches running pods within two minutes, and a CronJob with its next run",
 )
-_RUN_AS_LOOP: Final = (
-    "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
-    "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
-)
 _FIRST_SIGNALS_WITHIN: Final = 60.0
+_RELEASE: Final = "meta.helm.sh/release-name"
+_OF_FLUX: Final = "helm.toolkit.fluxcd.io/name"
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
 
 
@@ -104,6 +104,12 @@ class InstalledContainer:
     def account(self) -> str:
         """The name of the container's ServiceAccount."""
         return str(self.pod_spec.get("serviceAccountName") or "default")
+
+    @property
+    def release(self) -> str | None:
+        """The Helm release that the user upgrades. Flux makes one too, but manages it itself."""
+        labels, annotations = (self.workload["metadata"].get(name) or {} for name in ("labels", "annotations"))
+        return None if _OF_FLUX in labels else annotations.get(_RELEASE)
 
     def option(self, flag: str, default: str = "") -> str:
         """Return a setting from the command line (the last flag wins), its `BAYPLAN_*` variable, or `default`."""
@@ -176,6 +182,16 @@ class InstallationReader:
                 specs = (*pod["containers"], *pod.get("initContainers", ()))
                 found += [InstalledContainer(kind=kind, workload=raw, pod_spec=pod, spec=spec) for spec in specs]
         return [container for container in found if container.service]
+
+    @cached_property
+    def applying(self) -> Applying:
+        """How to apply a changed values file. What cannot be read is left out."""
+        command = ""
+        with suppress(ApiError, CannotCheckError):
+            if release := next(filter(None, (container.release for container in self.containers)), None):
+                command = upgrade_command(namespace=self.namespace, release=release)
+            return Applying(command, self.policy.enforce)
+        return Applying(command)
 
     @property
     def webhooks(self) -> list[InstalledContainer]:
@@ -384,14 +400,15 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     if file.text is None:
         yield error(f"{file} does not exist", REAPPLY)
         return
-    fix = "correct these lines, test them with `bayplan policy check FILE`, and apply the policy"
+    fix = f"correct these settings under `policy` or `policyText` in {VALUES_FILE}"
     try:
         loaded = load(file.text, file=str(file))
     except PolicyErrors as errors:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
-    if installation.makes_single_runs:
-        yield note(loaded.left_out_of_single_runs, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
+    if installation.makes_single_runs and loaded.left_out_of_single_runs:
+        leftover = f"if the CronJob stays: {installation.kubectl} delete cronjob/bayplan-descheduler"
+        yield note(loaded.left_out_of_single_runs, f"to run the descheduler continuously, {RUN_AS_LOOP}\n{leftover}")
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [problem for problem in loaded.warnings if problem.only_with is None]
     for finding, problems, advice in (

@@ -6,6 +6,7 @@ from typing import Final
 
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import InstallationReader
+from bayplan.helm import write_value
 
 _KARPENTER: Final = {"labelSelector": "app.kubernetes.io/name=karpenter"}
 _PREFERRED_FIELDS_SINCE: Final = (1, 5)
@@ -29,7 +30,7 @@ def check_for_drains(installation: InstallationReader) -> Iterator[Finding]:
     for version in _older_than(_EXPIRING_VETOES_SINCE, installation):
         yield warning(
             f"Karpenter {version} counts both a pod and its replacement, so its drains can add needless nodes",
-            "upgrade Karpenter to 1.12 or newer, or turn drains off",
+            f"upgrade Karpenter to 1.12 or newer, or {write_value('drains.enabled', 'false')}",
         )
 
 

@@ -1,14 +1,11 @@
 """Checks the right that `plan.keeper` needs, and its fence."""
 
 from collections.abc import Iterator
-from typing import Final
 
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error
-from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
-
-_INSTALL: Final = "add deploy/components/plan-keeper, or upgrade the chart with this policy"
 
 
 def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
@@ -19,6 +16,6 @@ def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
     accounts = {container.account for container in installation.containers if container.service == DESCHEDULER}
     for account in sorted(accounts):
         if missing := [right.verb for right in needed if not is_allowed(installation, account, right)]:
-            yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", _INSTALL)
+            yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", REAPPLY)
         elif why := why_unfenced(installation, account, fence="bayplan-plan-keeper"):
-            yield error(f"{account} may run any Job in {installation.namespace}: {why}", _INSTALL)
+            yield error(f"{account} may run any Job in {installation.namespace}: {why}", REAPPLY)

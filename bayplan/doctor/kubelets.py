@@ -4,39 +4,32 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.doctor.findings import Finding, error, warning
-from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
-from sources.kubelet.tokens import stats_account_for
+from sources.kubelet.tokens import STATS_ACCOUNT
 
 _STATS: Final = NeededRight("get", "nodes/stats")
-_INSTALL: Final = (
-    "run `helm upgrade` with this version's chart and the policy in its values, "
-    "or apply this version's component kubelet-stats"
-)
 
 
 def check_tokens(installation: InstallationReader) -> Iterator[Finding]:
     """Report what keeps a service from reading the kubelets, and rights that their tokens should not have."""
     if installation.policy.signals.source != "kubelet":
         return
-    used = set[str]()
-    for account in sorted({container.account for container in installation.running(DESCHEDULER, EXTENDER, PAGE)}):
-        reader = stats_account_for(account)
-        request = NeededRight("create", "serviceaccounts/token", installation.namespace, reader)
-        lacks = f"ServiceAccount {account} may not create serviceaccounts/token for {reader}"
-        if is_allowed(installation, account, request):
-            used.add(reader)
-        else:
-            yield error(f"{lacks}, so it reads no kubelet", _INSTALL)
-    for reader in sorted(used):
-        yield from _check_reader(installation, reader)
+    request = NeededRight("create", "serviceaccounts/token", installation.namespace, STATS_ACCOUNT)
+    accounts = sorted({container.account for container in installation.running(DESCHEDULER, EXTENDER, PAGE)})
+    refused = [account for account in accounts if not is_allowed(installation, account, request)]
+    for account in refused:
+        lacks = f"ServiceAccount {account} may not create serviceaccounts/token for {STATS_ACCOUNT}"
+        yield error(f"{lacks}, so it reads no kubelet", REAPPLY)
+    if refused != accounts:
+        yield from _check_reader(installation, STATS_ACCOUNT)
 
 
 def _check_reader(installation: InstallationReader, reader: str) -> Iterator[Finding]:
     own = installation.namespace
     subject = f"ServiceAccount {reader}, whose tokens every kubelet gets,"
     if not is_allowed(installation, reader, _STATS):
-        yield error(f"{subject} may not get nodes/stats", _INSTALL)
+        yield error(f"{subject} may not get nodes/stats", REAPPLY)
     # Only a sample, which finds the usual roles: view, edit, and those for monitoring.
     sample = (NeededRight("list", "pods", own), NeededRight("get", "secrets", own), NeededRight("get", "nodes/proxy"))
     if more := [f"{right.verb} {right.resource}" for right in sample if is_allowed(installation, reader, right)]:
@@ -46,4 +39,4 @@ def _check_reader(installation: InstallationReader, reader: str) -> Iterator[Fin
             f"{installation.kubectl} auth can-i --list --as=system:serviceaccount:{own}:{reader}",
         )
     if installation.find(f"/api/v1/namespaces/{own}/serviceaccounts/{reader}") is None:
-        yield error(f"{subject} does not exist", _INSTALL)
+        yield error(f"{subject} does not exist", REAPPLY)

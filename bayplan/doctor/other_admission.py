@@ -72,8 +72,7 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
             yield warning(
                 f"admission in {namespace} rejects what the webhook adds to a pod, "
                 f"so replacements there may go to any node: {refusal}",
-                "let that policy admit what the webhook adds (docs/setup/layouts.md#the-webhook), or "
-                f"take {namespace} out of `enforce`",
+                "let that policy admit what the webhook adds (docs/setup/layouts.md#the-webhook)",
             )
     if untested:
         why = untested[min(untested)]

@@ -7,6 +7,7 @@ from typing import Final
 from bayplan.cluster.schedulers import describe_admission, find_schedulers
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import SCHEDULER, InstallationReader
+from bayplan.helm import write_value
 from policies.scope import PodScope, opted_in_namespaces, opts_out
 from policies.values.cluster import PODS
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS
@@ -14,7 +15,9 @@ from policies.values.formatting import format_count
 from sources.signals.reader import first_and_count
 
 _NO_ROOM: Final = "OutOf"  # the kubelet appends the resource: OutOfcpu, OutOfpods, OutOfnvidia.com/gpu
-_ONE_SCHEDULER: Final = "use the layout `webhook`, which needs no second scheduler: docs/install.md#choose-a-layout"
+_ONE_SCHEDULER: Final = (
+    f"{write_value('layout', 'webhook')}, which needs no second scheduler: docs/install.md#choose-a-layout"
+)
 
 
 def check_race(installation: InstallationReader) -> Iterator[Finding]:

@@ -21,6 +21,7 @@ from bayplan.doctor.installation import (
     InstalledContainer,
     check_policy,
 )
+from bayplan.helm import VALUES_FILE
 from policies.values.formatting import name_some
 from sources.kube.api import ApiError
 from sources.prometheus.service import find_service
@@ -103,7 +104,8 @@ def _prometheus(installation: InstallationReader) -> Iterator[Outage]:
             return
     if policy.signals.source == PROMETHEUS and (failure := _source_failure(installation)):
         fix = (
-            "check that Prometheus runs, and that `signals.prometheus` in the policy has its address and credentials\n"
+            "check that Prometheus runs\n"
+            f"to change its address or credentials, write them under `policy.signals.prometheus` into {VALUES_FILE}\n"
             "the NetworkPolicy bayplan-egress must allow its port, and its own NetworkPolicies must admit Bayplan"
         )
         yield Outage(parts, "Bayplan cannot read Prometheus.", [error(failure, fix)])

@@ -1,6 +1,7 @@
 """Checks that the pods in scope are scheduled through the extender, and that at least one could be evicted."""
 
 import math
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -8,6 +9,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
+from bayplan.helm import VALUES_FILE, write_value
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
@@ -27,6 +29,7 @@ _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
+_SETTING: Final = re.compile(r"`((?:scope|eviction|plan)\.[^`]+)`")
 _FIXES: Final = {rail.name: rail.remedy for rail in order.PLAN_RAILS if rail.remedy}
 
 
@@ -124,7 +127,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     """Report a policy under which the safety rails would never let any pod be evicted."""
     policy = installation.policy
     if policy.eviction.paused:
-        yield note("evictions are paused", "to resume, set `eviction.paused: false` in the policy")
+        yield note("evictions are paused", f"to resume, {write_value('policy.eviction.paused', 'false')}")
     if policy.drains.enabled and not policy.needs_steering and not policy.unsteered_rules:
         return  # only others evict
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
@@ -187,8 +190,13 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     for rail in (name for name in rails if name != SCOPE):
         unknown = f"see the safety check `{rail}` in docs/reference/reasons.md, and: bayplan explain pod {pod}"
-        steps.append(fixes.get(rail, unknown).format(section=context.section))
+        steps.append(_as_change_of_values(fixes.get(rail, unknown).format(section=context.section)))
     return "\n".join(steps)
+
+
+def _as_change_of_values(remedy: str) -> str:
+    """Return a rail's remedy with the place that the values file has for its setting."""
+    return _SETTING.sub(rf"`policy.\1` in {VALUES_FILE}", remedy)
 
 
 def _none_evictable(

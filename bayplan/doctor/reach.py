@@ -1,31 +1,25 @@
 """Checks that the fence `bayplan-reach` lets the descheduler act where the policy does, and nowhere else."""
 
 import json
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Final
 
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
-from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, FOLLOW_POLICY, REAPPLY, InstallationReader
+from bayplan.doctor.overlays import is_from_overlay
 from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.helm import VALUES_FILE
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import protected_namespaces
 from sources.kube.api import Forbidden
-from sources.kube.surge.fence import REACH
+from sources.kube.surge.fence import REACH, REACH_PATH
 
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _ACCOUNT: Final = "bayplan-descheduler"
-_BY_HELM: Final = "with Helm, change the policy by `helm upgrade`, not in its ConfigMap"
 _BOUND_BY: Final = ("surge", "consolidation", "extender-nominate", "plan-keeper", "plan-nominate", "steering-gates")
-_FOLLOW: Final = (
-    f"{_BY_HELM}\nwith Kustomize, build on an overlay recommended-v2, "
-    "and add deploy/components/enforce beside your policy (docs/setup/platforms.md)"
-)
-_CUT_OUT: Final = re.compile(r"r'''(.*)'''\.findAll\(", re.DOTALL)
-_NAME: Final = re.compile(r"[-_.*A-Za-z0-9]+")
 STILL_OBSERVING: Final = (
     f"the policy lists namespaces, but the admission policy {REACH} is set to observe, and refuses every move"
 )
@@ -59,15 +53,8 @@ class _Reach:
         return self.admits_moves(namespace) or (listed and not self.observing)
 
 
-def names_in(expression: str) -> frozenset[str]:
-    """Return the names in a list of CEL, or in the line of a policy that Kustomize has put into an expression.
-
-    Raises:
-        TypeError, ValueError: it is neither.
-    """
-    if line := _CUT_OUT.search(expression):
-        return frozenset(_NAME.findall(line[1]))
-    return frozenset(map(str, json.loads(expression.replace("'", '"'))))
+def _names_in(expression: str) -> frozenset[str]:
+    return frozenset(map(str, json.loads(expression)))
 
 
 def read_reach(installation: InstallationReader) -> _Reach | None:
@@ -76,13 +63,13 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
     Raises:
         ApiError, CannotCheckError: it could not be read, or its settings are not plain values.
     """
-    raw = _find(installation, "validatingadmissionpolicies", REACH)
+    raw = installation.find(REACH_PATH)
     if raw is None or why_unfenced(installation, _account(installation), fence=REACH):
         return None
     texts = {variable["name"]: variable["expression"] for variable in raw["spec"].get("variables", ())}
     try:
-        protected = names_in(texts["protected"]) | {installation.namespace}
-        lists = {name: names_in(texts[name]) for name in ("enforced", "drained") if name in texts}
+        protected = _names_in(texts["protected"]) | {installation.namespace}
+        lists = {name: _names_in(texts[name]) for name in ("enforced", "drained") if name in texts}
         return _Reach(json.loads(texts["observing"]) is True, protected, **lists)
     except (KeyError, TypeError, ValueError) as cause:
         expected = "true or false in its variable observing, and plain names in its lists"
@@ -96,15 +83,8 @@ def _account(installation: InstallationReader) -> str:
     )
 
 
-def _find(installation: InstallationReader, resource: str, name: str) -> Mapping[str, Any] | None:
-    """Return an object by its shipped name, to which Kustomize adds the same prefix and suffix as to the account."""
-    prefix, shipped, suffix = _account(installation).partition(_ACCOUNT)
-    names = dict.fromkeys((prefix + name + suffix if shipped else name, name))
-    return next(filter(None, (installation.find(f"{_ADMISSION}/{resource}/{candidate}") for candidate in names)), None)
-
-
 def _denies(installation: InstallationReader, name: str) -> bool:
-    binding = _find(installation, "validatingadmissionpolicybindings", name)
+    binding = installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{name}")
     return binding is not None and "Deny" in binding["spec"].get("validationActions", ())
 
 
@@ -112,6 +92,8 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
     """Report a fence that refuses what the policy asks for, and note one that admits more."""
     policy = installation.policy
     yield from _check_existence(installation)
+    if is_from_overlay(installation):  # the check `installation` reports it
+        return
     try:
         reach = read_reach(installation)
     except Forbidden:  # no failure: without a component, no other check needs that right
@@ -126,7 +108,7 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
         )
         return
     if reach.observing and policy.acts:
-        yield error(STILL_OBSERVING, _BY_HELM)
+        yield error(STILL_OBSERVING, FOLLOW_POLICY)
     else:
         yield from compare_lists(policy, reach)
     if policy.acts:
@@ -148,11 +130,12 @@ def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
     for doing, refused in (("moves pods", moved - may_move), ("protects drains", held - moved - may_hold)):
         if refused:
             yield error(
-                f"the policy {doing} in {_places(refused)}, but the admission policy {REACH} refuses that", _FOLLOW
+                f"the policy {doing} in {_places(refused)}, but the admission policy {REACH} refuses that",
+                FOLLOW_POLICY,
             )
     if wider := (may_move - moved) | (may_hold - held - moved):
         seen = f"the admission policy {REACH} admits more than the policy asks for in {_places(wider)}"
-        yield warning(seen, _FOLLOW)
+        yield warning(seen, FOLLOW_POLICY)
 
 
 def _places(names: set[str]) -> str:
@@ -165,24 +148,23 @@ def _places(names: set[str]) -> str:
 def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     for name in installation.absent_namespaces(policy):
-        setting = "enforce" if name in policy.enforce else "drains.enforce"
-        fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
-        yield warning(f"{setting}: the namespace {name} does not exist", fix)
+        key = "enforce" if name in policy.enforce else "drains.enforce"
+        fix = f"create the namespace, or correct `{key}` in {VALUES_FILE}"
+        yield warning(f"{key}: the namespace {name} does not exist", fix)
 
 
 def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterator[Finding]:
     policy = installation.policy
     wanted = protected_namespaces(policy, installation.namespace)
-    fix = (
-        f"{_BY_HELM}\nwith Kustomize, use the patch of deploy/components/protected-namespaces "
-        f"with the list {json.dumps(sorted(wanted))}"
-    )
     if refused := sorted(filter(policy.acts_in, reach.protected - wanted)):
         yield error(
-            f"the policy moves pods in {', '.join(refused)}, but the admission policy {REACH} refuses that", fix
+            f"the policy moves pods in {', '.join(refused)}, but the admission policy {REACH} refuses that",
+            FOLLOW_POLICY,
         )
     if unfenced := sorted(filter(reach.admits_moves, wanted) if reach.has_lists else wanted - reach.protected):
-        yield note(f"the policy protects {', '.join(unfenced)}, but the admission policy {REACH} does not", fix)
+        yield note(
+            f"the policy protects {', '.join(unfenced)}, but the admission policy {REACH} does not", FOLLOW_POLICY
+        )
 
 
 def check_nominations(installation: InstallationReader) -> Iterator[Finding]:
@@ -200,5 +182,5 @@ def check_nominations(installation: InstallationReader) -> Iterator[Finding]:
         if why and any(is_allowed(installation, account, right) for right in rights):
             yield warning(
                 f"{account} may rewrite a pod's status and labels: {why}",
-                "add deploy/components/plan-nominate, or upgrade the chart with this policy",
+                REAPPLY,
             )

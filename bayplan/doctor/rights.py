@@ -3,7 +3,6 @@
 Permissions for unused features are not checked, since an installation may omit them.
 """
 
-import zlib
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -260,11 +259,8 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
                 f"ServiceAccount {account} lacks permissions that the {title_of(service)} needs:",
                 *map(_describe, missing),
             )
-            grants = _grants(missing, container, installation.namespace)
-            fix = "\n".join(("add them to your manifests, or grant them now:", *grants))
-            if service == STEERING:  # its rights must come with their fences
-                fix = f"{REAPPLY}\n{INSTALL_GATES}" if installation.policy.steering.gates else REAPPLY
-            yield error("\n".join(seen), fix)
+            needs_gates = service == STEERING and installation.policy.steering.gates
+            yield error("\n".join(seen), INSTALL_GATES if needs_gates else REAPPLY)
         # A review only looks at the name, so it succeeds even for a deleted account.
         if installation.find(f"/api/v1/namespaces/{installation.namespace}/serviceaccounts/{account}") is None:
             yield error(f"ServiceAccount {account} of {container} does not exist", REAPPLY)
@@ -299,23 +295,3 @@ def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:
 def _describe(right: NeededRight) -> str:
     where = f"in namespace {right.namespace}" if right.namespace else "cluster-wide"
     return " ".join(filter(None, (right.verb, right.resource, right.name, where)))
-
-
-def _grants(missing: Sequence[NeededRight], container: InstalledContainer, own: str) -> Iterator[str]:
-    account = container.account
-    if container.service == SCHEDULER and not all(right.namespace for right in missing):
-        # The reviewed rights stand for whole roles: granting only those would hide the fault.
-        for role in ("kube-scheduler", "volume-scheduler"):
-            subject = f"--serviceaccount={own}:{account}"
-            yield f"kubectl create clusterrolebinding {account}-{role} --clusterrole=system:{role} {subject}"
-        missing = [right for right in missing if right.namespace]
-    for right in missing:
-        yield from _grant(right, account=account, own=own)
-
-
-def _grant(right: NeededRight, *, account: str, own: str) -> Iterator[str]:
-    kubectl, kind = (f"kubectl -n {right.namespace}", "role") if right.namespace else ("kubectl", "clusterrole")
-    role = f"{account}-{zlib.crc32(_describe(right).encode()):08x}"  # a later grant must not collide with this one
-    only = f" --resource-name={right.name}" if right.name else ""
-    yield f"{kubectl} create {kind} {role} --verb={right.verb} --resource={right.resource}{only}"
-    yield f"{kubectl} create {kind}binding {role} --{kind}={role} --serviceaccount={own}:{account}"

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import InstallationReader
+from bayplan.helm import VALUES_FILE
 from policies.eviction.context import preview_context
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import PodScope
@@ -25,5 +26,5 @@ def check_rule_scopes(installation: InstallationReader) -> Iterator[Finding]:
             field, count = excluded.most_common(1)[0]
             yield warning(
                 f"the rule {name} covers no pod: its scope.{field} excludes {format_count(count, 'pod')}",
-                f"if that is not intended, widen `rules.{name}.scope`",
+                f"if that is not intended, widen `policy.rules.{name}.scope` in {VALUES_FILE}",
             )

@@ -8,15 +8,14 @@ from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed
 from bayplan.doctor.scheduler import KubeSchedulerConfiguration, ProfileEntry, configurations
+from bayplan.helm import write_value
 from policies.placement.sampling import SAMPLE_SIZE, default_sample_size
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import NODES
 from sources.kube.api import Forbidden
 
-_NOMINATE: Final = "or set `plan.nominate: true` in the policy and, with Kustomize, add deploy/components/plan-nominate"
-_GRANT: Final = (
-    "set `extender.nominate: true` in the chart's values or, with Kustomize, add deploy/components/extender-nominate"
-)
+_NOMINATE: Final = f"or {write_value('policy.plan.nominate', 'true')}"
+_GRANT: Final = write_value("extender.nominate", "true")
 
 
 def nodes_searched(percentage: int, nodes: int) -> int:

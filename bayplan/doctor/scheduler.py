@@ -99,7 +99,7 @@ def parse_configuration(text: str | bytes, origin: str) -> KubeSchedulerConfigur
     except ValidationError as problem:
         why = "; ".join(f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in problem.errors())
     raise CannotCheckError(
-        f"{origin} cannot be read: {why}", "compare it with deploy/base/scheduler-configuration.yaml"
+        f"{origin} cannot be read: {why}", "compare it with docs/setup/layouts.md#add-the-extender-to-kube-scheduler"
     )
 
 

@@ -1,14 +1,15 @@
 """Compares the scheduling constraints in kube-scheduler's profiles with `scheduler.profiles` in the policy."""
 
+import json
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-import yaml
 from pydantic import ValidationError
 
 from bayplan.doctor.findings import CannotCheckError, Finding, error, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scheduler import ProfileEntry, configurations
+from bayplan.helm import write_value
 from policies.model.scheduler_profiles import SchedulerProfile
 
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -90,8 +91,5 @@ def _rules(profile: SchedulerProfile) -> dict[str, frozenset[object]]:
 
 
 def _fix(profiles: list[SchedulerProfile]) -> str:
-    if not profiles:
-        return "remove `scheduler.profiles` from the policy"
     plain = [profile.model_dump(mode="json", by_alias=True, exclude_defaults=True) for profile in profiles]
-    lines = yaml.safe_dump({"scheduler": {"profiles": plain}}, sort_keys=False)
-    return f"in the policy, set\n{lines.rstrip()}"
+    return write_value("policy.scheduler.profiles", json.dumps(plain))

@@ -4,16 +4,20 @@ They suggest adding a scheduler to the scope only if that scheduler calls the ex
 """
 
 from collections.abc import Iterator, Sequence
+from typing import Final
 
 from bayplan.doctor import scheduler
 from bayplan.doctor.enrolment import can_be_enrolled, enrolment_step, opt_in_step
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import InstallationReader
+from bayplan.helm import VALUES_FILE, write_value
 from policies.scope import PodScope, next_scheduler, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.pods import Pod
 from sources.kube.api import ApiError
 from sources.signals.reader import first_and_count
+
+_NAMES: Final = "policy.scope.schedulerNames"
 
 
 def extended_schedulers(installation: InstallationReader) -> list[str]:
@@ -39,13 +43,13 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
     except (CannotCheckError, ApiError):
         if unknown := [name for name in used if name not in in_scope]:
             yield (
-                f"if {unknown[0]} calls the extender, set `scope.schedulerNames: [{unknown[0]}]` in the policy; "
+                f"if {unknown[0]} calls the extender, {write_value(_NAMES, f'[{unknown[0]}]')}; "
                 f"otherwise set `schedulerName: {in_scope[0]}` in your pod templates"
             )
         return
     names = list(dict.fromkeys(name for name in (*in_scope, *used) if name in extended)) or extended[:1]
     if set(names) != set(in_scope):
-        yield f"set `scope.schedulerNames: [{', '.join(names)}]` in the policy"
+        yield write_value(_NAMES, f"[{', '.join(names)}]")
     others = [pod for pod in pods if next_scheduler(pod, installation.cluster()) not in names]
     enrollable = [pod for pod in others if SECOND_SCHEDULER in names and can_be_enrolled(installation, pod)]
     if enrollable and installation.policy.scope.enrolment:
@@ -69,7 +73,7 @@ def webhook_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iter
         if name == SECOND_SCHEDULER:
             yield f"remove `schedulerName: {name}` from the pod templates"
         else:
-            yield f"if {name} honours preferred node affinity, add it to `scope.schedulerNames` in the policy"
+            yield f"if {name} honours preferred node affinity, add it to `{_NAMES}` in {VALUES_FILE}"
 
 
 def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
@@ -77,7 +81,7 @@ def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod])
     scope = PodScope.of(installation.policy.scope, installation.namespace)
     affected = {pod.uid: pod}
     if not scope.scope.namespaces.cover(pod.namespace):
-        yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
+        yield f"add `{pod.namespace}` to `policy.scope.namespaces.include` in {VALUES_FILE}"
         # Including a namespace asks for all of its pods, so they all need the right scheduler.
         neighbours = (
             other for other in live if other.namespace == pod.namespace and scope.selector.matches(other.labels)

@@ -10,6 +10,7 @@ from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.history import check_history
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, NEW_POLICY, PROMETHEUS, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
+from bayplan.helm import VALUES_FILE
 from bayplan.policy.live_check import probe_signals
 from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_prometheus
@@ -34,11 +35,13 @@ _ENABLE_PSI: Final = "to measure pressure, run Kubernetes 1.34 or later on nodes
 _FIXES: Final[Mapping[str | None, str]] = {
     RemarkCause.NO_SERIES: "scrape the exporter of this metric, or correct the query's metric name and labels",
     RemarkCause.FOREIGN_SERIES: (
-        "label the series with this cluster's object names; set `signals.nodeLabel` to the node label"
+        "label the series with this cluster's object names; "
+        f"set `policy.signals.nodeLabel` in {VALUES_FILE} to the node label"
     ),
-    RemarkCause.STALE: "fix scraping for these targets, or raise `signals.staleAfter`",
+    RemarkCause.STALE: f"fix scraping for these targets, or raise `policy.signals.staleAfter` in {VALUES_FILE}",
     RemarkCause.KUBELETS_UNREADABLE: (
-        "correct the permissions or `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port"
+        f"correct the permissions, or `policy.signals.kubelet` in {VALUES_FILE}; "
+        "NetworkPolicies and firewalls must allow the kubelets' port"
     ),
     RemarkCause.NO_PRESSURE: _ENABLE_PSI,
     RemarkCause.GAPS: "run and scrape the exporter for the missing objects too",
@@ -237,7 +240,7 @@ def _check_replica(installation: InstallationReader, replica: ReplicaStatus, rep
 def _fix_blind(policy: Policy, report: Report) -> str:
     if policy.signals.source == "metrics-server":  # it is read through the API server, so no port is missing
         return "check that `kubectl top nodes` works, and that Bayplan may list nodes and pods of metrics.k8s.io"
-    cause = "check `signals` in the policy" if report.lost else "the policy's queries work from this machine"
+    cause = f"check `policy.signals` in {VALUES_FILE}" if report.lost else "the policy's queries work from this machine"
     fix = f"{cause}; the NetworkPolicy bayplan-egress must allow the source's port"
     if policy.signals.source == "prometheus":
         fix += "\nPrometheus' own NetworkPolicies and service mesh must admit Bayplan's pods too"

@@ -14,6 +14,7 @@ from bayplan.doctor.installation import (
     InstallationReader,
     InstalledContainer,
 )
+from bayplan.helm import write_value
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import format_count
 from sources.kube.decode.fields import resources
@@ -54,13 +55,8 @@ def check_sizes(installation: InstallationReader) -> Iterator[Finding]:
                 f"{format_count(nodes, 'node')} and {format_count(pods, 'pod')}:"
             )
             lines = (f"{path}: expected at least {wanted}, got {found}" for path, wanted, found in short)
-            values = ",".join(f"{row.values}.{path}={wanted}" for path, wanted, _ in short)
-            yield warning(
-                "\n".join((head, *lines)),
-                f"with Helm, --set {values}\n"
-                "write the same into your values file, or the next upgrade from that file drops it\n"
-                f"with Kustomize, patch {container}; docs/setup/large-clusters.md has the table",
-            )
+            steps = (write_value(f"{row.values}.{path}", wanted) for path, wanted, _ in short)
+            yield warning("\n".join((head, *lines)), "\n".join((*steps, "docs/setup/large-clusters.md has the table")))
 
 
 def _short_resources(container: InstalledContainer, cell: str) -> Iterator[tuple[str, str, str]]:

@@ -5,16 +5,20 @@ from typing import Final
 
 from bayplan.cluster.installations import cause_kind
 from bayplan.doctor.findings import OWN_FAULT, Finding, note, warning
-from bayplan.doctor.installation import EXTENDER, NEW_POLICY, POLICY, STEERING, InstallationReader, Raw
+from bayplan.doctor.installation import EXTENDER, NEW_POLICY, POLICY, REAPPLY, STEERING, InstallationReader, Raw
+from bayplan.helm import VALUES_FILE
 from policies.values.status import CauseKind, State, is_starting
 from sources.kube import leases
 
 _FIXES: Final[dict[str, str]] = {
-    State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
-    State.NO_RIGHT_TO_EVICT: "grant `create` on pods/eviction: apply the manifests, or upgrade the chart",
+    State.POLICY_REJECTED: f"correct the policy in {VALUES_FILE}; `bayplan policy check` prints every error",
+    State.NO_RIGHT_TO_EVICT: REAPPLY,
     State.BLIND: "fix the reported cause; evictions will then resume",
     State.STOPPED: "see docs/reference/reasons.md for how to clear the safety check that stopped evictions",
-    State.RESTING: "if load comes in bursts, raise buoyancy.descheduleAfter; `bayplan explain eviction` shows a move",
+    State.RESTING: (
+        f"if load comes in bursts, raise `policy.buoyancy.descheduleAfter` in {VALUES_FILE}; "
+        "`bayplan explain eviction` shows a move"
+    ),
 }
 _DOING: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "has rejected the policy",

@@ -9,6 +9,7 @@ from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import (
     EXTENDER,
+    FOLLOW_POLICY,
     INSTALL_GATES,
     NEW_POLICY,
     PAGE,
@@ -19,6 +20,7 @@ from bayplan.doctor.installation import (
     Raw,
 )
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
+from bayplan.helm import write_value
 from policies.eviction.rails.cluster import find_lagging_replica
 from policies.values.controls import Controls
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
@@ -31,7 +33,7 @@ from sources.signals.reader import first_and_count
 _NAME: Final = "bayplan-steering"
 _ENTRY: Final = "pods.bayplan.dev"
 CONFIGURATIONS: Final = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
-_INSTALL: Final = "set `layout=webhook` with Helm, or use deploy/overlays/webhook with Kustomize"
+_INSTALL: Final = write_value("layout", "webhook")
 
 
 def check_policy(installation: InstallationReader) -> Iterator[Finding]:
@@ -40,12 +42,12 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     if wanted and not installation.steers_by_webhook:
         yield error(
             "steering.by is webhook, but the extender is installed instead: no pod moves for load",
-            f"remove `steering.by` from the policy, or {_INSTALL}",
+            f"{write_value('policy.steering.by', 'extender')}, or {_INSTALL}",
         )
     elif installation.steers_by_webhook and not wanted:
         yield error(
             "steering.by is extender, but the steering webhook is installed instead: no pod moves for load",
-            "set `steering.by: webhook` in the policy",
+            write_value("policy.steering.by", "webhook"),
         )
     else:
         others = {EXTENDER, SCHEDULER} if wanted else {STEERING, PAGE}
@@ -92,7 +94,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
         ):
             if not needed:
                 continue
-            if why := why_unfenced(installation, container.account, fence=f"{_NAME}-{fence}", fenced=_NAME):
+            if why := why_unfenced(installation, container.account, fence=f"{_NAME}-{fence}"):
                 yield error(f"{container.account} has no admission policy that limits {what}: {why}", fix)
 
 
@@ -115,7 +117,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     if missed := sorted({*served} - {*selected}):
         yield error(
             f"the webhook's namespaceSelector leaves out listed namespaces: {first_and_count(missed)}",
-            "change the policy through Helm, or patch the selector with Kustomize",
+            FOLLOW_POLICY,
         )
     if selected:
         yield from _check_probe(installation, entry, selected)

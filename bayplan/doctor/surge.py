@@ -4,19 +4,17 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.doctor.fences import why_unfenced
-from bayplan.doctor.findings import Finding, error, note, warning
-from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
+from bayplan.helm import VALUES_FILE, write_value
 from descheduler.reporting import reporter
 from policies.values.messages import PatchCause, cause_of, decode_message, patch_failure_in
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
-from sources.kube.surge.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, REACH, is_extended
+from sources.kube.surge.fence import CILIUM_PATH, FENCE, REACH
 from sources.signals.reader import first_and_count
 
-_FENCED_ACCOUNT: Final = "bayplan-descheduler"
-_INSTALL: Final = "upgrade the chart with this policy, or add deploy/components/surge with Kustomize"
-_EXTEND: Final = "upgrade the chart with this policy, or add deploy/components/surge-extended with Kustomize"
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
 _LISTED: Final = ("services", "resourcequotas", "networkpolicies.networking.k8s.io")
 _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
@@ -44,48 +42,27 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         missing = dict.fromkeys(f"{right.verb} {right.resource}" for right in needed if right not in granted)
         if missing and surges:
             finding = error if policy.acts else warning
-            yield finding(f"{loss}: {account} is not allowed to {', '.join(missing)}", _INSTALL)
+            yield finding(f"{loss}: {account} is not allowed to {', '.join(missing)}", REAPPLY)
         rollouts = (NeededRight("list", "rollouts.argoproj.io", namespace) for namespace in namespaces)
         if policy.eviction.surge.covers(ROLLOUT) and not all(
             is_allowed(installation, account, right) for right in rollouts
         ):
             yield error(
-                f"eviction.surge.argoRollouts is on, but {account} may not list Rollouts, so their pods stay", _EXTEND
+                f"eviction.surge.argoRollouts is on, but {account} may not list Rollouts, so their pods stay", REAPPLY
             )
         if any(right.verb == "patch" for right in granted) and (
             why := why_unfenced(installation, account, fence=FENCE)
         ):
             finding = error if surges else warning
-            yield finding(f"{account} may patch any field of a pod, even its image: {why}", f"{_INSTALL}, unchanged")
+            yield finding(f"{account} may patch any field of a pod, even its image: {why}", REAPPLY)
 
 
-def check_fence(installation: InstallationReader) -> Iterator[Finding]:
-    """Suggest the extended fence, and say what fails without it on this cluster."""
-    policy = installation.policy
-    fence = installation.find(FENCE_PATH) if policy.eviction.surge.enabled else None
-    if policy.eviction.surge.covers(ROLLOUT) and installation.find(CILIUM_PATH):
+def check_rollouts(installation: InstallationReader) -> Iterator[Finding]:
+    """Report that Rollouts should surge on a cluster where they cannot."""
+    if installation.policy.eviction.surge.covers(ROLLOUT) and installation.find(CILIUM_PATH):
         yield warning(
-            "no Rollout surges, as its pod would get another Cilium identity", "remove eviction.surge.argoRollouts"
-        )
-    if fence is None or is_extended(fence):
-        return
-    deleting = (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
-    if installation.find(OPENSHIFT_PATH) and not all(
-        is_allowed(installation, _FENCED_ACCOUNT, right) for right in deleting
-    ):
-        finding = error if policy.acts else warning
-        yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)
-    elif installation.find(CILIUM_PATH):
-        yield warning(
-            "with the basic admission policy, a surge changes its pod's Cilium identity: no pod surges in a namespace "
-            "with NetworkPolicies, and Cilium's own policies may drop packets for a moment",
-            _EXTEND,
-        )
-    else:
-        yield note(
-            "with the basic admission policy, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
-            "and uninstalling may leave a pod detached",
-            _EXTEND,
+            "no Rollout surges, as its pod would get another Cilium identity",
+            write_value("policy.eviction.surge.argoRollouts", "false"),
         )
 
 
@@ -97,9 +74,9 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
         why = (texts[0] or texts[1]) if "patchCause" in decision else patch_failure_in(texts)
         if why:
             cause = cause_of(decode_message(why, decision.get("patchCause"), PatchCause))
-            fix = _EXTEND if cause is PatchCause.OWNERS_REFUSED else _EXEMPT
+            fix = REAPPLY if cause is PatchCause.OWNERS_REFUSED else _EXEMPT
             if cause is PatchCause.OUT_OF_REACH:
-                fix = f"make the admission policy {REACH} agree with the policy, then wait for the next run"
+                fix = f"make the admission policy {REACH} agree with the policy: change that only in {VALUES_FILE}"
             yield warning(f"{decision.get('pod')} cannot surge: {why}", fix)
             return
 

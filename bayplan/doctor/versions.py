@@ -6,6 +6,7 @@ from typing import Final
 
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import SCHEDULER, InstallationReader
+from bayplan.helm import write_value
 from policies.model.presets import DEFAULT_PRESET
 
 SUPPORTED: Final = range(32, 38)  # minor versions
@@ -33,7 +34,7 @@ def check_cluster_version(installation: InstallationReader) -> Iterator[Finding]
     if lacks_enrolment(installation) and _would_enrol(installation):
         yield note(
             f"enrolment needs Kubernetes 1.{_ENROLS_FROM}, and this is {server[0]}",
-            "set `schedulerName: bayplan-scheduler` in the pod templates, or use the layout `webhook`",
+            f"set `schedulerName: bayplan-scheduler` in the pod templates, or {write_value('layout', 'webhook')}",
         )
 
 
@@ -53,7 +54,7 @@ def check_scheduler_version(installation: InstallationReader) -> Iterator[Findin
         own = _VERSION.match(tag) if container.service == SCHEDULER else None
         if not own or not server:
             continue  # a custom tag says nothing about the version
-        fix = f"set the image's tag to {server[0]}: `scheduler.tag` with Helm, `newTag` with Kustomize"
+        fix = write_value("scheduler.tag", server[0])
         runs = f"{container} runs kube-scheduler {tag}"
         behind = int(server["minor"]) - int(own["minor"])
         if behind < 0:

@@ -9,6 +9,7 @@ from bayplan.cluster.providers import find_provider
 from bayplan.doctor.caller_peers import AGENT, AGENT_LABELS, CallPaths, left_out, propose_peers
 from bayplan.doctor.findings import CannotCheckError, Finding, note, warning
 from bayplan.doctor.installation import STEERING, WEBHOOK, InstallationReader, InstalledContainer, Raw, title_of
+from bayplan.helm import VALUES_FILE, write_value
 from sources.kube.api import ApiError, Forbidden
 from sources.kube.decode.fields import label_selector
 from sources.kube.listing import list_raw, raw_pages
@@ -76,21 +77,22 @@ def _advise(installation: InstallationReader, container: InstalledContainer, ser
     try:
         proposal = propose_peers(_read_paths(installation, container, service))
     except (ApiError, CannotCheckError) as problem:
-        return f"set `{value}` ({_MANUAL}); what fits could not be worked out: {problem}"
+        return f"set `{value}` in {VALUES_FILE} ({_MANUAL}); what fits could not be worked out: {problem}"
     if not proposal.peers:
-        return f"set `{value}` by hand ({_MANUAL}), and run `bayplan doctor` again\n{proposal.remark}"
-    flags = f"--set-json '{value}={json.dumps(proposal.peers, separators=(',', ':'))}'"
+        return f"set `{value}` in {VALUES_FILE} by hand ({_MANUAL})\nrun `bayplan doctor` again\n{proposal.remark}"
+    steps = write_value(value, json.dumps(proposal.peers))
+    if not enabled:
+        steps += f"\n{write_value('networkPolicy.enabled', 'true')}"
     evidence = (
         "it admits all recent callers"
         if proposal.confirmed
         else "no call from another node has confirmed it, and a wrong list switches the webhook off"
     )
     return (
-        f"add to `helm upgrade`: {flags}{'' if enabled else ' --set networkPolicy.enabled=true'}\n"
-        "write the same into your values file, or the next upgrade from that file drops it\n"
+        f"{steps}\n"
         f"these are {proposal.remark}\n"
         f"{evidence}; afterwards, `{installation.kubectl} rollout restart {container}` and run `bayplan doctor` again\n"
-        f"for Kustomize, or client certificates instead, see {_MANUAL}"
+        f"for client certificates instead, see {_MANUAL}"
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 
 from bayplan.doctor.installation import REAPPLY, InstallationReader, InstalledContainer, Raw
 from bayplan.doctor.services import is_ready
+from bayplan.helm import VALUES_FILE, write_value
 from sources.kube.listing import list_raw
 
 
@@ -34,13 +35,16 @@ def infer_cause(
         return "the Service {namespace}/{name} does not exist".format_map(service), REAPPLY
     if not client.get("caBundle"):
         return "its configuration has no caBundle, so the API server rejects its certificate", issuer
-    overlay = f"on EKS with an overlay network, set `{values}.hostNetwork=true` and `{values}.port`"
+    overlay = (
+        f"on EKS with an overlay network, write `hostNetwork: true` and a `port` under `{values}` into {VALUES_FILE}"
+    )
     if timed_out:
         return (
             "the call timed out, probably at a firewall or NetworkPolicy",
             (
                 f"let the control plane reach the webhook's pods on TCP port {port}\n{overlay}\n"
-                f"if `{values}.allowFrom` is set, empty it; `bayplan doctor -o wide` then says what fits"
+                f"if `allowFrom` is set, {write_value(f'{values}.allowFrom', '[]')}; "
+                "`bayplan doctor -o wide` then says what fits"
             ),
         )
     if container.option("--tls-client-ca"):
@@ -48,7 +52,7 @@ def infer_cause(
             "the call failed at once, so probably the API server has no client certificate from the webhook's CA",
             (
                 "give it one (docs/operate/security.md#restrict-who-may-call-the-webhooks), "
-                f"or empty `{values}.clientCA`; if it has one: {issuer}"
+                f"or empty `{values}.clientCA` in {VALUES_FILE}\nif it has one: {issuer}"
             ),
         )
     return (

@@ -5,6 +5,7 @@ from pathlib import Path
 import click
 
 from bayplan.cluster.access import cluster_connection
+from bayplan.helm import VALUES_FILE
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.plans.store import PlanSlotStore, PlanStore
@@ -34,7 +35,7 @@ def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: 
     switch_off = purpose_of(plan.trigger).switch_off
     echo(
         f"abort requested: plan {plan.name} ({plan.phase}) will evict no more pods. A new plan may start in 5 min; "
-        'to prevent that, set plan.trigger: "off" and plan.relief: false in the policy'
+        f'to prevent that, write `trigger: "off"` and `relief: false` under `policy.plan` into {VALUES_FILE}'
         + (f", and {switch_off}" if switch_off else "")
     )
 

@@ -9,12 +9,13 @@ from sources.policy_file import read_policy
 
 # Top-level values of the chart. Those that could be a misplaced setting of a policy, such as `surge`, are left out.
 _CHART_VALUES: Final = frozenset(
-    {"layout", "policy", "policyText", "image", "descheduler", "extender", "kubelets", "monitoring", "page"}
+    {"assessed", "layout", "policy", "policyText", "image", "descheduler", "extender", "kubelets", "monitoring", "page"}
 )
 _NOT_A_POLICY: Final = (
     "this key belongs in Helm's values.yaml, but the command expects a policy file. "
     "`helm upgrade` checks the policy in values.yaml before it applies anything. "
-    "To use this command, copy `preset`, `enforce` and the settings below `policy:` to the top level of a new file"
+    "To use this command, copy `preset`, `enforce` and the settings below `assessed:` and `policy:` "
+    "to the top level of a new file"
 )
 
 

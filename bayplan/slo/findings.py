@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
+from bayplan.helm import VALUES_FILE, write_value
 from bayplan.slo.probes import ObjectiveProbes, needs_prometheus
 from policies.model.rules.objectives import ObjectivesRule
 from policies.values.formatting import name_some, printable
@@ -38,15 +39,16 @@ def _without_effect(probes: ObjectiveProbes) -> Iterator[Finding]:
     if policy.protects_services or not (lines or policy.slos):
         return
     if policy.signals.source == "none":
-        yield warning("no objective is measured: signals.source is none", "use a layout that measures load")
+        yield warning("no objective is measured: signals.source is none", write_value("layout", "webhook"))
     elif any(rule.enabled and isinstance(rule, ObjectivesRule) for rule in policy.rules.values()):
         yield warning(
-            "the rule `objectives` is idle: no CPU usage is measured", "add an additive signals.resources.cpu"
+            "the rule `objectives` is idle: no CPU usage is measured",
+            f"add an additive `policy.signals.resources.cpu` to {VALUES_FILE}",
         )
     else:
         yield (warning if lines else note)(
             "the rule `objectives` is off, so no neighbour moves for a service, and no pod is placed by its tolerance",
-            "use the preset recommended-v2, or set `rules.objectives.enabled: true`",
+            write_value("policy.rules.objectives.enabled", "true"),
         )
 
 
@@ -120,7 +122,8 @@ def _unknown(probes: ObjectiveProbes) -> Iterator[Finding]:
     if probes.lost and (unread or not probes.reported):
         yield unchecked(
             f"{name_some(unread) or '`slos`'} could not be measured from this machine: {probes.lost}",
-            "set `signals.prometheus.url`, or forward Prometheus' port and pass --prometheus-url",
+            f"{write_value('policy.signals.prometheus.url', 'ADDRESS')}, "
+            "or forward Prometheus' port and pass --prometheus-url",
         )
     sensitive = [name for name in unread if not goal_of(unknown[name]).percentile]
     if policy.signals.source == "metrics-server" and sensitive:

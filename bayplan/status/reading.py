@@ -112,7 +112,7 @@ class StatusReader:
         if fenced and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
-        left_out = self._inputs.loaded.left_out_of_single_runs if single else None
+        left_out = self._inputs.loaded.left_out_of_single_runs if single else ""
         fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         idle = find_idle(installation)
@@ -131,7 +131,7 @@ class StatusReader:
             "next": [] if idle else [*next_steps(installation)],
             "totals": period and period.as_json(detailed=False),
             "services": services,
-            "leftOut": left_out,
+            "leftOut": left_out or None,
             "judgedBy": policy and self._inputs.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
             "load": load,

@@ -137,7 +137,7 @@ class Process:
         if loaded.policy.acts:
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
-                "run `kubectl apply -f deploy/common/crds`, or set enforce: []"
+                "install or upgrade the chart, which has the CRDs"
             )
         self.installed = False
         self._wiring.do_without_crds()

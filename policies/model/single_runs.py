@@ -22,14 +22,15 @@ def for_single_run(policy: Policy) -> Policy:
 
 
 def describe_left_out(policy: Policy) -> str:
-    """Say in one line what single runs do not do. Helm's notes have the same words."""
+    """Say in one line what single runs do not do, or nothing if they do it all. Helm's notes have the same words."""
     parts = {
         "moves for load and objectives": _keeps_history_in_memory(policy),
-        "holding drains": True,
+        "holding drains": policy.drains.enabled,
         "plans between runs, plans that wait for slow pods or Jobs": policy.plan.trigger != "off",
         "closing nodes": policy.plan.consolidation.enabled,
     }
-    return f"A CronJob leaves out what needs a living process: {', '.join(name for name in parts if parts[name])}."
+    names = ", ".join(name for name in parts if parts[name])
+    return names and f"A CronJob leaves out what needs a living process: {names}."
 
 
 def _keeps_history_in_memory(policy: Policy) -> bool:

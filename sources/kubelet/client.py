@@ -31,7 +31,7 @@ _ADDRESS_TYPES: Final = ("InternalIP", "ExternalIP", *_NAME_TYPES)
 _OTHER_NAME: Final = re.compile("mismatch|doesn't match")  # how OpenSSL and urllib3 reject a certificate's names
 _UNTRUSTED: Final = (
     "if the kubelets' certificates are self-signed, have the cluster sign them (serverTLSBootstrap), "
-    "or set signals.kubelet.insecureSkipVerify"
+    "or read load from metrics-server or Prometheus"
 )
 
 

@@ -4,7 +4,6 @@ A kubelet accepts no token that the API server would refuse, so a separate audie
 """
 
 import math
-import re
 import threading
 from typing import Final
 
@@ -17,14 +16,7 @@ _LIFETIME: Final = 600  # seconds: the least that the API server issues, and the
 _RENEW_AFTER: Final = 120.0
 _RETRY_AFTER: Final = 5.0  # long enough that a poll of all kubelets makes one attempt
 _TIMEOUT: Final = 3.0  # below a poll's default
-_SERVICE: Final = re.compile("(.*)bayplan-(?:descheduler|extender|scheduler)(.*)")
-_INSTALL: Final = "; apply this version's chart, or its component kubelet-stats"
-
-
-def stats_account_for(account: str) -> str:
-    """Return the account whose tokens a service's account requests. Kustomize gives both the same prefix and suffix."""
-    found = _SERVICE.fullmatch(account)
-    return f"{found[1]}{STATS_ACCOUNT}{found[2]}" if found else STATS_ACCOUNT
+_INSTALL: Final = "; apply this version's chart, with the policy in values.yaml"
 
 
 class StatsTokens:
@@ -80,6 +72,6 @@ class StatsTokens:
     def _find_path(self) -> str:
         user = who_am_i(self._api) or "no answer from the API server"
         match user.split(":"):
-            case ["system", "serviceaccount", namespace, account]:
-                return f"/api/v1/namespaces/{namespace}/serviceaccounts/{stats_account_for(account)}/token"
+            case ["system", "serviceaccount", namespace, _]:
+                return f"/api/v1/namespaces/{namespace}/serviceaccounts/{STATS_ACCOUNT}/token"
         raise Misconfigured(f"expected the name of this pod's ServiceAccount, got {user}")

@@ -51,8 +51,8 @@ def test_only_the_page_is_forwarded_and_a_failed_replica_is_replaced(replicas):
     ("found", "hint"),
     [
         ({}, "--namespace"),
-        ({"steering": 200}, "page-deployment"),
-        ({"a": 404}, "page.enabled=true"),
+        ({"steering": 200}, "no pod serves the page: write `enabled: true` under `page`"),
+        ({"a": 404}, "write `enabled: true` under `page` into values.yaml"),
         ({"a": Forbidden(403, reason="Forbidden")}, "Role bayplan-page"),
         ({"a": ForwardingForbidden("reworded")}, "Role bayplan-page"),
     ],

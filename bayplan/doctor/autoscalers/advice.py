@@ -7,10 +7,12 @@ from typing import Final
 from bayplan.doctor.drains import INSTALL, why_not_held
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import InstallationReader
+from bayplan.helm import VALUES_FILE, write_value
 from policies.model.fields import EVERYWHERE, duration_text
 from policies.model.policy import Policy
 
-LEAVE_OUT: Final = "leave its nodes out of plan.consolidation.nodeSelector"
+LEAVE_OUT: Final = f"leave its nodes out of `policy.plan.consolidation.nodeSelector` in {VALUES_FILE}"
+PIN: Final = write_value("policy.plan.consolidation.lastPods", "pin")
 _HOLD: Final = f"let Bayplan protect drains, and keep the autoscaler's default settings: {INSTALL}"
 _KEEP: Final = "no action needed: keep its default settings"
 _PRICE: Final = "nodes that Bayplan may not empty stay, so there may be more nodes than with the autoscaler alone"
@@ -58,7 +60,7 @@ def _without_own_drains(drains: OwnDrains, policy: Policy, *, held: bool) -> Fin
         return warning(
             f"plan.consolidation.lastPods is leave, but {drains.seen}: a node may keep its last pods, "
             "and the others then move for nothing",
-            f"set `lastPods: pin`, or {drains.switch}" + ("" if held else f"; but first {_HOLD}"),
+            f"{PIN}, or {drains.switch}" + ("" if held else f"; but first {_HOLD}"),
         )
     fix = f"drains are protected, so {drains.switch}" if held else f"no action needed. To free them too, {_HOLD}"
     return note(f"{drains.seen}: {_PRICE}", fix)
@@ -73,5 +75,5 @@ def check_wait(who: str, seconds: float, policy: Policy, *, setting: str | None)
         yield warning(
             f"{who} {outcome}: it waits {duration_text(seconds)} after the last move, "
             f"and plan.consolidation.removeWithin is {duration_text(within)}",
-            f"raise removeWithin to {duration_text(2 * seconds)}{shorten}",
+            f"{write_value('policy.plan.consolidation.removeWithin', duration_text(2 * seconds))}{shorten}",
         )

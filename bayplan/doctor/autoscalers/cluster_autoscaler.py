@@ -5,11 +5,12 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bayplan.cluster.providers import find_provider
-from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, as_findings, check_wait
+from bayplan.doctor.autoscalers.advice import LEAVE_OUT, PIN, OwnDrains, as_findings, check_wait
 from bayplan.doctor.autoscalers.finding import DeployedAutoscaler, find_deployed, has_live_status
 from bayplan.doctor.closable import about_hand_over, closable_nodes
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import InstallationReader
+from bayplan.helm import VALUES_FILE, write_value
 from policies.consolidation.last_pods import DEFAULT_THRESHOLD, LONGEST_GRACE
 from policies.values.cluster import Cluster, Node
 from policies.values.formatting import format_share
@@ -46,7 +47,7 @@ def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Findi
     yield warning(
         f"no autoscaler was found for {first_and_count([node.name for node in nodes])}; "
         "unless something removes an emptied node, its pods move for nothing",
-        f"{start}, or leave these nodes out of plan.consolidation.nodeSelector",
+        f"{start}, or leave these nodes out of `policy.plan.consolidation.nodeSelector` in {VALUES_FILE}",
     )
 
 
@@ -117,7 +118,7 @@ def _check_deployed(
     if unset and lenient and (kept := _kept_by_daemon_sets(installation.cluster(), nodes, DEFAULT_THRESHOLD)):
         yield note(
             f"consolidation uses the defaults of {name}, under which DaemonSets keep {first_and_count(kept)}",
-            f"set plan.consolidation.maxDaemonShare to {format_share(threshold if counts_agents else 1.0)}",
+            write_value("policy.plan.consolidation.maxDaemonShare", format_share(threshold if counts_agents else 1.0)),
         )
     agents_near = counts_agents and _kept_by_daemon_sets(installation.cluster(), nodes, threshold - _NEARLY_EMPTY)
     lowered = threshold <= _NEARLY_EMPTY or (threshold < DEFAULT_THRESHOLD and bool(agents_near))
@@ -136,7 +137,7 @@ def _check_last_pods(found: DeployedAutoscaler, threshold: float) -> Iterator[Fi
     for flag, harm in harms.items():
         yield warning(
             f"plan.consolidation.lastPods is leave, but {found.name} has --{flag}={found.flags[flag]}: {harm}",
-            "remove that flag, or set `lastPods: pin`",
+            f"remove that flag, or {PIN}",
         )
 
 

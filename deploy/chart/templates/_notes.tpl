@@ -47,34 +47,35 @@ to end that. `bayplan status` and `bayplan doctor` print the same.
   {{- $others := without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler" -}}
   {{- $measures := ne $layout "descheduler" -}}
   {{- $hasMetrics := $root.Capabilities.APIVersions.Has "metrics.k8s.io/v1beta1" -}}
-  {{- $reasons := list }}{{ $sets := list -}}
+  {{- $sources := "Load needs Prometheus, metrics-server, or signed kubelet certificates (`kubelets: verified`)." -}}
+  {{- $address := "`url: ADDRESS` under `policy.signals.prometheus`" -}}
+  {{- $reason := "" }}{{ $advice := "" -}}
   {{- if and (eq $layout "base") (not $enrols) (not $others) (eq (include "bayplan.schedulerInUse" $root) "no") -}}
-    {{- $reasons = append $reasons "no pod uses bayplan-scheduler" -}}
-    {{- $sets = append $sets (ternary "layout=webhook" "policy.scope.enrolment=true" (empty $canEnrol)) -}}
-  {{- end -}}
-  {{- if and $measures (include "bayplan.lacksPrometheus" .) -}}
-    {{- $reasons = append $reasons (print "there is no Prometheus at " .policy.signals.prometheus.url) -}}
-    {{- $sets = append $sets (ternary "policy.signals.source=metrics-server" "kubelets=unverified" $hasMetrics) -}}
+    {{- $reason = "no pod uses bayplan-scheduler" -}}
+    {{- $advice = print "To change that, write " (ternary "`layout: webhook`" "`enrolment: true` under `policy.scope`" (empty $canEnrol)) -}}
+  {{- else if and $measures (include "bayplan.lacksPrometheus" .) -}}
+    {{- $reason = print "there is no Prometheus at " .policy.signals.prometheus.url -}}
+    {{- $advice = print $sources " To name your Prometheus, write " $address -}}
+    {{- if $hasMetrics }}{{ $advice = print "Write " $address " if you have one, or else `source: metrics-server` under `policy.signals`" }}{{ end -}}
   {{- else if and $measures (eq (toString .policy.signals.source) "metrics-server") (not $hasMetrics) -}}
-    {{- $reasons = append $reasons "there is no metrics-server" -}}
-    {{- $sets = concat $sets (list "policy.signals.source=kubelet" "kubelets=unverified") -}}
+    {{- $reason = "there is no metrics-server" -}}
+    {{- $advice = print $sources " If the cluster's CA signs those, write `kubelets: verified` and, under `policy.signals`, `source: kubelet`" -}}
   {{- else if not (or $measures (include "bayplan.worksUnaided" .)) -}}
-    {{- $reasons = append $reasons "the policy has no rule that works in this layout" -}}
+    {{- $reason = "the policy has no rule that works in this layout" -}}
+    {{- $advice = "To change that, write a rule under `policy.rules`" -}}
   {{- end -}}
-  {{- $command := print (include "bayplan.upgrade" $root) " --reset-then-reuse-values" -}}
-  {{- $remedy := printf "To change that: %s --set %s" $command (join " --set " $sets) -}}
   {{- /* The chart adapts only a preset to these values. */ -}}
-  {{- if not (include "bayplan.preset" $root) -}}
-    {{- $remedy = printf "Change that in your policy, and run: %s --set-file policyText=FILE" $command -}}
-  {{- else if not $sets -}}
-    {{- $remedy = printf "To change that, write a rule under `policy.rules` into values.yaml, and run: %s -f values.yaml" $command -}}
-  {{- end -}}
-  {{- dict "reason" (first $reasons) "remedy" $remedy | toJson -}}
+  {{- $advice = ternary "Change that under `policyText` in" (print $advice " into") (empty (include "bayplan.preset" $root)) -}}
+  {{- dict "reason" $reason "remedy" (print $advice " " (include "bayplan.applyValues" .)) | toJson -}}
 {{- end -}}
 
-{{/* Helm does not tell a chart where it came from. */}}
-{{- define "bayplan.upgrade" -}}
-helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
+{{/*
+The end of all advice, from the file's name on. bayplan/doctor/applying.py has the same words, and bayplan/helm.py the
+reason for the flag. Helm does not tell a chart where it came from.
+*/}}
+{{- define "bayplan.applyValues" -}}
+  values.yaml, {{ with .policy.enforce }}keep `enforce: {{ toJson . }}` there, {{ end -}}
+  and run: helm upgrade {{ .root.Release.Name }} CHART -n {{ .root.Release.Namespace }} --reuse-values -f values.yaml
 {{- end -}}
 
 {{/* A list such as `enforce`, in words. */}}
@@ -86,8 +87,7 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
 {{- define "bayplan.actingNote" -}}
   {{- $names := .policy.enforce -}}
   {{- $drained := and (include "bayplan.drains" .root) .policy.drains.enabled .policy.drains.enforce -}}
-  {{- /* A later upgrade from the values file would undo a --set. --reuse-values keeps what the file lacks. */ -}}
-  {{- $apply := printf "into values.yaml, and run: %s --reuse-values -f values.yaml" (include "bayplan.upgrade" .root) -}}
+  {{- $apply := print "into " (include "bayplan.applyValues" .) -}}
   {{- $how := print "write `enforce: [NAMESPACE]` " $apply -}}
   {{- if not (or $names $drained) -}}
     Bayplan only observes. To let it act, {{ $how }}
@@ -109,21 +109,22 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
     {{- $dropped := get $was $key | default list -}}
     {{- range $names }}{{ $dropped = without $dropped . }}{{ end -}}
     {{- if and $dropped (not (and (eq $key "enforce") (has "*" $names))) }}
-This upgrade took {{ join ", " $dropped }} off {{ if eq $key "drains" }}drains.{{ end }}enforce. If you did not mean that, write the whole list into your values file: with -f, Helm forgets an earlier --set.
+This upgrade took {{ join ", " $dropped }} off {{ if eq $key "drains" }}drains.{{ end }}enforce. If you did not mean that, write the whole list into values.yaml, and upgrade again.
     {{- end -}}
   {{- end -}}
   {{- range include "bayplan.deletedNamespaces" . | fromJsonArray }}
-The namespace {{ . }} does not exist. Take it off the list, or create it and upgrade again to grant the rights there.
+The namespace {{ . }} does not exist. Create it, or correct the list in values.yaml, and upgrade again.
   {{- end -}}
 {{- end -}}
 
 {{/* The line of policies/model/single_runs.py on what a CronJob leaves out of a policy. */}}
 {{- define "bayplan.singleRunsNote" -}}
-  {{- $parts := list "holding drains" -}}
-  {{- if has (.signals).source (list "kubelet" "metrics-server") }}{{ $parts = prepend $parts "moves for load and objectives" }}{{ end -}}
-  {{- if ne (dig "plan" "trigger" "off" . | default "off") "off" -}}
+  {{- $parts := list -}}
+  {{- if has (.signals).source (list "kubelet" "metrics-server") }}{{ $parts = append $parts "moves for load and objectives" }}{{ end -}}
+  {{- if .drains.enabled }}{{ $parts = append $parts "holding drains" }}{{ end -}}
+  {{- if include "bayplan.makesRoom" . -}}
     {{- $parts = concat $parts (list "plans between runs" "plans that wait for slow pods or Jobs") -}}
   {{- end -}}
   {{- if ne (dig "plan" "consolidation" "mode" "off" . | default "off") "off" }}{{ $parts = append $parts "closing nodes" }}{{ end -}}
-  A CronJob leaves out what needs a living process: {{ join ", " $parts }}.
+  {{- with $parts }}A CronJob leaves out what needs a living process: {{ join ", " . }}.{{ end -}}
 {{- end -}}

@@ -72,7 +72,9 @@ class ObstacleFinder:
             ApiError, MalformedObject: something could not be read.
         """
         if patching and may_patch_pods(self._api, pod.namespace) is False:
-            return f"the descheduler lacks permission to patch pods in {pod.namespace}; install the surge component"
+            return (
+                f"the descheduler lacks permission to patch pods in {pod.namespace}; apply the chart with this policy"
+            )
         raw = patches.read_pod(self._api, pod)
         if raw is None or not patches.is_attached(raw):
             return f"{pod} has changed or is gone"

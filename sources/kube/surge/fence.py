@@ -11,8 +11,8 @@ FENCE: Final = "bayplan-surge"
 REACH: Final = "bayplan-reach"
 _GROUP: Final = "admissionregistration.k8s.io"
 FENCE_PATH: Final = f"/apis/{_GROUP}/v1/validatingadmissionpolicies/{FENCE}"
+REACH_PATH: Final = f"/apis/{_GROUP}/v1/validatingadmissionpolicies/{REACH}"
 CILIUM_PATH: Final = "/apis/cilium.io/v2"
-OPENSHIFT_PATH: Final = "/apis/config.openshift.io/v1"
 _SECONDS: Final = 5.0
 
 

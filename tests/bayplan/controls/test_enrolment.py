@@ -55,7 +55,7 @@ def test_doctor_finds_nothing_where_enrolment_works():
 @pytest.mark.parametrize(
     ("fault", "expected"),
     [
-        (lambda it: it.drop("MutatingAdmissionPolicyBinding"), "fix: set `enrolment.enabled=true` with Helm"),
+        (lambda it: it.drop("MutatingAdmissionPolicyBinding"), "fix: write `enabled: true` under `enrolment`"),
         (lambda it: it.drop("Lease"), "bayplan-scheduler does not renew its Lease"),
         (lambda it: it.drop("Enrolment"), "note [scope] default is in enforce, but the desch"),
         (lambda it: it.named("Enrolment", "enrolment").update(status={"message": NONE_LISTED}), "note [scope]"),

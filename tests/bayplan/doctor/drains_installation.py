@@ -1,6 +1,6 @@
 """An installation with the component `drains`, for `doctor` to examine."""
 
-from sources.kube.api import ACCESS_PATH, ApiResponse, NotFound, TooManyRequests
+from sources.kube.api import ACCESS_PATH, ApiResponse, NotFound, StatusCause, TooManyRequests
 from tests.bayplan.fake_installation import ACTING, REPAIRS, FakeInstallation
 from tests.manifests import FOR_DRAINS, NAMESPACE, rendered
 from tests.raw import raw_namespace, raw_pod
@@ -8,8 +8,8 @@ from tests.raw import raw_namespace, raw_pod
 CONFIGURATION = ("ValidatingWebhookConfiguration", "bayplan-drains")
 
 
-def answer(state):
-    return TooManyRequests(429, message=f'admission webhook "…" denied the request: probe answered: {state}')
+def answer(state, cause):
+    return TooManyRequests(429, message="denied", causes=(StatusCause(cause, state),))
 
 
 class Draining(FakeInstallation):
@@ -18,7 +18,7 @@ class Draining(FakeInstallation):
     def __init__(self, *, without=None, more=(), reply=None, evicts_in=("default", "shop"), entry=(), **policy):
         usual = REPAIRS | ACTING | {"drains": {"enabled": True}}
         super().__init__("descheduler", **usual | policy)
-        self.reply, self.evicts_in, self.probed = reply or answer("evictions are held"), evicts_in, []
+        self.reply, self.evicts_in, self.probed = reply or answer("evictions are held", "not-idle"), evicts_in, []
         self.pod["metadata"]["labels"] = {}
         labels = {"app.kubernetes.io/name": "bayplan", "app.kubernetes.io/component": "webhook"}
         found = [

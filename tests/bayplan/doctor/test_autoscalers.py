@@ -6,10 +6,12 @@ import pytest
 import yaml
 
 from bayplan.doctor.autoscalers.budgets import find_blocked
+from policies.feasibility.node_filters import tolerated
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import DO_NOT_DISRUPT, SCALE_DOWN_DISABLED
 from simulator.kube.objects import merged
 from sources.kube.api import Forbidden
+from sources.kube.decode.fields import pod_constraints
 from tests.bayplan.controls.closed_nodes import FINE, OTHER, autoscaler, closed, node_pool
 from tests.bayplan.doctor.drains_installation import CONFIGURATION, Draining
 from tests.builders import NOW
@@ -81,9 +83,9 @@ def agent(cpu="10m", **spec):
 def test_own_drains_are_advised_against_only_if_neither_held_nor_needed(found, node, advice):
     plain, held, needed = (report(found, node=node, **one) for one in ({}, {"held": True}, {"lastPods": "leave"}))
 
-    assert all(words in plain for words in ("warning", advice, PRICE, "drains.enabled=true"))
+    assert all(words in plain for words in ("warning", advice, PRICE, "`enabled: true` under `drains`"))
     assert all(words in held for words in (FINE, "protects its drains", "keep its default settings"))
-    assert "drains.enabled=true" in needed
+    assert "`enabled: true` under `drains`" in needed
     assert advice not in held + needed
 
 
@@ -137,11 +139,11 @@ def test_no_setting_is_advised_that_the_provider_lacks():
     built_in = merged(node_pool(), {"metadata": {"name": "general-purpose"}, "spec": spec})
 
     for who, text in (("GKE", report(status(), node=GKE)), ("EKS Auto Mode", report(built_in))):
-        assert all(words in text for words in (who, "drains.enabled=true"))
+        assert all(words in text for words in (who, "`enabled: true` under `drains`"))
         assert not any(words in text for words in ("threshold", "WhenEmpty"))
 
 
-@pytest.mark.parametrize("without", ["drains", "surge-extended", CONFIGURATION])
+@pytest.mark.parametrize("without", ["drains", ("ValidatingAdmissionPolicy", "bayplan-surge"), CONFIGURATION])
 def test_the_policy_alone_holds_no_drain(without):
     assert "drains are not protected (the " in report(autoscaler(), held=True, without=without)
 
@@ -172,7 +174,7 @@ def test_an_autoscaler_that_never_drains_keeps_pinned_nodes(found):
         ([LOWERED, agent("1")], "DaemonSets alone request more"),
         ([autoscaler("--ignore-daemonsets-utilization"), agent("3")], FINE),
         ([merged(node_pool(), {"spec": {"replicas": 3}})], "it is static"),
-        ([node_pool(consolidateAfter="1h30m")], "raise removeWithin to 3h"),
+        ([node_pool(consolidateAfter="1h30m")], "write `removeWithin: 3h`"),
         ([node_pool(budgets=[budget(nodes="10%"), budget(nodes="0%")])], "budget for Empty is always 0"),
         ([node_pool(budgets=[budget("Empty", schedule="@daily", duration="24h0m0s")])], "always 0"),
         ([node_pool(budgets=[budget(schedule="0 9 * * mon-fri", duration="8h")])], "during 24% of the time"),
@@ -262,10 +264,14 @@ def test_observing_gives_notes_and_off_gives_nothing():
     assert report(daemon_set(), mode="off").startswith(FINE)
 
 
+def tolerates_closed_nodes(spec):
+    return tolerated((CLOSED_TAINT,), pod_constraints(spec, namespace="", labels={}).tolerations)
+
+
 def test_shipped_daemon_sets_tolerate_a_closed_node():
     shipped = [raw for layout in LAYOUTS for raw in rendered(layout) if raw["kind"] == "DaemonSet"]
 
-    assert {TOLERATION in raw["spec"]["template"]["spec"]["tolerations"] for raw in shipped} == {True}
+    assert {tolerates_closed_nodes(raw["spec"]["template"]["spec"]) for raw in shipped} == {True}
 
 
 @pytest.mark.slow

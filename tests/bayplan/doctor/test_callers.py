@@ -117,7 +117,7 @@ def test_printed_value_ends_the_note_until_an_api_server_is_missing():
     report = installation.report("drains")
     assert f"note [drains] {OPEN}" in report
     assert "it admits all recent callers" in report
-    peers = json.loads(re.findall(r"--set-json 'drains.allowFrom=(.*)'\n", report)[0])
+    peers = json.loads(re.findall(r"write `allowFrom: (.*)` under `drains` into values.yaml", report)[0])
 
     installation.allow(peers)
     assert installation.report("drains").startswith("No problems found.")
@@ -130,7 +130,7 @@ def test_without_network_policies_the_value_alone_would_do_nothing():
     installation = Called()
     installation.objects = [raw for raw in installation.objects if raw["kind"] != "NetworkPolicy"]
 
-    assert "' --set networkPolicy.enabled=true" in installation.report("drains")
+    assert "write `enabled: true` under `networkPolicy`" in installation.report("drains")
 
 
 def test_on_the_hosts_network_only_a_client_ca_helps():
@@ -158,4 +158,4 @@ def test_missing_right_proposes_nothing_and_is_no_problem(resource):
     report = installation.report("drains")
 
     assert "No problems found." in report
-    assert "--set-json" not in report
+    assert "`allowFrom: " not in report

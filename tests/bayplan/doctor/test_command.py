@@ -45,7 +45,7 @@ def test_schedulers_version_is_compared_with_the_api_servers(tag, found):
     report = "\n".join(diagnose(installation, skip=set(CHECKS) - {"installation"}).lines())
 
     assert found in report
-    assert ("set the image's tag to v1.37.2" in report) == bool(found)
+    assert ("write `tag: v1.37.2` under `scheduler`" in report) == bool(found)
 
 
 def without_extender(**policy):
@@ -57,7 +57,7 @@ def without_extender(**policy):
 def test_descheduler_alone_is_a_healthy_installation_unless_its_policy_needs_the_extender():
     alone = InstallationReader(without_extender(**REPAIRS), NAMESPACE, get_page=None)
 
-    assert [one.seen.partition(":")[0] for _, one in diagnose(alone).findings] == [LEFT_OUT]
+    assert diagnose(alone).findings == []
     assert "runs the extender" in without_extender(preset="recommended-v2").report("installation")
 
 
@@ -232,8 +232,8 @@ def test_a_replica_on_standby_is_not_called_blind():
     ("remark", "cause", "expected"),
     [
         ("reworded", "clock-skew", "1. error [clocks]"),
-        ("reworded", "stale", "raise `signals.staleAfter`"),
-        ("no fresh sample", "foreign-series", "set `signals.nodeLabel`"),
+        ("reworded", "stale", "raise `policy.signals.staleAfter`"),
+        ("no fresh sample", "foreign-series", "set `policy.signals.nodeLabel`"),
         ("reworded", "signals", "correct the query or its source"),
         ("the policy file is invalid: signals.kubelet", "other", "No problems found."),
     ],
@@ -266,10 +266,10 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
         ({"scope": {"schedulerNames": ["x"]}}, "eviction", "note [eviction] only pods of other schedulers"),
         ({"scope": {"schedulerNames": ["x"]}, **ACTING}, "eviction", "error [eviction] 0 of 3"),
         ({"eviction": {"paused": True}}, "eviction", "note [eviction] evictions are paused"),
-        ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
+        ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `policy.eviction.minReadyReplicas`"),
         (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 3 pods could ever be evicted"),
-        ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `plan.maxGrace`"),
-        ({"scope": {"excludeNodes": [{"matchExpressions": [NOT_IN_A_POOL]}]}}, "eviction", "narrow `scope.exclu"),
+        ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `policy.plan.maxGrace`"),
+        ({"scope": {"excludeNodes": [{"matchExpressions": [NOT_IN_A_POOL]}]}}, "eviction", "narrow `policy.sco"),
         (
             {"scope": {"schedulerNames": ["x"]}, "enforce": ["default"]},
             "scope",

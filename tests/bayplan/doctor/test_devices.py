@@ -10,7 +10,7 @@ def test_the_rights_are_missed_only_once_a_pod_claims_devices():
     assert "DRA" not in site.report("eviction")
 
     site.objects += [raw_class(), raw_slice("n1"), *raw_claimant("model", asking(), "n1", [0])]
-    assert "add deploy/components/devices" in site.report("eviction")
+    assert "the descheduler may not read devicetaintrules" in site.report("eviction")
 
     site.objects += component("devices")
     assert "DRA" not in site.report("eviction")

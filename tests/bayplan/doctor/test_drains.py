@@ -4,7 +4,6 @@ import itertools
 import re
 
 import pytest
-import yaml
 
 from bayplan.doctor import drain_probe
 from policies.values.drains import EvictionHold, HoldPhase
@@ -15,7 +14,7 @@ from sources.kube.holds import encode_hold
 from tests.bayplan.doctor.drains_installation import CONFIGURATION, Draining, answer
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import FILES, NAMESPACE, documents
+from tests.manifests import NAMESPACE
 
 CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
 
@@ -37,9 +36,9 @@ def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more
     [
         ("drains", "error [drains] drains.enabled is true, but no workload"),
         ("descheduler-deployment", "error [drains] the webhook for drains is installed, but a CronJob starts no"),
-        ("surge-extended", "error [drains] drains need the extended admission policy"),
+        (("ValidatingAdmissionPolicy", "bayplan-surge"), "error [drains] no replacement can start for a drain"),
         (CONFIGURATION, "error [drains] the ValidatingWebhookConfiguration bayplan-drains is missing"),
-        (("CustomResourceDefinition", "evictionholds.bayplan.dev"), "apply -f deploy/components/drains/crd.yaml"),
+        (("CustomResourceDefinition", "evictionholds.bayplan.dev"), "CRD evictionholds.bayplan.dev is not installed"),
         (("ClusterRoleBinding", "bayplan-surge"), "error [eviction] drains.enabled is true, but no replacement"),
         (("RoleBinding", "bayplan-drains"), "get,list,watch,patch,delete evictionholds.bayplan.dev in namespace"),
         (("ClusterRoleBinding", "bayplan-webhook"), "lacks permissions that the webhook needs"),
@@ -61,8 +60,8 @@ def test_missing_part_is_named(without, expected):
         ({"entry": {"namespaceSelector": {}}}, "asked about protected namespaces: bayplan-system"),
         ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out served namespaces: default"),
         ({"evicts_in": ()}, "note [drains] whether the API server calls the webhook was not tested"),
-        ({"reply": answer("enforce is empty")}, "note [drains] the webhook answers, but"),
-        ({"reply": answer("pods could not be read: 403")}, "error [drains] the webhook answers, but"),
+        ({"reply": answer("enforce is empty", "halted")}, "note [drains] the webhook answers, but"),
+        ({"reply": answer("pods could not be read: 403", "blind")}, "error [drains] the webhook answers, but"),
         ({"reply": TooManyRequests(429, message="busy")}, "unchecked [drains] something else refused"),
         ({"reply": Forbidden(403, message="another webhook")}, "unchecked [drains] something else refused"),
     ],
@@ -192,13 +191,8 @@ def test_a_named_protected_namespace_must_reach_the_webhook():
     ],
 )
 def test_webhook_must_see_a_protected_namespace_only_if_it_is_named(named, seen, expected):
-    patches = documents(FILES / "components/recommended-v2/kustomization.yaml")[0]["patches"]
-    (patch,) = (one["patch"] for one in patches if one["target"]["name"] == CONFIGURATION[1])
-    spared, condition = (step["value"] for step in yaml.safe_load(patch))
-    condition["expression"] = condition["expression"].replace("' '", f"'[{seen}]'")
     installation = Draining(enforce=["shop"], drains={"enabled": True, "enforce": named})
     (entry,) = installation.named(*CONFIGURATION)["webhooks"]
-    entry["namespaceSelector"]["matchExpressions"][0]["values"] = spared
-    entry["matchConditions"].append(condition)
+    entry["namespaceSelector"]["matchExpressions"][0]["values"] = sorted({NAMESPACE, "kube-system"} - {seen})
 
     assert re.findall("leaves out served|asked about protected", installation.report("drains")) == expected

@@ -40,16 +40,11 @@ def test_account_of_another_name_is_not_fenced():
     assert "leave out the ServiceAccount mover" in with_account("mover").report("rights")
 
 
-def test_fences_are_found_under_the_accounts_prefix_and_suffix():
-    fake = with_account("our-bayplan-descheduler-blue")
-    fences = [raw for raw in fake.objects if raw["kind"] in {POLICY, BINDING}]
-    for raw in fences:
-        raw["metadata"]["name"] = f"our-{raw['metadata']['name']}-blue"
-    assert "names another policy, bayplan-leases" in fake.report("rights")
+def test_binding_of_another_policy_is_no_fence():
+    fake = FakeInstallation()
+    fake.named(BINDING, "bayplan-leases")["spec"]["policyName"] = "other"
 
-    for raw in fences:
-        raw["spec"]["policyName"] = raw["metadata"]["name"]
-    assert findings(fake) == []
+    assert "names another policy, other" in fake.report("rights")
 
 
 def test_user_who_may_not_read_fences_gets_only_a_note():

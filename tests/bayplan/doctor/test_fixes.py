@@ -30,7 +30,7 @@ class Operator(FakeInstallation):
     def __init__(self, layout="base", **policy):
         super().__init__(layout, **policy)
         self.layout, self.metrics = layout, FRESH + QUICK_CALL
-        self.config = None if layout == "base" else DEPLOY / layout / "scheduler-configuration.yaml"
+        self.config = None if layout == "base" else DEPLOY / "recipes" / layout / "scheduler-configuration.yaml"
         if layout != "base":
             self.pod["metadata"]["labels"]["app.kubernetes.io/component"] = "extender"
 
@@ -104,28 +104,32 @@ class Operator(FakeInstallation):
 
 
 STEPS = {
-    r"set `([\w.]+): ([^`]+)` in the policy": Operator.set_policy,
-    r"add `(\S+)` to `(scope\S+)`": lambda it, name, path: it.set_policy(path, f"[other, {name}]"),
+    r"write `(\w+): ([^`]+)` under `policy.(\S+)` into values.yaml": lambda it, key, value, section: it.set_policy(
+        f"{section}.{key}", value
+    ),
+    r"add `(\S+)` to `policy.(scope\S+)`": lambda it, name, path: it.set_policy(path, f"[other, {name}]"),
     r"set `schedulerName: (\S+)` in the pod templates of ([\w/-]+)": lambda it, name, first: it.patch_pods(
         {"spec": {"schedulerName": name}}, first
     ),
-    r"correct these lines": lambda _: None,  # another finding must say how
+    r"correct these settings": lambda _: None,  # another finding must say how
     r"run more replicas$": lambda it: it.scale(3),
     r"add labels that match": lambda it: it.patch_pods({"metadata": {"labels": {"tier": "web"}}}),
     r"run a workload in a namespace that `scope.namespaces` covers": lambda it: it.objects.extend(
         raw_workload("new", nodes=["n1"] * 3, namespace="shop")
     ),
-    r"lower `(\S+minReadyReplicas)`": lambda it, path: it.set_policy(path, "1"),
-    r"lower `(\S+minPodAge)`": lambda it, path: it.set_policy(path, "10m"),
-    r"raise `(plan.maxGrace)`": lambda it, path: it.set_policy(path, "1m"),
-    r"`max` in `(\S+)` to 1": lambda it, path: it.set_policy(path, "[{scope: cluster, max: 1, window: 10m}]"),
+    r"lower `policy.(\S+minReadyReplicas)`": lambda it, path: it.set_policy(path, "1"),
+    r"lower `policy.(\S+minPodAge)`": lambda it, path: it.set_policy(path, "10m"),
+    r"raise `policy.(plan.maxGrace)`": lambda it, path: it.set_policy(path, "1m"),
+    r"`max` in `policy.(\S+)` in values.yaml to 1": lambda it, path: it.set_policy(
+        path, "[{scope: cluster, max: 1, window: 10m}]"
+    ),
     r"let the budgets allow": lambda it: it.named("PodDisruptionBudget", "web").update(raw_pdb()),
     r"config.yaml, set `(\w+): ([^`]+)`": Operator.set_scheduler,
     r"config.yaml, remove `(\w+)`": lambda it, key: it.set_scheduler(key, "null"),
     r"a urlPrefix that ends in (\S+);": lambda it, end: it.set_scheduler("urlPrefix", f"http://127.0.0.1{end}"),
     r"restart the extender": lambda it: setattr(it, "metrics", FRESH + QUICK_CALL),
-    r"apply the manifests|apply -f deploy/common/crds": lambda it: it.apply(rendered(it.layout)),
-    r"add deploy/components/plan-nominate": lambda it: it.apply(component("plan-nominate")),
+    r"let the chart restore it": lambda it: it.apply(rendered(it.layout)),
+    r"`nominate: true` under `policy.plan`": lambda it: it.apply(component("plan-nominate")),
     r"descheduler continuously": Operator.add_loop,
     r"delete (cronjob)/(\S+)": Operator.delete,
     r"scale deployment/(\S+) --replicas=2": lambda it, name: it.named("Deployment", name)["spec"].update(replicas=2),
@@ -167,7 +171,7 @@ def test_fixes_for_scope_agree_with_each_other(layout, extended, scope):
         assert_one_round_mends(operator, *set(CHECKS) - {"policy", "scope", "eviction"})
 
 
-@pytest.mark.parametrize(("enforce", "then"), [(["*"], ""), ([], ", then add default to `enforce`")])
+@pytest.mark.parametrize(("enforce", "then"), [(["*"], ""), ([], ", then add default to `enforce` in values.yaml")])
 def test_scope_is_never_widened_to_a_scheduler_without_the_extender(enforce, then):
     operator = Operator(enforce=enforce)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
@@ -176,7 +180,8 @@ def test_scope_is_never_widened_to_a_scheduler_without_the_extender(enforce, the
 
     assert finding.fix.removeprefix("before you enforce, ") == (
         "set `schedulerName: bayplan-scheduler` in the pod templates of default/web-0; "
-        f"or turn enrolment on (docs/setup/layouts.md#a-second-scheduler){then}"
+        "or write `enrolment: true` under `policy.scope` into values.yaml "
+        f"(docs/setup/layouts.md#a-second-scheduler){then}"
     )
 
 
@@ -202,7 +207,7 @@ def test_unknown_scheduler_configuration_gives_both_ways():
     operator = Operator("service", **ACTING)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
 
-    assert "fix: if default-scheduler calls the extender, set `scope.schedulerNames" in operator.report("eviction")
+    assert "fix: if default-scheduler calls the extender, write `schedulerNames" in operator.report("eviction")
 
 
 @pytest.mark.slow
@@ -290,7 +295,7 @@ def test_fixes_of_objects(fault):
 
 
 def test_fix_for_what_single_runs_leave_out():
-    operator = Operator()
+    operator = Operator(**PLANS)
     assert "note [policy] A CronJob leaves out" in operator.report("policy")
 
     operator.follow(next(one.fix for one in operator.findings(single_runs=True) if "A CronJob leaves" in one.seen))

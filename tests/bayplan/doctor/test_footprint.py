@@ -15,7 +15,7 @@ from sources.kube.report.prometheus_usage import RUN_USAGE
 from sources.prometheus.usage import METER, QueryUsage
 from tests.bayplan.fake_installation import REPAIRS, FakeInstallation
 from tests.builders import NOW
-from tests.manifests import DEPLOY, LAYOUTS, LOOP, NAMESPACE
+from tests.manifests import DEPLOY, FILES, LAYOUTS, LOOP, NAMESPACE
 from tests.raw import raw_node, raw_object, raw_pod
 
 COUNTS = {"seconds": 1800, "queries": 300, "series": 3000, "samples": 60_000, "uncounted": 0}
@@ -101,14 +101,14 @@ def test_what_is_shipped_is_enough_for_the_first_column(monkeypatch, layout):
 @pytest.mark.parametrize(
     "file",
     [
-        "base/scheduler.yaml",
+        "layouts/base/scheduler.yaml",
         "common/descheduler-cronjob.yaml",
         "components/descheduler-deployment/deployment.yaml",
         "components/page-deployment/deployment.yaml",
     ],
 )
 def test_shipped_requests_stay_within_the_limits_and_quotas_of_existing_installations(file):
-    assert re.search(r"requests: {cpu: \w+, memory: (\w+)}", (DEPLOY / file).read_text())[1] == "128Mi"
+    assert re.search(r"requests: {cpu: \w+, memory: (\w+)}", (FILES / file).read_text())[1] == "128Mi"
 
 
 @pytest.mark.parametrize(("column", "pods"), [(3, 0), (9, 0), (0, 90)])
@@ -119,7 +119,8 @@ def test_many_nodes_or_many_pods_need_more(monkeypatch, column, pods):
     report = fake.report("size")
 
     assert "resources.limits.memory: expected at least 2Gi, got 1Gi" in report
-    assert "descheduler.resources.limits.memory=2Gi,descheduler.activeDeadlineSeconds=" in report
+    assert "write `memory: 2Gi` under `descheduler.resources.limits` into values.yaml" in report
+    assert "write `activeDeadlineSeconds: 480` under `descheduler` into values.yaml" in report
     assert "\nwarning: size\n" in report
 
 

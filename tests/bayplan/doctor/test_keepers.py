@@ -11,11 +11,11 @@ class _Installation(FakeInstallation):
 
 
 def test_the_right_and_its_fence_are_asked_for():
-    site, component = _Installation(plan={"keeper": True}), component("plan-keeper")
+    site, objects = _Installation(plan={"keeper": True}), component("plan-keeper")
     assert "may not create or delete Jobs" in site.report("eviction")
 
-    site.objects += [raw for raw in component if "Role" in raw["kind"]]
+    site.objects += [raw for raw in objects if "Role" in raw["kind"]]
     assert "may run any Job" in site.report("eviction")
 
-    site.objects += [raw for raw in component if "Role" not in raw["kind"]]
+    site.objects += [raw for raw in objects if "Role" not in raw["kind"]]
     assert "plan-keeper" not in site.report("eviction")

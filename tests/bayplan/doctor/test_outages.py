@@ -5,7 +5,7 @@ import socket
 import pytest
 
 from bayplan.doctor.command import _with_outages, diagnose
-from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.installation import REAPPLY, InstallationReader
 from bayplan.doctor.query_load import QueryLoad
 from sources.kube.decode.fields import rfc3339
 from sources.prometheus.responses import SourceUnreachable
@@ -210,7 +210,7 @@ def test_missing_crds_are_named_together_with_one_fix():
     assert text.startswith(
         "Some of Bayplan's CRDs are missing. Moves for load, placement fixes and plans have stopped.\n"
     )
-    assert text.count("kubectl apply -f deploy/common/crds") == 1
+    assert text.partition("\n\n")[0].count(REAPPLY) == 1
     assert "last run reported" not in text
 
 

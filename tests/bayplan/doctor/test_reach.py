@@ -6,7 +6,7 @@ from bayplan.doctor.rights import descheduler_rights
 from policies.model.loading import load
 from sources.kube.surge.fence import REACH
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.manifests import component, pod_spec
+from tests.manifests import component
 from tests.raw import raw_namespace, raw_workload
 
 
@@ -20,7 +20,7 @@ from tests.raw import raw_namespace, raw_workload
         ),
         ([], {"enforced": '["*"]'}, "admits more than the policy asks for in all namespaces that no list names"),
         (["*"], {"protected": "[]"}, "note [eviction] the policy protects kube-system, monitoring, but"),
-        (["*"], {"protected": "['shop']"}, "error [eviction] the policy moves pods in shop, but"),
+        (["*"], {"protected": '["shop"]'}, "error [eviction] the policy moves pods in shop, but"),
         (["*"], {"protected": "[] + []"}, "unchecked [eviction] the admission policy bayplan-reach: expected"),
     ],
 )
@@ -49,16 +49,6 @@ def test_binding_that_does_not_deny(binding, expected):
     fake.named("ValidatingAdmissionPolicyBinding", binding)["spec"]["validationActions"] = ["Warn"]
 
     assert expected in fake.report("eviction")
-
-
-def test_fence_is_found_under_a_prefix():
-    fake = FakeInstallation(enforce=["*"])
-    fence, binding = (fake.named(f"ValidatingAdmissionPolicy{kind}", REACH) for kind in ("", "Binding"))
-    fence["metadata"]["name"] = binding["metadata"]["name"] = binding["spec"]["policyName"] = f"a-{REACH}"
-    fence["spec"]["variables"][0]["expression"] = "true"
-    pod_spec(fake.named("CronJob", "bayplan-descheduler"))["serviceAccountName"] = "a-bayplan-descheduler"
-
-    assert "is set to observe" in fake.report("eviction")
 
 
 def test_user_who_may_not_read_fences_gets_a_note():
@@ -107,7 +97,7 @@ def test_no_right_is_asked_for_in_a_deleted_namespace():
 
     report = fake.report("rights")
 
-    assert ("pods/eviction in namespace shop" in report, "gone" in report) == (True, False)
+    assert ("pods/eviction in namespace shop" in report, "namespace gone" in report) == (True, False)
 
 
 def test_unreadable_namespace_does_not_hide_a_deleted_one():

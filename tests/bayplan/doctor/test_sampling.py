@@ -43,7 +43,7 @@ def test_missing_right_is_named_with_the_value_that_grants_it(findings, enforce,
         "default-scheduler stops at 144 of 300 nodes, and the extender lacks the permission to nominate" in finding.seen
     )
     assert where in finding.seen
-    assert "`extender.nominate: true`" in finding.fix
+    assert "`nominate: true` under `extender`" in finding.fix
 
 
 @pytest.mark.parametrize("difference", [{"has_right": True}, {"nodes": 100}, {"enforce": []}], ids=str)

@@ -1,6 +1,6 @@
 """`bayplan doctor` compares the rules of kube-scheduler's profiles with the policy."""
 
-import textwrap
+import re
 
 import pytest
 import yaml
@@ -36,11 +36,11 @@ def test_the_printed_lines_end_the_finding():
     )
 
     text = report(*config)
-    lines = textwrap.dedent(text.partition("in the policy, set\n")[2].partition("\n\n")[0])
+    (profiles,) = re.findall(r"write `(profiles: .*)` under `policy.scheduler`", text)
 
     assert "error [scheduler] the profile bayplan-scheduler" in text
     assert "defaultConstraints and addedAffinity that the policy does not define" in text
-    assert "No problems found" in report(*config, **yaml.safe_load(lines))
+    assert "No problems found" in report(*config, scheduler=yaml.safe_load(profiles))
 
 
 @pytest.mark.parametrize(

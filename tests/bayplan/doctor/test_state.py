@@ -31,7 +31,7 @@ def test_a_rule_that_rests_is_a_warning_with_advice():
 
     text = cluster.report("descheduler")
     assert "the descheduler is backing off: rule memory rests" in text
-    assert "raise buoyancy.descheduleAfter" in text
+    assert "raise `policy.buoyancy.descheduleAfter`" in text
 
 
 def test_first_lists_that_are_under_way_are_a_note_unless_one_has_failed():

@@ -6,14 +6,13 @@ from policies.values.surges import DETACHED, MOVE_DEADLINE
 from sources.kube.api import ApiResponse, NotFound
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import rfc3339
-from sources.kube.surge.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
+from sources.kube.surge.fence import CILIUM_PATH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import FILES, NAMESPACE, component, documents
+from tests.manifests import NAMESPACE, component
 from tests.raw import raw_pod
 
 GROUP = {"kind": "APIResourceList"}
-EXTENDED = {FENCE_PATH: documents(FILES / "components/surge/fence.yaml")[0]}
 REFUSED = {
     "pod": "shop/web",
     "message": "its replacement cannot start first: a dry run of the patch failed: 403 cannot set an ownerRef",
@@ -33,7 +32,7 @@ class Surging(FakeInstallation):
         """Answer as the fake does, which forms every plural with an s."""
         if path in self.served:
             return ApiResponse(status=200, body=self.served[path])
-        if path in {CILIUM_PATH, OPENSHIFT_PATH}:
+        if path == CILIUM_PATH:
             raise NotFound(404)
         return super().request(method, path.replace("policies", "policys"), **options)
 
@@ -41,15 +40,10 @@ class Surging(FakeInstallation):
 @pytest.mark.parametrize(
     ("installation", "expected"),
     [
-        ({}, "fix: upgrade the chart with this policy, or add deploy/components/surge-extended"),
-        ({"served": EXTENDED | {CILIUM_PATH: GROUP, OPENSHIFT_PATH: GROUP}}, "No problems found."),
-        ({"served": {OPENSHIFT_PATH: GROUP}}, "error [eviction] no pod can surge: OpenShift"),
-        (
-            {"served": {CILIUM_PATH: GROUP}},
-            "warning [eviction] with the basic admission policy, a surge changes its pod's Cilium",
-        ),
-        ({"argoRollouts": True}, "may not list Rollouts, so their pods stay"),
-        ({"argoRollouts": True, "served": EXTENDED | {CILIUM_PATH: GROUP}}, "warning [eviction] no Rollout surges"),
+        ({}, "No problems found."),
+        ({"served": {CILIUM_PATH: GROUP}}, "No problems found."),
+        ({"argoRollouts": True, "without": ["ClusterRoleBinding"]}, "may not list Rollouts, so their pods stay"),
+        ({"argoRollouts": True, "served": {CILIUM_PATH: GROUP}}, "warning [eviction] no Rollout surges"),
         ({"served": REPORT}, "warning [eviction] shop/web cannot surge: a dry run of the patch failed: 403"),
         ({"enabled": False, "without": ["ClusterRoleBinding", "ValidatingAdmissionPolicy"]}, "No problems found."),
         ({"without": ["ClusterRoleBinding"]}, "error [eviction] eviction.surge is on, but single replicas cannot move"),

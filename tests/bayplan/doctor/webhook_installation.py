@@ -27,8 +27,8 @@ class Steered(FakeInstallation):
         self.probe, self.fresh = probe, 1
         self.admit, self.may_create = lambda pod: pod, True
         found = [
-            *rendered("webhook", "kubelet-stats", *more),
-            *(raw for raw in self.objects if raw is not self.pod),
+            *rendered("webhook", "descheduler-deployment", "surge", "kubelet-stats", *more),
+            *(raw for raw in self.objects if raw is not self.pod and raw["kind"] != "CronJob"),
             *workload(nodes=["n1"] * 3),
             *map(service_pod, ("steering", "descheduler", "page")),
             raw_namespace("default"),

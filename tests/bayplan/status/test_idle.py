@@ -20,7 +20,7 @@ from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod
 
-SWITCH = "--reset-then-reuse-values"
+FROM_VALUES = " --reuse-values -f values.yaml"
 V2 = {"preset": "recommended-v2", "signals": {"source": "kubelet"}}
 NO_RULES = {"signals": {"resources": {"cpu": {"node": "q", "age": "q"}}}}
 STEERED = V2 | {"steering": {"by": "webhook"}}
@@ -51,29 +51,38 @@ class Fake(FakeInstallation):
 
 
 def unused():
-    fake = Fake(**NO_RULES)
+    fake = Fake(preset="paper")
     fake.objects = [raw for raw in fake.objects if raw["metadata"].get("namespace") != "default"]
     fake.pod["spec"]["schedulerName"] = "default-scheduler"
     return fake
 
 
+def test_the_message_ends_with_the_command_for_the_release():
+    idle = find_idle(unused().reader())
+
+    assert idle["message"] == (
+        "Bayplan can do nothing: no pod uses bayplan-scheduler. "
+        f"To change that, write `layout: webhook` into values.yaml, and run: {idle['command']}"
+    )
+    assert idle["command"].startswith("helm upgrade mine ")
+    assert idle["command"].endswith(FROM_VALUES)
+
+
 @pytest.mark.parametrize(
-    ("has_metrics", "flags"),
+    ("has_metrics", "said"),
     [
-        (False, "layout=webhook --set kubelets=unverified"),
-        (True, "layout=webhook --set policy.signals.source=metrics-server"),
+        (False, "Load needs Prometheus, metrics-server, or signed kubelet certificates (`kubelets: verified`)."),
+        (True, "or else `source: metrics-server` under `policy.signals` into values.yaml"),
     ],
 )
-def test_one_command_mends_all_that_an_installation_lacks(has_metrics, flags):
-    fake = unused()
+def test_without_prometheus_its_address_and_the_other_sources_are_advised(has_metrics, said):
+    fake = Fake(preset="recommended-v2")
     fake.has_metrics = has_metrics
 
-    idle = find_idle(fake.reader())
+    message = find_idle(fake.reader())["message"]
 
-    assert idle["message"].startswith("Bayplan can do nothing: no pod uses bayplan-scheduler. To change that")
-    assert ("without checking the kubelets' certificates" in idle["message"]) == ("unverified" in idle["command"])
-    assert idle["command"].startswith("helm upgrade mine ")
-    assert idle["command"].endswith(f"{SWITCH} --set {flags}")
+    assert said in message
+    assert "`url: ADDRESS` under `policy.signals.prometheus`" in message
 
 
 @pytest.mark.parametrize(("kind", "owner"), TEMPLATES)
@@ -81,14 +90,14 @@ def test_the_switch_keeps_a_scheduler_that_a_template_names(kind, owner):
     fake = unused()
     fake.objects.append(without_pods(kind, owner))
 
-    assert ("layout=webhook" in find_idle(fake.reader())["command"]) == (owner == "Deployment")
+    assert ("`layout: webhook`" in find_idle(fake.reader())["message"]) == (owner == "Deployment")
 
 
 @pytest.mark.parametrize(
     ("layout", "policy", "remedy"),
     [
-        ("base", NO_RULES, "Change that in your policy, and run: "),
-        ("descheduler", {"signals": {"source": "none"}}, " --set-file policyText=FILE"),
+        ("base", NO_RULES, "Change that under `policyText` in values.yaml, and run: "),
+        ("descheduler", {"signals": {"source": "none"}}, "Change that under `policyText`"),
         (
             "descheduler",
             {"preset": "paper", "signals": {"source": "none"}, "plan": {"trigger": "off"}},
@@ -96,7 +105,7 @@ def test_the_switch_keeps_a_scheduler_that_a_template_names(kind, owner):
         ),
     ],
 )
-def test_what_no_flag_can_change_is_left_to_the_policy(layout, policy, remedy):
+def test_what_no_value_can_change_is_left_to_the_policy(layout, policy, remedy):
     assert remedy in find_idle(Fake(layout, **policy).reader())["message"]
 
 
@@ -142,7 +151,7 @@ def test_kubelets_are_a_reason_only_if_none_is_read():
     assert find_idle(fake.reader()) is None
 
     fake.metrics = FRESH.replace("} 1", "} 0")
-    assert find_idle(fake.reader())["command"].endswith(f"{SWITCH} --set kubelets=unverified")
+    assert "no kubelet can be read. Load needs Prometheus, " in find_idle(fake.reader())["message"]
 
 
 def test_a_scheduler_is_said_not_to_call_only_once_it_has_placed_a_pod():

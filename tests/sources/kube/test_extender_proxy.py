@@ -1,13 +1,12 @@
 """The extender's replicas are found in each shipped layout, and read through the API server."""
 
-from pathlib import Path
-
 import pytest
 import yaml
 
 from sources.kube import port_forward
 from sources.kube.api import Interrupted, Unreachable
 from sources.kube.extender_proxy import AdminPage, ExtenderPod, find_replicas, get_page
+from tests.manifests import FILES
 from tests.sources.http_fake import Reply
 
 PODS = "/api/v1/namespaces/ours/pods"
@@ -17,10 +16,10 @@ OPENING = [b"\x00\xb9\x22", b"\x01\xb9\x22"]
 
 @pytest.mark.parametrize(
     ("file", "loopback"),
-    [("base/scheduler", False), ("overlays/service/extender", False), ("overlays/control-plane-host/extender", True)],
+    [("base/scheduler", False), ("service/extender", False), ("control-plane-host/extender", True)],
 )
 def test_replicas_are_found_in_each_layout_ready_ones_first(server, kube, file, loopback):
-    documents = yaml.safe_load_all((Path(__file__).parents[3] / f"deploy/{file}.yaml").read_text())
+    documents = yaml.safe_load_all((FILES / f"layouts/{file}.yaml").read_text())
     template = next(one["spec"]["template"] for one in documents if "template" in one.get("spec", {}))
     states = {"a": {}, "b": {"conditions": [{"type": "Ready", "status": "True"}]}, "c": {"phase": "Failed"}}
     pods = [template | {"metadata": {"namespace": "ours", "name": name}, "status": one} for name, one in states.items()]

@@ -1,20 +1,20 @@
 """What is listed and watched is granted by the shipped roles, to each service exactly."""
 
-from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
 from sources.kube.listing import DESCHEDULER_KINDS, WatchedKind, by_name, by_path, by_uid, extender_kinds
+from tests.manifests import FILES
 
-DEPLOY = Path(__file__).parents[3] / "deploy" / "common"
+COMMON = FILES / "common"
 NAMESPACE = "bayplan-system"
 
 
 def granted(file: str) -> set[tuple[str, str]]:
     """Return (group, resource) of everything that a service may list and watch."""
-    roles = [raw for raw in yaml.safe_load_all((DEPLOY / file).read_text()) if raw and raw["kind"].endswith("Role")]
+    roles = [raw for raw in yaml.safe_load_all((COMMON / file).read_text()) if raw and raw["kind"].endswith("Role")]
     return {
         (group, resource)
         for role in roles

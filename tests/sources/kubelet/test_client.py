@@ -37,7 +37,7 @@ def ask(server, reply, *, ca="ca.pem", **settings):
 
 
 def test_token_does_not_go_to_an_unverified_kubelet(server):
-    with pytest.raises(KubeletError, match=r"set signals\.kubelet\.insecureSkipVerify"):
+    with pytest.raises(KubeletError, match="have the cluster sign them"):
         ask(server, Reply(body=DOCUMENT), ca="other-ca.pem")
 
     assert server.asked == []

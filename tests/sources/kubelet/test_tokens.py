@@ -10,7 +10,7 @@ from simulator.clock import ManualClock
 from sources.kube.api import IDENTITY_PATH, ApiResponse, Misconfigured, Unreachable
 from sources.kube.client import connect
 from sources.kubelet.client import SUMMARY_PATH, Endpoint, KubeletError, connect_kubelets
-from sources.kubelet.tokens import StatsTokens, stats_account_for
+from sources.kubelet.tokens import StatsTokens
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 from tests.sources.kubelet.fake import START, FakeKubelet
@@ -70,13 +70,6 @@ def test_outage_at_the_start_is_not_remembered():
     assert issuer.poll(15) == {"Bearer 1"}
 
 
-@pytest.mark.parametrize(
-    ("own", "reader"), [("a-bayplan-extender-b", "a-bayplan-kubelet-stats-b"), ("custom", "bayplan-kubelet-stats")]
-)
-def test_account_is_renamed_like_the_services(own, reader):
-    assert stats_account_for(own) == reader
-
-
 @pytest.fixture
 def kubelet():
     with serve(HttpFake(), tls=True) as fake:
@@ -101,7 +94,7 @@ def test_kubelet_gets_the_requested_token(kubelet, tmp_path):
 
 @pytest.mark.parametrize(
     ("issued", "said"),
-    [(Reply(status=403), "component kubelet-stats"), (Reply(status=404), "chart"), (Reply(body={}), "has no token")],
+    [(Reply(status=403), "values.yaml"), (Reply(status=404), "chart"), (Reply(body={}), "has no token")],
 )
 def test_no_kubelet_is_asked_without_that_token(kubelet, tmp_path, issued, said):
     with pytest.raises(KubeletError, match=said):

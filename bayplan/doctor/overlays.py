@@ -1,0 +1,30 @@
+"""Recognises an installation from the overlays of release 0.3.0, whose admission policies this release cannot read."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Final
+
+from bayplan.doctor.findings import Finding, error
+from bayplan.doctor.installation import InstallationReader
+from sources.kube.api import ApiError
+from sources.kube.surge.fence import REACH_PATH
+
+FROM_OVERLAY: Final = error(
+    "this installation was made from the overlays of Bayplan 0.3.0",
+    "render the chart, and apply it in their place: docs/operate/upgrade.md#from-the-kustomize-overlays",
+)
+_ANY_PREFIX: Final = ":.*bayplan-"  # only the overlays' admission policies allow for renamed accounts
+
+
+def is_from_overlay(installation: InstallationReader) -> bool:
+    """Return whether the installation is known to come from an overlay."""
+    with suppress(ApiError):  # the check `eviction` reports it
+        if fence := installation.find(REACH_PATH):
+            return any(_ANY_PREFIX in condition["expression"] for condition in fence["spec"].get("matchConditions", ()))
+    return False
+
+
+def check_overlay(installation: InstallationReader) -> Iterator[Finding]:
+    """Report an installation that the chart has yet to replace."""
+    if is_from_overlay(installation):
+        yield FROM_OVERLAY
