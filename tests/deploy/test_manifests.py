@@ -1,11 +1,11 @@
 """Every object of every layout is well formed, unprivileged, and agrees with the command that it runs."""
 
 import re
+import tomllib
 from pathlib import Path
 
 import click
 import pytest
-import yaml
 
 from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
@@ -283,14 +283,13 @@ def test_network_policies_open_ports_that_exist(layout: str) -> None:
 def test_image_holds_every_package_and_the_makefiles_uv(service: str) -> None:
     root = DEPLOY.parent
     text = (DEPLOY / "images" / f"Containerfile.{service}").read_text()
-    packages = re.search(r"^only-include = \[(.*)\]$", (root / "pyproject.toml").read_text(), re.MULTILINE)
+    wheel = tomllib.loads((root / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
     uv = re.search(r"^UV_VERSION := (.*)$", (root / "Makefile").read_text(), re.MULTILINE)
-    assert packages is not None
     assert uv is not None
 
     copied = re.findall(r"^COPY (\w+) \1$", text, re.MULTILINE)
 
-    assert copied == [name for name in yaml.safe_load(f"[{packages[1]}]") if name != "deploy/chart"]
+    assert copied == [name for name in wheel["only-include"] if not name.startswith(("deploy/", "docs"))]
     assert f"uv=={uv[1]}" in text
     assert "USER 65532:65532" in text
 
