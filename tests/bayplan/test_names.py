@@ -25,7 +25,8 @@ def normal(name: str) -> str:
 
 
 PROJECT = toml("pyproject.toml")
-PACKAGES = frozenset(PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]) - {"deploy/chart"}
+IN_WHEEL = PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]
+PACKAGES = frozenset(name for name in IN_WHEEL if (ROOT / name / "__init__.py").is_file())
 OURS = PACKAGES | {path.parent.name for root in (ROOT, ROOT / "tools") for path in root.glob("*/__init__.py")}
 LOCKED = frozenset(normal(package["name"]) for package in toml("uv.lock")["package"]) - {OWN}
 

@@ -2,8 +2,8 @@
 
 It checks permissions, admission, Services, NetworkPolicies, quotas and autoscalers.
 
-Cilium's own network policies are not read. Under the basic fence, a detached pod's label changes its Cilium identity,
-so no pod surges in a namespace with NetworkPolicies.
+Cilium's own network policies are not read. Without this release's fence, a detached pod's label changes its Cilium
+identity, so no pod surges in a namespace with NetworkPolicies.
 """
 
 from collections.abc import Mapping
@@ -19,14 +19,15 @@ from policies.values.surges import Autoscaler
 from policies.values.workload_kinds import kind_by_hash
 from sources.kube.api import ApiError, KubeApi, may_patch_pods
 from sources.kube.decode.fields import MalformedObject
-from sources.kube.surge.fence import REACH, has_extended_fence, runs_cilium
+from sources.kube.surge.fence import FENCE, REACH, has_extended_fence, runs_cilium
 from sources.kube.surge.hpa import read_autoscalers
 from sources.kube.surge.related_objects import find_full_quota, find_scaled_budget, read_surroundings
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
 PATCH_FAILED: Final = "a dry run of the patch failed"
-_NEW_IDENTITY: Final = "the mark would change its Cilium identity under NetworkPolicies; install the extended fence"
+_THE_FENCE: Final = f"this release's admission policy {FENCE}"
+_NEW_IDENTITY: Final = f"the mark would change its Cilium identity under NetworkPolicies without {_THE_FENCE}"
 
 
 class ObstacleFinder:
@@ -124,7 +125,7 @@ class ObstacleFinder:
             return f"removing {kind.hash_label} would change its Cilium identity"
         if budget := find_scaled_budget(self._api, pod):
             return f"PDB {budget} would count the {kind.name}'s replicas twice, unless it sets minAvailable to a number"
-        return f"a {kind.name} needs the extended fence" if patching and not has_extended_fence(self._api) else None
+        return f"a {kind.name} needs {_THE_FENCE}" if patching and not has_extended_fence(self._api) else None
 
     def _try_patch(self, pod: Pod, raw: patches.RawPod) -> str | None:
         move = f"{self._namespace}/{pod.uid}"

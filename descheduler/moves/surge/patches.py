@@ -10,17 +10,16 @@ Other controllers see a detached pod as follows. This is read from their source 
 * Argo CD 3.5.1 leaves alone what has an owner reference and is not in Git. Flux (kustomize-controller 1.9.4,
   helm-controller 0131f22) touches only what it has applied.
 * Cilium (`pkg/labelsfilter/filter.go` at 03cabc0a) leaves labels that begin with `pod-template-hash` out of a pod's
-  identity, so the extended fence's label begins with that. The basic fence's label gives the pod a new identity, which
-  every node must learn first.
+  identity, so the mark begins with that. Without this release's fence, the mark is `DETACHED`. That gives the pod a new
+  identity, which every node must learn first.
 * The HPA (`replica_calculator.go`, 1.37.2) counts both pods.
-* VPA (`pods_restriction_factory.go`, 1.8.1) sees detached pods as a group of their own under the extended fence. Once
+* VPA (`pods_restriction_factory.go`, 1.8.1) sees detached pods as a group of their own. Once
   that group has `minReplicas` pods, only a PDB limits their eviction.
 * Flagger (`deployment_ready.go` at 215c8596) makes an analysis wait, and a canary's progress deadline runs. OLM
   (`status_viewer.go` at 992bb097) reports `ComponentUnhealthy` without `Available`. Both do the same after an eviction.
 * KubeElasti (`opsInformer.go` at 9bf20be) finds the Ready pod by the Deployment's selector. It proxies only while
   `status.replicas` is 0, before the replacement exists.
-* Metrics may name the pod instead of its Deployment: Istio's under the basic fence (`GetDeployMetaFromPod`), and
-  Linkerd's under the extended one (`metadata_api.go` at b24cd405).
+* Metrics may name the pod instead of its Deployment: Linkerd's do (`metadata_api.go` at b24cd405).
 * KEDA (01305c86), its HTTP add-on (59b2f6a1) and the AWS Load Balancer Controller (225f4456) are not affected, because
   they read `spec.replicas` or endpoints.
 """
@@ -144,7 +143,7 @@ def detach(  # noqa: PLR0913  # the marks
 
 
 def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
-    """Let a detached pod's veto end sooner. The extended fence admits this only for one that `detach` has set.
+    """Let a detached pod's veto end sooner. The fence admits this only for one that `detach` has set.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -176,7 +175,7 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
 
 
 def cheapen(api: KubeApi, pod: Pod) -> None:
-    """Give a pod the lowest deletion cost. Only the extended fence admits this.
+    """Give a pod the lowest deletion cost.
 
     Raises:
         ApiError: the patch failed or got no response.

@@ -1,4 +1,4 @@
-"""Find out which fence limits the patches of a surge, and which platforms need the extended one."""
+"""Finds out whether this release's fence limits the patches of a surge, and whether Cilium runs."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -6,7 +6,7 @@ from typing import Any, Final
 from sources.kube.api import Forbidden, KubeApi, NotFound, may
 
 _KIND: Final = "bayplan.dev/fence"
-"""On the admission policy `bayplan-surge`: `extended`, if it is the extended one."""
+"""On the admission policy `bayplan-surge`: `extended`. An earlier release's policy may lack it, and admit less."""
 FENCE: Final = "bayplan-surge"
 REACH: Final = "bayplan-reach"
 _GROUP: Final = "admissionregistration.k8s.io"

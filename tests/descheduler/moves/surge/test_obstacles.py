@@ -30,7 +30,7 @@ CASES = {
     "both": ({"around": [NETWORK], "cilium": True}, "Cilium identity"),
     "both, fenced": ({"around": [NETWORK, FENCE], "cilium": True}, None),
     "both, observed": ({"around": [NETWORK], "cilium": True, "patching": False}, None),
-    "Rollout": (OF_ROLLOUT, "needs the extended fence"),
+    "Rollout": (OF_ROLLOUT, "needs this release's admission policy"),
     "Rollout, observed": (OF_ROLLOUT | {"patching": False}, None),
     "Rollout behind a Service": (OF_ROLLOUT | {"around": [SERVICE, FENCE]}, "Service web"),
 }

@@ -94,7 +94,7 @@ def test_the_right_to_list_them_does_not_replace_the_fence():
     site = rollout(extended=False)
     site.rights = rollout().rights
 
-    assert "needs the extended fence" in why_it_stays(site)
+    assert "needs this release's admission policy" in why_it_stays(site)
 
 
 @pytest.mark.parametrize("budget", [{"maxUnavailable": 1}, {"minAvailable": "50%"}])
