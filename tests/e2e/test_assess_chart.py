@@ -2,18 +2,23 @@
 
 import shlex
 import subprocess
+from pathlib import Path
 
 import pytest
 import yaml
+from click.testing import CliRunner
 
 from bayplan.assess.fitting.series import Needed
 from bayplan.assess.layout import Layout
+from bayplan.cli import main
 from policies.model.loading import load
-from tests.bayplan.assess.commands import assess  # noqa: F401  # a fixture
+from tests.bayplan.assess.commands import FILE, assess  # noqa: F401  # a fixture
+from tests.bayplan.assess.guide_blocks import BLOCKS
 from tests.bayplan.assess.objects import STATIC, URL, deployment, nodes, prometheus, single_replica, workload
-from tests.bayplan.assess.platforms import FARGATE, OPENSHIFT, TALOS, aks_automatic
+from tests.bayplan.assess.platforms import APPROVER, FARGATE, OPENSHIFT, TALOS, aks_automatic
 from tests.e2e.charts import HELM
 
+WRITE = f"--write-values={FILE}"
 ROLE = "node-role.kubernetes.io/control-plane"
 KARPENTER = {"app.kubernetes.io/name": "karpenter", "app.kubernetes.io/version": "1.11.0"}
 PLATFORMS = {
@@ -25,7 +30,7 @@ PLATFORMS = {
     "Fargate with an old Karpenter": [*FARGATE, deployment("karpenter", labels=KARPENTER)],
     "OpenShift": [*OPENSHIFT, *prometheus()],
     "RKE2": [*nodes("v1.34.1+rke2r1", {ROLE: "true"}), STATIC],
-    "Talos": TALOS,
+    "Talos": [*TALOS, APPROVER],
 }
 
 
@@ -40,7 +45,7 @@ def render(found, *flags):
 
 @pytest.mark.parametrize("name", PLATFORMS)
 def test_the_values_of_each_platform_render_and_the_list_alone_lets_bayplan_act(assess, name):  # noqa: F811
-    found = assess(PLATFORMS[name], "--write-values=values.yaml", "--registry=r.example")
+    found = assess(PLATFORMS[name], WRITE, "--registry=r.example")
 
     text, _, policy = render(found, "--set=enforce={shop}")
 
@@ -49,10 +54,36 @@ def test_the_values_of_each_platform_render_and_the_list_alone_lets_bayplan_act(
     assert "r.example/bayplan-descheduler:" in text
 
 
+def test_the_readmes_policy_can_be_appended_and_prometheus_stays(assess):  # noqa: F811
+    found = assess([*nodes(), *prometheus(), *workload(scheduler="packer")], f"--prometheus-url={URL}", WRITE)
+    with FILE.open("a") as values:
+        values.write(next(block for page, block in BLOCKS if page == "README.md" and "\npolicy:" in block))
+
+    policy = render(found)[2]
+
+    assert (policy.signals.prometheus.url, "packer" in policy.scope.scheduler_names) == (URL, True)
+    assert not policy.rules["tooManyRestarts"].enabled
+
+
+@pytest.mark.parametrize("name", ["Fargate with an old Karpenter", "GKE"])
+def test_an_imported_policy_can_be_appended_as_the_import_says(assess, name):  # noqa: F811
+    plugin = "RemovePodsViolatingNodeTaints"
+    profile = {"name": "p", "pluginConfig": [{"name": plugin}], "plugins": {"deschedule": {"enabled": [plugin]}}}
+    theirs = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]}
+    Path("theirs.yaml").write_text(yaml.safe_dump(theirs))
+    imported = CliRunner().invoke(main, ["policy", "import", "theirs.yaml"])
+    Path("FILE").write_text(imported.stdout)
+    found = assess(PLATFORMS[name], "--layout=descheduler", WRITE)
+
+    subprocess.run(["/bin/sh", "-c", next(line for line in imported.stderr.splitlines() if ">>" in line)], check=True)
+
+    assert render(found)[2].rules == load(imported.stdout, file="p").policy.rules
+
+
 def test_queries_that_were_adapted_pass_through_helm_unchanged(assess, monkeypatch):  # noqa: F811
     missing = frozenset(Needed) - {Needed.POD_CPU, Needed.POD_MEMORY}
     monkeypatch.setattr("bayplan.assess.fitting.signals.find_missing", lambda *_: missing)
-    found = assess(nodes(), f"--prometheus-url={URL}", "--write-values=values.yaml")
+    found = assess(nodes(), f"--prometheus-url={URL}", WRITE)
 
     assert render(found)[2].signals == load(found["policy"], file="p").policy.signals
 

@@ -42,7 +42,7 @@ class Variant:
 @pytest.fixture(scope="module")
 def cluster(binaries):
     with hosted_cluster(binaries) as started:
-        add_kubelet_config(started.plane)
+        add_kubelet_config(started.plane, signed=True)
         yield started
 
 

@@ -123,8 +123,11 @@ def test_the_printed_commands_pass_the_obstacle(plane, checkout, name):
 
 def test_on_talos_the_extender_may_use_the_hosts_network(plane, checkout):
     node = objects.node("talos", objects.NodeShape())
+    node["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = ""
     node["status"]["nodeInfo"] = {"osImage": "Talos (v1.11.2)"}
     plane.admin.create("/api/v1/nodes", node)
+    approver = objects.pod("kubelet-serving-cert-approver", objects.PodShape())  # so that load can be read
+    plane.admin.create("/api/v1/namespaces/default/pods", approver)
 
     screen = checkout.run("bayplan assess --layout control-plane-host")
 
