@@ -24,7 +24,7 @@ _LOOK_EVERY: Final = 0.1
 _REMARK_FOR: Final = 600.0  # once the cause is removed, no nomination may follow that would end the remark
 _NOT_PERMITTED: Final = (
     "the extender needs the right to patch pods/status, or replacements wait longer and may miss their node; "
-    "with the cluster's own kube-scheduler, set the chart's value extender.nominate=true, "
+    "with the cluster's own kube-scheduler, write `nominate: true` under `extender` into values.yaml, "
     "which grants it only in the namespaces where Bayplan enforces"
 )
 _MERGE: Final = "application/merge-patch+json"

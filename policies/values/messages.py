@@ -28,9 +28,6 @@ _STORED_WORDS: Final = {
     "out-of-reach": "(?s)a dry run of the patch failed.*bayplan-reach",
     "owners-refused": "(?s)a dry run of the patch failed.*ownerRef",
     "patch-failed": "a dry run of the patch failed",
-    # Answers to the probe of drains
-    "not-idle": "^evictions are held$",
-    "blind": "could not be read",
     # Enrolment
     "not-labelled": "^no namespace eligible for enrolment",
 }

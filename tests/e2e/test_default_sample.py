@@ -109,7 +109,7 @@ def test_without_the_right_a_replacement_finds_its_node_in_a_later_sample(placin
     replace_pod(scene, important(placing), extender=extender, destination=checked)
 
     assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
-    assert any("extender.nominate=true" in remark for remark in extender.readyz()["remarks"])
+    assert any("`nominate: true` under `extender`" in remark for remark in extender.readyz()["remarks"])
     assert ["deletionTimestamp" in pod["metadata"] for pod in scene.pods("victim")] == [False]
 
 

@@ -10,7 +10,6 @@ from policies.values.drains import EvictionHold
 from policies.values.evictions import RecordState
 from policies.values.messages import (
     EnrolmentCause,
-    IdleCause,
     PatchCause,
     RemarkCause,
     WaitCause,
@@ -32,7 +31,6 @@ from tests.descheduler.builders import make_record
         ("its replacement web-1 is not Ready", WaitCause.NOT_READY),
         ("a dry run of the patch failed: 403 cannot set an ownerRef", PatchCause.OWNERS_REFUSED),
         ("a dry run of the patch failed: 403 'bayplan-reach' denied request", PatchCause.OUT_OF_REACH),
-        ("pods could not be read: 403", IdleCause.BLIND),
         ("no namespace eligible for enrolment has the label bayplan.dev/enroll=true", EnrolmentCause.NOT_LABELLED),
         ("cpu.node: no fresh sample for 2 of 3 nodes", RemarkCause.STALE),
     ],

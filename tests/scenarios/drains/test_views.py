@@ -124,7 +124,7 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
 @pytest.mark.parametrize(
     ("policy", "patch", "words"),
     [
-        ({"drains": {"enabled": False}}, {}, "with the chart value drains.enabled=true"),
+        ({"drains": {"enabled": False}}, {}, "with `drains: {enabled: true}` in the values"),
         ({"drains": {"enabled": False}}, RECREATE, "Draining each node: 1 pod with downtime, none hanging\n"),
         ({"enforce": []}, {}, ", but enforce is empty"),
         ({}, {}, "no pod with downtime, none hanging; without Bayplan, 1 pod with downtime"),

@@ -73,7 +73,7 @@ def test_replacement_that_may_not_be_nominated_reaches_its_node_in_a_later_sampl
     assert shop.places("spare") == {"n005": 1, "n440": 1}
     assert len(shop.server.calls.of("patch", "pods/status")) == 1
     assert any(
-        "pods/status" in one and "extender.nominate=true" in one
+        "pods/status" in one and "`nominate: true` under `extender`" in one
         for one in shop.cluster.extender.service.readiness.remarks()
     )
     shop.cluster.clock.advance(600)
