@@ -16,7 +16,7 @@ from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warn
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
 from bayplan.helm import VALUES_FILE, upgrade_command, write_value
 from bayplan.options import DEFAULT_POLICY
-from bayplan.policy.choice import data_changed_at
+from bayplan.policy.choice import POLICY_MAP, data_changed_at
 from descheduler.reporting import reporter
 from policies.explain.waiting import POLICY_ARRIVES_WITHIN
 from policies.model.document import PolicyErrors
@@ -51,6 +51,7 @@ NEW_POLICY: Final = note(
 )
 _FIRST_SIGNALS_WITHIN: Final = 60.0
 _RELEASE: Final = "meta.helm.sh/release-name"
+_PARENT: Final = "bayplan.dev/parent-chart"
 _OF_FLUX: Final = "helm.toolkit.fluxcd.io/name"
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
 
@@ -188,10 +189,16 @@ class InstallationReader:
         """How to apply a changed values file. What cannot be read is left out."""
         command = ""
         with suppress(ApiError, CannotCheckError):
-            if release := next(filter(None, (container.release for container in self.containers)), None):
+            release = next(filter(None, (container.release for container in self.containers)), None)
+            if release and not self._is_subchart():
                 command = upgrade_command(namespace=self.namespace, release=release)
             return Applying(command, self.policy.enforce)
         return Applying(command)
+
+    def _is_subchart(self) -> bool:
+        """Return whether the release is a parent chart's, which an upgrade with Bayplan's chart would replace."""
+        found = self.find(f"/api/v1/namespaces/{self.namespace}/configmaps/{POLICY_MAP}")
+        return found is not None and _PARENT in (found["metadata"].get("annotations") or {})
 
     @property
     def webhooks(self) -> list[InstalledContainer]:

@@ -1,16 +1,19 @@
 """The first line of Helm's notes is true, its command works as printed, and no hook keeps the list from shrinking."""
 
 import json
+import re
 import shlex
 import shutil
 from functools import partial
 
 import pytest
+import yaml
 
 from bayplan.doctor.idle import find_idle
 from bayplan.doctor.installation import InstallationReader
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
+from simulator.kube.objects import merged
 from sources.kube.client import connect
 from tests.bayplan.status.idle_workloads import TEMPLATES, without_pods
 from tests.e2e.charts import CHART, by_identity, helm, installed_policy
@@ -21,10 +24,10 @@ pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
 KUBELETS = "kubelets=verified"
 UNENROLLED = "layout=base,enrolment.enabled=false"
 QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
-UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
-SWITCH = f"{UPGRADE} --reset-then-reuse-values"
+UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE} --reuse-values -f values.yaml"
+ADDRESS = "http://127.0.0.1:9090"
 NO_PROMETHEUS = "there is no Prometheus at http://prometheus.monitoring:9090"
-APPLY = f"into values.yaml, and run: {UPGRADE} --reuse-values -f values.yaml"
+APPLY = f"into values.yaml, and run: {UPGRADE}"
 LIST_IT = "Bayplan only observes. To let it act, write `enforce: [NAMESPACE]`"
 OBSERVES = f"{LIST_IT} {APPLY}"
 
@@ -32,8 +35,9 @@ OBSERVES = f"{LIST_IT} {APPLY}"
 class Server:
     """An API server without nodes, so that Helm waits for no Job."""
 
-    def __init__(self, plane, small_chart):
-        self.plane, self.small_chart = plane, small_chart
+    def __init__(self, plane, small_chart, values_file):
+        self.plane, self.small_chart, self.values_file = plane, small_chart, values_file
+        values_file.write_text("{}")
 
     def helm(self, *words):
         """Run Helm."""
@@ -48,9 +52,35 @@ class Server:
         return lines_of(self.upgrade(values, "--dry-run=server", chart=chart or self.small_chart))
 
     def follow(self, line):
-        """Run the command with which a line ends, and return the release."""
-        command = line.partition(": helm ")[2].replace("CHART", str(CHART))
-        return json.loads(self.helm(*shlex.split(command), *QUICK))
+        """Write what a line advises into the values file, run its command, and return the release."""
+        advice, _, command = line.partition(" run: helm ")
+        self.values_file.write_text(
+            yaml.safe_dump(merged(yaml.safe_load(self.values_file.read_text()), values_in(advice)))
+        )
+        words = {"CHART": CHART, "values.yaml": self.values_file}
+        return json.loads(self.helm(*(words.get(word, word) for word in shlex.split(command)), *QUICK))
+
+    def reader(self):
+        """Return the installation as `status` and `doctor` read it."""
+        installation = InstallationReader(connect(self.plane.admin_kubeconfig), NAMESPACE, get_page=None)
+        installation.server_version = self.plane.admin.get("/version")["gitVersion"]
+        return installation
+
+    def idle_message(self):
+        """Return their first line, if it says that Bayplan can do nothing."""
+        return (find_idle(self.reader()) or {}).get("message", "")
+
+
+def values_in(advice):
+    """Return the values that the last sentence of some advice asks for."""
+    sentence = advice.rpartition(". ")[2].replace("ADDRESS", ADDRESS).replace("NAMESPACE", "shop")
+    values = {}
+    for before, text, after in re.findall(r"(?:under `(\S+)`, )?`(\w+: [^`]+)`(?: under `(\S+)`)?", sentence):
+        change = yaml.safe_load(text)
+        for key in reversed(re.findall(r"\w+", before or after)):
+            change = {key: change}
+        values = merged(values, change)
+    return values
 
 
 def lines_of(release):
@@ -82,8 +112,8 @@ def small_chart(tmp_path_factory):
 
 
 @pytest.fixture
-def server(plane, small_chart):
-    found = Server(plane, small_chart)
+def server(plane, small_chart, tmp_path):
+    found = Server(plane, small_chart, tmp_path / "own-values.yaml")
     yield found
     found.helm("uninstall", "bayplan", "--no-hooks", "--ignore-not-found")
 
@@ -91,7 +121,7 @@ def server(plane, small_chart):
 @pytest.mark.parametrize(
     ("values", "start"),
     [
-        ("", f"Bayplan can do nothing about load: {NO_PROMETHEUS}. To change that: {SWITCH} --set kubelets="),
+        ("", f"Bayplan can do nothing about load: {NO_PROMETHEUS}. Load needs Prometheus, metrics-server, or signed"),
         ("layout=base,preset=paper", "Bayplan can do nothing: no pod uses bayplan-scheduler."),
         (f"{KUBELETS},{UNENROLLED}", "Bayplan can do nothing about load: no pod uses"),
         ("policy.signals.source=metrics-server", "Bayplan can do nothing about load: there is no metrics-server."),
@@ -112,7 +142,7 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
 
     assert "\n".join(lines).startswith(start)
     assert len(lines) <= 16
-    assert ("accepts any certificate" in str(lines)) == ("--set kubelets=unverified" in str(lines))
+    assert not re.search("unverified|--set", str(lines))
 
 
 @pytest.mark.parametrize(
@@ -120,6 +150,7 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
     [
         "",
         "policy.signals.source=metrics-server",
+        "enforce={*}",
         "layout=descheduler,preset=paper",
         f"{UNENROLLED},enforce={{shop}},drains.enforce={{search}}",
         f"{KUBELETS},{UNENROLLED},policy.scope.schedulerNames={{bayplan-scheduler,default-scheduler}}",
@@ -129,13 +160,32 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
 def test_status_and_doctor_give_the_reason_and_command_of_the_notes(server, monkeypatch, values):
     monkeypatch.setattr("bayplan.helm._chart", lambda: "CHART")
     first = lines_of(server.upgrade(values))[0]
-    installation = InstallationReader(connect(server.plane.admin_kubeconfig), NAMESPACE, get_page=None)
-    installation.server_version = server.plane.admin.get("/version")["gitVersion"]
 
-    message = (find_idle(installation) or {}).get("message", "")
+    assert server.idle_message() == (first if first.startswith("Bayplan can do nothing") else "")
 
-    idle = first if first.startswith("Bayplan can do nothing") else ""
-    assert message.replace(", and without checking the kubelets' certificates", "") == idle
+
+@pytest.mark.parametrize("file", ["{}", "enforce: []"], ids=["no list", "empty list"])
+@pytest.mark.parametrize(
+    "values",
+    [
+        "layout=webhook",
+        "assessed.signals.source=metrics-server",
+        f"{KUBELETS},{UNENROLLED}",
+        f"{KUBELETS},policy.eviction.paused=true",
+    ],
+    ids=lambda text: text[-24:],
+)
+def test_following_the_advice_ends_the_trouble_and_keeps_the_list(server, values, file):
+    server.values_file.write_text(file)  # it lacks what was passed by --set
+    advice = lines_of(server.upgrade(f"{values},enforce={{shop,search}}"))[0]
+
+    release = server.follow(advice)
+
+    policy = installed_policy(by_identity(release["manifest"])).policy
+    assert lines_of(release)[0].startswith("Bayplan acts in shop, search,")
+    assert (policy.enforce, server.idle_message()) == (("shop", "search"), "")
+    assert not policy.signals.kubelet.insecure_skip_verify
+    assert not policy.signals.prometheus.insecure_skip_verify
 
 
 @pytest.mark.parametrize(("kind", "owner"), TEMPLATES)
@@ -144,7 +194,7 @@ def test_switch_keeps_a_scheduler_that_a_template_names(server, request, kind, o
     server.plane.admin.create(f"/apis/{raw['apiVersion']}/namespaces/shop/{kind.lower()}s", raw)
     request.addfinalizer(lambda: server.plane.kubectl("-n", "shop", "delete", kind, "web"))
 
-    assert ("--set layout=webhook" in str(server.notes(UNENROLLED))) == (owner == "Deployment")
+    assert ("write `layout: webhook`" in str(server.notes(UNENROLLED))) == (owner == "Deployment")
 
 
 def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, request):
@@ -171,14 +221,19 @@ def test_large_cluster_is_not_asked_for_its_pods(server, request):
     assert "It places only pods that have spec.schedulerName: bayplan-scheduler." in lines
 
 
-@pytest.mark.parametrize("values", [f"{KUBELETS},policy.plan.consolidation.mode=observe", "layout=descheduler"])
+@pytest.mark.parametrize(
+    "values", [f"{KUBELETS},policy.plan.consolidation.mode=observe", "layout=descheduler", "policy.drains.enabled=true"]
+)
 def test_notes_say_what_a_cron_job_leaves_out(server, values):
     release = server.upgrade(f"{values},descheduler.kind=CronJob", "--dry-run=server")
 
-    assert describe_left_out(installed_policy(by_identity(release["manifest"])).policy) in lines_of(release)
+    left_out = describe_left_out(installed_policy(by_identity(release["manifest"])).policy)
+    assert [line for line in lines_of(release) if line.startswith("A CronJob")] == [left_out] * bool(left_out)
+    assert ("holding drains" in left_out) == ("drains" in values)
+    assert ("Drains are not protected" in str(lines_of(release))) != ("drains" in values)
 
 
-def test_printed_commands_lead_from_a_plain_installation_to_one_that_acts(server, tmp_path):
+def test_printed_commands_lead_from_a_plain_installation_to_one_that_acts(server):
     first = server.upgrade("image.registry=registry.example/us")
 
     switched = server.follow(lines_of(first)[0])
@@ -186,16 +241,14 @@ def test_printed_commands_lead_from_a_plain_installation_to_one_that_acts(server
     objects = by_identity(switched["manifest"])
     loaded = installed_policy(objects)
     assert (lines_of(switched)[0], loaded.preset, evicting(objects)) == (OBSERVES, "recommended-v2", set())
-    assert (loaded.policy.mode, loaded.policy.signals.source) == ("observe", "kubelet")
+    assert (loaded.policy.mode, loaded.policy.signals.prometheus.url) == ("observe", ADDRESS)
     assert loaded.policy.steers_by_webhook
     assert ("Role", NAMESPACE, "bayplan-page") in objects
     for name in ("bayplan-descheduler", "bayplan-webhook"):
         running = server.plane.admin.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
         assert pod_spec(running)["containers"][0]["image"].startswith("registry.example/us/")
 
-    values = tmp_path / "values.yaml"
-    values.write_text("enforce: [shop]")
-    acting = server.follow(OBSERVES.replace("-f values.yaml", f"-f {values}"))
+    acting = server.follow(OBSERVES)
 
     objects = by_identity(acting["manifest"])
     assert lines_of(acting)[0] == "Bayplan acts in shop, and observes the other namespaces in scope."
@@ -235,7 +288,10 @@ def test_printed_command_does_not_replace_a_parent_chart(server, tmp_path):
     assert evicting(by_identity(server.upgrade("", chart=tmp_path)["manifest"])) == {"shop"}
 
     with pytest.raises(RuntimeError, match=f"subchart of platform, .* kubectl -n {NAMESPACE} annotate"):
-        server.follow(f": {SWITCH}")
+        server.follow(f" run: {UPGRADE.replace('--reuse-values', '')}")  # as in the manual
+    with pytest.raises(RuntimeError, match="UPGRADE FAILED"):
+        server.follow(f" run: {UPGRADE}")
+    assert server.reader().applying.command == ""
 
 
 def test_no_hook_stands_in_the_way_of_a_narrower_list(server):

@@ -16,21 +16,22 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.doctor.command import CHECKS
+from bayplan.doctor.installation import REAPPLY
 from controlplane import configs, objects
 from controlplane.cluster import CRDS, ControlPlane
 from controlplane.exporter import Exporter
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
-from launching.cluster_objects import DEPLOY, OWN, PODS, install
+from launching.cluster_objects import OWN, PODS, install
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
 from tests import manifests
 from tests.e2e import isolated
-from tests.e2e.charts import OWNERS, render
+from tests.e2e.charts import BARE, OWNERS
 from tests.e2e.isolated import POD_IP, Kubelet, serving
 from tests.e2e.services import Services
 from tests.e2e.shipped import Layout
-from tests.manifests import FILES, documents
+from tests.manifests import DEPLOY
 
 pytestmark = pytest.mark.together
 
@@ -38,7 +39,6 @@ CONFIG_MAPS = f"/api/v1/namespaces/{OWN}/configmaps"
 ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
 WEB = "/api/v1/namespaces/default/pods"
 COMPONENT = "app.kubernetes.io/component"
-CRON_JOB_NOTE = "A CronJob leaves out"
 OURS = objects.PodShape(scheduler="bayplan-scheduler")
 
 
@@ -77,15 +77,8 @@ class DoctorCluster:
     @contextmanager
     def installed(self, layout, component, replicas, **changes):
         policy = self.policy(**changes)
-        if layout == "chart":
-            self.apply_chart(policyText=policy)
-        else:
-            Layout(self.plane, layout).apply()
-            (protect,) = documents(FILES / "components/protected-namespaces/kustomization.yaml")[0]["patches"]
-            self.plane.kubectl(
-                "patch", "validatingadmissionpolicy/bayplan-reach", "--type=json", "-p", protect["patch"]
-            )
-            self.api.patch(f"{CONFIG_MAPS}/bayplan-policy", {"data": {"policy.yaml": policy}})
+        self.layout, self.values = layout, {"policyText": policy, "extender": {"replicas": replicas}}
+        self.apply_chart()
         pods = isolated.start_pods(self.plane, f"{COMPONENT}={component}", replicas)
         with isolated.extenders(self.plane, pods, policy) as self.extenders:
             Services(self.plane).once(policy, kubeconfig=self.account("bayplan-descheduler"))
@@ -96,18 +89,16 @@ class DoctorCluster:
         self.api.delete(PODS, gracePeriodSeconds="0")
 
     def apply_chart(self, **values):
-        values |= {"layout": "base", "descheduler": {"kind": "CronJob"}, "extender": {"replicas": 1}}
-        rendered = render(scheduler={"tag": self.api.get("/version")["gitVersion"]}, **values)
-        self.plane.kubectl("apply", "-f", "-", given=yaml.safe_dump_all(rendered.values()))
+        """Render the chart with the installation's values and these, and apply it."""
+        bare = dict.fromkeys(BARE["policy"])  # the policy is a whole one
+        Layout(self.plane, self.layout, values=self.values | {"policy": bare} | values).apply()
 
     def doctor(self, *options):
         arguments = ["doctor", f"--kubeconfig={self.plane.admin_kubeconfig}", *options]
         return CliRunner().invoke(main, arguments, catch_exceptions=False)
 
     def findings(self, *options):
-        """Return all findings but the note that every installation with a CronJob gets."""
-        found = json.loads(self.doctor("-o", "json", *options).stdout)["findings"]
-        return [one for one in found if not one["seen"].startswith(CRON_JOB_NOTE)]
+        return json.loads(self.doctor("-o", "json", *options).stdout)["findings"]
 
     def errors(self, check):
         """Return what one check has seen and advises, as one text."""
@@ -116,7 +107,9 @@ class DoctorCluster:
         return "\n".join(f"{one['seen']} => {one['fix']}" for one in found)
 
     def follow(self, fix):
-        for line in fix.replace("deploy/", f"{DEPLOY}/").splitlines():
+        if fix == f'{REAPPLY}\nthen keep `enforce: ["*"]` there, and apply it the way you installed Bayplan':
+            self.apply_chart()
+        for line in fix.splitlines():
             if line.startswith("kubectl "):
                 self.plane.kubectl(*shlex.split(line, comments=True)[1:])
 
@@ -134,6 +127,7 @@ class DoctorCluster:
 
     def with_scheduler(self, old, new):
         (found,) = [one for one in self.api.items(CONFIG_MAPS) if "config.yaml" in one["data"]]
+        assert old in found["data"]["config.yaml"]
         text = found["data"]["config.yaml"].replace(old, new)
         return self.patched(f"{CONFIG_MAPS}/{found['metadata']['name']}", {"data": {"config.yaml": text}})
 
@@ -205,9 +199,7 @@ class TestBase:
 
         result = base.doctor("-o", "wide")
 
-        notes, _, summary = result.stdout.partition("\n\n")
-        assert notes.startswith(f"1. note [policy] {CRON_JOB_NOTE}"), result.stdout
-        assert summary.startswith("No problems found.\nschedulers: "), result.stdout
+        assert result.stdout.startswith("No problems found.\nschedulers: "), result.stdout
         assert "\nok: installation, crds, " in result.stdout
         assert result.exit_code == 0
 
@@ -238,10 +230,10 @@ class TestBase:
             with base.with_policy(enforce=[]):
                 assert not base.errors("rights")
             with base.with_policy(scope={"namespaces": {"include": ["default"]}}):
-                found = base.errors("rights")
-                assert "create pods/eviction in namespace default" in found
-                base.follow(found)
+                assert "create pods/eviction in namespace default" in base.errors("rights")
+                base.apply_chart(policyText=base.policy(scope={"namespaces": {"include": ["default"]}}))
                 assert not base.errors("rights")
+        base.apply_chart()
 
     @pytest.mark.parametrize(
         ("binding", "account", "right"),
@@ -390,7 +382,7 @@ class TestBase:
     # The faults from here on leave traces in the extenders.
 
     def test_a_sample_of_unusual_size_matters_to_plans_above_100_nodes(self, base):
-        sampling = base.with_scheduler("percentageOfNodesToScore: 100", "percentageOfNodesToScore: 99")
+        sampling = base.with_scheduler("percentageOfNodesToScore: 1 ", "percentageOfNodesToScore: 99 ")
         with sampling, base.with_policy(plan={"trigger": "periodic"}):
             small = base.errors("scheduler")
             base.plane.add_nodes(101, prefix="more", shape=objects.NodeShape(labels={"more": "yes"}))
@@ -436,7 +428,7 @@ class TestBase:
 
 
 def test_service_layout_needs_the_schedulers_file(cluster):
-    given = f"--scheduler-config={DEPLOY}/overlays/service/scheduler-configuration.yaml"
+    given = f"--scheduler-config={DEPLOY}/recipes/service/scheduler-configuration.yaml"
     with cluster.installed("service", "extender", 2, scope=pods_of("default-scheduler")):
         without, healthy = cluster.doctor(), cluster.findings(given)
         with cluster.without_right("bayplan-extender", "pods"):
@@ -450,7 +442,7 @@ def test_service_layout_needs_the_schedulers_file(cluster):
 
 def test_extender_on_a_hosts_loopback_is_reached_through_its_kubelet_or_unchecked(cluster):
     layout = "control-plane-host"
-    given = f"--scheduler-config={DEPLOY}/{layout}/scheduler-configuration.yaml"
+    given = f"--scheduler-config={DEPLOY}/recipes/{layout}/scheduler-configuration.yaml"
     isolated.add_address(POD_IP)
     with cluster.installed(layout, "extender", 1, scope=pods_of("default-scheduler")):
         away = cluster.findings(given)
@@ -474,7 +466,7 @@ def test_chart_is_healthy_with_only_the_rights_of_its_options(cluster):
     plan = {"trigger": "periodic", "nominate": True}
     more = {"scope": scope, "plan": plan, "eviction": {"scalableOwners": OWNERS}}
 
-    with cluster.installed("chart", "scheduler", 1, scope=scope, enforce=[]):
+    with cluster.installed("base", "scheduler", 1, scope=scope, enforce=[]):
         healthy = cluster.findings()
         with cluster.with_policy(**more):
             edited = cluster.errors("rights")

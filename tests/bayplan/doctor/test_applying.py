@@ -20,13 +20,15 @@ AS_INSTALLED = "apply it the way you installed Bayplan"
         (RELEASE, BY_HELM),
         ({}, AS_INSTALLED),
         (RELEASE | {"labels": {"helm.toolkit.fluxcd.io/name": "mine"}}, AS_INSTALLED),
+        ({"annotations": RELEASE["annotations"] | {"bayplan.dev/parent-chart": "platform"}}, AS_INSTALLED),
     ],
-    ids=["helm", "template", "flux"],
+    ids=["helm", "template", "flux", "subchart"],
 )
 def test_only_a_release_of_the_users_is_upgraded_and_its_list_is_kept(marks, step, monkeypatch):
     monkeypatch.setattr("bayplan.helm._chart", lambda: "CHART")
     fake = Fake(preset="recommended-v2", enforce=["007", "shop"], eviction={"paused": True})
     fake.named("Deployment", "bayplan-scheduler")["metadata"] |= marks
+    fake.named("ConfigMap", "bayplan-policy")["metadata"] |= marks
     steps = f'keep `enforce: ["007","shop"]` there, and {step}'
 
     assert find_idle(InstallationReader(fake, NAMESPACE, get_page=None))["message"].endswith(f"values.yaml, {steps}")
