@@ -47,11 +47,11 @@ class WorkloadKind:
     surges: bool = False
     """Whether a pod can be moved by taking `hash_label` off it."""
     native: bool = False
-    """Cilium ignores its hash, a PDB counts it and its ReplicaSets as one, and the basic fence admits its surges."""
+    """Cilium ignores its hash, and a PDB counts it and its ReplicaSets as one. It surges even without our fence."""
 
     @property
     def mark(self) -> str:
-        """The label that holds a detached pod's hash under the extended fence. Cilium treats it like the hash."""
+        """The label that holds a detached pod's hash under our fence. Cilium treats it like the hash."""
         return f"{self.hash_label}.{DETACHED}"
 
     @property

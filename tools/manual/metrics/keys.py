@@ -11,6 +11,7 @@ _SERVICES: Final = tuple(
 )
 _KEY: Final = re.compile(r"""["']((?:[a-z0-9-]+\.)+(?:dev|io|sh)/(?!v\d)[\w.-]+)["']""")
 _SET_BY_USERS: Final = "Set this"
+_OF_THE_CHART: Final = ("bayplan.dev/checked", "bayplan.dev/parent-chart", "bayplan.dev/layout")
 
 
 def keys_in_source() -> set[str]:
@@ -24,7 +25,7 @@ def sections() -> Iterator[str]:
     keys = keys_in_source()
     own_keys = {key for key in keys if "bayplan" in key}
     described = [found for found in described_constants(*_SERVICES, containing="bayplan") if found.word in own_keys]
-    if missing := own_keys - {key.word for key in described}:
+    if missing := own_keys - {*_OF_THE_CHART} - {key.word for key in described}:
         raise ValueError(f"these keys need a constant with a docstring: {sorted(missing)}")
     described.sort(key=lambda key: key.word)
     yield "## Annotations, labels and taints"
@@ -33,10 +34,8 @@ def sections() -> Iterator[str]:
     yield "Bayplan also respects [the opt-out annotations of other tools](reasons.md#veto)."
     yield "### Those that Bayplan writes"
     yield as_list([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
-    yield (
-        "The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: `bayplan.dev/checked`, "
-        "`bayplan.dev/parent-chart` and `bayplan.dev/layout`."
-    )
+    notes = ", ".join(f"`{key}`" for key in _OF_THE_CHART)
+    yield f"The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: {notes}."
     yield "### Those of Kubernetes and other tools"
     yield "Bayplan recognises the labels of [pod groups](reasons.md#pod-group), and these keys and names:"
     yield ", ".join(f"`{key}`" for key in sorted(keys - own_keys))
