@@ -193,7 +193,7 @@ def check_doctor(installation, way):
 def check_allow_from(installation):
     (fix,) = (one["fix"] for one in installation.ask("doctor")[1]["findings"] if one["check"] == "steering")
 
-    assert f'"cidr":"{network.GATEWAY}/' in fix
+    assert f'"cidr": "{network.GATEWAY}/' in fix
     assert "it admits all recent callers" in fix
 
 

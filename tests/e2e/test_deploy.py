@@ -40,7 +40,7 @@ COMPONENTS = {
     "base": {"scheduler": 2},
     "control-plane-host": {"extender": 1},
     "service": {"extender": 2},
-    "webhook": {"steering": 2, "page": 1},
+    "webhook": {"steering": 2, "descheduler": 2, "webhook": 2, "page": 1},
 }
 CONTROL_PLANE_ROLE = {"node-role.kubernetes.io/control-plane": ""}
 MERGE = "application/merge-patch+json"
@@ -105,19 +105,19 @@ def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
 
 
 @pytest.mark.parametrize("name", COMPONENTS)
-def test_layout_applies_its_pods_are_let_in_and_drained_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
-    """Each has the chart's other defaults."""
-    layout = Layout(cluster, name, bare=False)
+def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
+    """The layout webhook has the chart's defaults, and the nodes of its pods are drained."""
+    layout = Layout(cluster, name, bare=name != "webhook")
 
     try:
         layout.apply()
-        pods = [
-            pod
-            for component, count in (COMPONENTS[name] | {"descheduler": 2, "webhook": 2}).items()
-            for pod in layout.wait_running(component, count)
-        ]
-        for node in {pod["spec"]["nodeName"] for pod in pods}:
-            drain(cluster, node)
+        pods = [pod for component, count in COMPONENTS[name].items() for pod in layout.wait_running(component, count)]
+        if layout.bare:
+            cluster.kubectl("-n", NAMESPACE, "create", "job", "--from=cronjob/bayplan-descheduler", "once")
+            layout.wait_running("descheduler", 1)
+        else:
+            for node in {pod["spec"]["nodeName"] for pod in pods}:
+                drain(cluster, node)
     finally:
         layout.remove()
 
@@ -126,19 +126,12 @@ def test_layout_applies_its_pods_are_let_in_and_drained_and_it_goes_away(cluster
 
 
 def drain(cluster: ControlPlane, node: str) -> None:
-    """Drain a node, after which only a DaemonSet's pod may be left of Bayplan there."""
+    """Drain a node, see that no pod of Bayplan is left there, and open it again."""
     try:
         cluster.kubectl("drain", node, "--ignore-daemonsets")
-        left = cluster.admin.items(f"/api/v1/namespaces/{NAMESPACE}/pods", fieldSelector=f"spec.nodeName={node}")
-        assert {pod["metadata"]["ownerReferences"][0]["kind"] for pod in left} <= {"DaemonSet"}
+        assert cluster.admin.items(f"/api/v1/namespaces/{NAMESPACE}/pods", fieldSelector=f"spec.nodeName={node}") == []
     finally:
         cluster.kubectl("uncordon", node)
-
-
-def test_pod_of_the_cron_job_is_let_in(base: Layout) -> None:
-    base.plane.kubectl("-n", NAMESPACE, "create", "job", "--from=cronjob/bayplan-descheduler", "once")
-
-    base.wait_running("descheduler", 1)
 
 
 @pytest.mark.parametrize(
