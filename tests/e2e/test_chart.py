@@ -20,7 +20,18 @@ from launching.cluster_objects import RECORDS
 from policies.model.eviction import Eviction
 from policies.model.presets import preset_text
 from sources.policy_file import read_policy
-from tests.e2e.charts import BARE, CHART, OWNERS, by_identity, helm, hooks_refusal, render, render_bare, take_policy
+from tests.e2e.charts import (
+    BARE,
+    CHART,
+    OWNERS,
+    UNVALIDATED,
+    by_identity,
+    helm,
+    hooks_refusal,
+    render,
+    render_bare,
+    take_policy,
+)
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services
@@ -460,7 +471,7 @@ def api_server(binaries):
 
 def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(api_server):
     def egress(*flags):
-        options = ("--dry-run=server", "--output=json", *flags)
+        options = ("--dry-run=server", "--output=json", UNVALIDATED, *flags)
         release = json.loads(helm("install", "bayplan", CHART, *options, kubeconfig=api_server.admin_kubeconfig))
         usual, *further = by_identity(release["manifest"])["NetworkPolicy", NAMESPACE, "bayplan-egress"]["spec"][
             "egress"

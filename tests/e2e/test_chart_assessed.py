@@ -1,11 +1,10 @@
 """What `assess` found lasts beside the user's own values."""
 
-import re
-
 import pytest
 
 from tests.e2e.charts import CHART, by_identity, helm, installed_policy
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.manifests import NAMESPACE
+from tests.nodes.guide import readme_values
 
 URL = "http://thanos.metrics:10902"
 ASSESSED = f"""preset: recommended-v2
@@ -14,7 +13,7 @@ enforce: []
 assessed:
   signals: {{prometheus: {{url: "{URL}"}}}}
 """
-BLOCKS = re.findall(r"(?s)```yaml\n(# values\.yaml\n.*?)```", (DEPLOY.parent / "README.md").read_text())
+BLOCKS = readme_values()
 DRAINS = ("ValidatingWebhookConfiguration", None, "bayplan-drains")
 
 

@@ -5,14 +5,14 @@ import json
 import pytest
 
 from simulator.kube.objects import merged
-from tests.e2e.charts import CHART, helm
+from tests.e2e.charts import CHART, UNVALIDATED, helm
 from tests.e2e.hosting.cluster import empty_cluster
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-INSTALL = ("upgrade", "--install", "bayplan", CHART)
+INSTALL = ("upgrade", "--install", "bayplan", CHART, UNVALIDATED)
 ALONE = {
     "layout": "descheduler",
     "descheduler": {"kind": "CronJob"},

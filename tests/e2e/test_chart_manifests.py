@@ -17,7 +17,7 @@ ALONE = {
     "descheduler-deployment": {"descheduler": {"kind": "Deployment"}},
     "surge": {"policy": {"eviction": {"surge": ON}}},
     "drains": {"drains": ON, "policy": {"drains": ON}},
-    "scalable-owners": {"policy": {"eviction": {"scalableOwners": OWNERS}}},
+    "scalable-owners": {"policy": {"eviction": {"scalableOwners": OWNERS[:1]}}},  # the file's example
 }
 WITH_LOAD = ALONE | {
     "kubelet-stats": {"kubelets": "verified"},

@@ -9,7 +9,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.model.removed import REMOVED_CHART_VALUES, REMOVED_PRESETS, REMOVED_SETTINGS, describe_removed_preset
-from tests.e2e.charts import CHART, RELEASE, by_identity, chart_of, helm, installed_policy, render
+from tests.e2e.charts import CHART, RELEASE, UNVALIDATED, by_identity, chart_of, helm, installed_policy, render
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.rights_page import granted
@@ -106,7 +106,7 @@ class Release:
 
     def upgrade(self, sets, *flags, chart=CHART, **values):
         """Install or upgrade, and return the objects."""
-        words = ("--install", "--no-hooks", "--disable-openapi-validation", "-ojson", f"--set={sets}", *flags)
+        words = ("--install", "--no-hooks", UNVALIDATED, "-ojson", f"--set={sets}", *flags)
         text = helm("upgrade", "bayplan", chart, *words, values=values, kubeconfig=self.plane.admin_kubeconfig)
         self.notes = json.loads(text)["info"]["notes"]
         return by_identity(json.loads(text)["manifest"])

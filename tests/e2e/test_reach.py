@@ -20,7 +20,7 @@ from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, TEMPLAT
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.decode.fields import label_selector
 from sources.kube.decode.pods import decode_pod
-from tests.e2e.charts import CHART, helm, render
+from tests.e2e.charts import CHART, UNVALIDATED, helm, render
 from tests.e2e.refusals import refusal
 from tests.e2e.scenes import is_ready
 from tests.manifests import NAMESPACE
@@ -73,7 +73,8 @@ def cluster(binaries):
 @pytest.fixture
 def install(cluster):
     def run(*flags):
-        helm("upgrade", "--install", "bayplan", CHART, "--no-hooks", *flags, kubeconfig=cluster.admin_kubeconfig)
+        arguments = ("upgrade", "--install", "bayplan", CHART, "--no-hooks", UNVALIDATED, *flags)
+        helm(*arguments, kubeconfig=cluster.admin_kubeconfig)
 
     yield run
     helm("uninstall", "bayplan", "--no-hooks", kubeconfig=cluster.admin_kubeconfig)
