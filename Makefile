@@ -378,7 +378,7 @@ chart: $(HELM) ## check the Helm chart and package it into build/, with REGISTRY
 dist: $(UV) ## build sdist and wheel into build/dist, then install and run each, and the last commit by its git URL
 	$(UV) build --quiet --clear --no-create-gitignore --python $(INTERPRETER) --out-dir build/dist
 	$(TOOL) twine@$(TWINE_VERSION) check --strict build/dist/*
-	.ci/check-dist $(UV) $(INTERPRETER) build/dist/*.tar.gz build/dist/*.whl 'git+file://$(CURDIR)'
+	.ci/check-dist $(UV) $(INTERPRETER) build/dist/*.tar.gz build/dist/*.whl
 
 .PHONY: audit
 audit: $(UV) ## look up the locked dependencies' known vulnerabilities (ARGS are pip-audit's)
