@@ -14,7 +14,6 @@ from bayplan import shipped
 from bayplan.cli import main
 from bayplan.tables import console
 from bayplan.terminal import echo
-from tests.docs.test_links import anchors
 
 ROOT = Path(__file__).parents[2]
 IN_WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
@@ -137,6 +136,11 @@ def messages():
         without_comments = re.sub(r"(?s)\{\{-? */\*.*?\*/ *-?\}\}", "", path.read_text())
         found += [(str(path.relative_to(ROOT)), line) for line in without_comments.splitlines()]
     return found
+
+
+def anchors(page):
+    headings = re.findall(r"(?m)^#+ (.+)$", page.read_text().lower())
+    return {re.sub(r"[^\w -]", "", heading).strip().replace(" ", "-") for heading in headings}
 
 
 def is_in_wheel(name, anchor):
