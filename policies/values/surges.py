@@ -6,7 +6,7 @@ from typing import Final
 
 TEMPLATE_HASH: Final = "pod-template-hash"
 DETACHED: Final = "bayplan.dev/detached"
-"""A label on a detached pod, with the template hash that Bayplan took off. With the extended admission policy, the
+"""A label on a detached pod, with the template hash that Bayplan took off. If `bayplan-surge` admits it, the
 label is `pod-template-hash.bayplan.dev/detached`, or `rollouts-pod-template-hash.bayplan.dev/detached` for a Rollout.
 """
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
