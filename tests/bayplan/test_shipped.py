@@ -1,9 +1,7 @@
 """Every message can be followed by someone who has only the wheel."""
 
-import ast
 import re
 import shlex
-import tomllib
 from functools import cache
 from pathlib import Path
 
@@ -14,9 +12,8 @@ from bayplan import shipped
 from bayplan.cli import main
 from bayplan.tables import console
 from bayplan.terminal import echo
+from tests.bayplan.shipped_strings import IN_WHEEL, ROOT, strings_in
 
-ROOT = Path(__file__).parents[2]
-IN_WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
 TARGETS = "|".join(re.findall(r"(?m)^([a-z0-9-]+):.*## ", (ROOT / "Makefile").read_text()))
 # `deploy/bayplan-...` is kubectl's name for a Deployment.
 FILE = re.compile(r"(?<![\w/.-])((?:docs|deploy(?!/bayplan))/(?:[\w/.-]*[\w/])?)(?:#([\w-]+))?")
@@ -103,23 +100,6 @@ def test_a_path_that_the_user_passed_stays_as_it_is(monkeypatch):
     monkeypatch.setattr("sys.argv", ["bayplan", "assess", "--policy=docs/install.md"])
 
     assert shipped.locate_files("cannot read docs/install.md") == "cannot read docs/install.md"
-
-
-def strings_in(source):
-    """Yield a module's strings, with `{}` for values. Of the docstrings, only those of commands are messages."""
-    nodes = list(ast.walk(ast.parse(source)))
-    functions = (node for node in nodes if isinstance(node, ast.FunctionDef))
-    commands = (
-        one for one in functions if re.search(r"\.(command|group)\(", str([*map(ast.unparse, one.decorator_list)]))
-    )
-    skipped = {node.value for node in nodes if isinstance(node, ast.Expr)}
-    skipped |= {part for node in nodes if isinstance(node, ast.JoinedStr) for part in node.values}
-    yield from filter(None, map(ast.get_docstring, commands))
-    for node in nodes:
-        if isinstance(node, ast.JoinedStr):
-            yield "".join(part.value if isinstance(part, ast.Constant) else "{}" for part in node.values)
-        elif isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in skipped:
-            yield node.value
 
 
 @cache
