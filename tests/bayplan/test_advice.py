@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 import yaml
 
-from tests.bayplan.test_shipped import IN_WHEEL, ROOT, strings_in
+from tests.bayplan.shipped_strings import IN_WHEEL, ROOT, strings_in
 
 CHART = ROOT / "deploy/chart"
 VALUES = "|".join(yaml.safe_load((CHART / "values.yaml").read_text()))

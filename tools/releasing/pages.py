@@ -11,7 +11,7 @@ from releasing.published import Release
 
 _CHECKOUTS_CHART: Final = "deploy/chart"
 _CHART_IN_COMMAND: Final = re.compile(
-    rf"(helm (?:install bayplan|upgrade bayplan|template bayplan|show values) )(?:{_CHECKOUTS_CHART}|{published.CHART.pattern})"
+    rf"(helm (?:(?:install|upgrade|template) bayplan|show values) )(?:{_CHECKOUTS_CHART}|{published.CHART.pattern})"
 )
 
 

@@ -6,7 +6,7 @@ from bayplan.doctor.applying import Applying
 from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import InstallationReader
 from tests.bayplan.fake_installation import FakeInstallation
-from tests.bayplan.status.test_idle import Fake
+from tests.bayplan.helm_installation import Fake
 from tests.manifests import NAMESPACE
 
 RELEASE = {"annotations": {"meta.helm.sh/release-name": "mine"}}

@@ -8,46 +8,20 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.doctor.idle import find_idle, next_steps
-from bayplan.doctor.installation import InstallationReader
 from bayplan.policy.powers import describe_powers, powers_of
 from policies.model.loading import load
 from policies.values.messages import RemarkCause
-from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.decode.fields import rfc3339
-from tests.bayplan.fake_installation import FRESH, FakeInstallation
+from tests.bayplan.fake_installation import FRESH
+from tests.bayplan.helm_installation import Fake
 from tests.bayplan.status.idle_workloads import TEMPLATES, without_pods
 from tests.builders import NOW
-from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod
 
 FROM_VALUES = " --reuse-values -f values.yaml"
 V2 = {"preset": "recommended-v2", "signals": {"source": "kubelet"}}
 NO_RULES = {"signals": {"resources": {"cpu": {"node": "q", "age": "q"}}}}
 STEERED = V2 | {"steering": {"by": "webhook"}}
-
-
-class Fake(FakeInstallation):
-    """Also has a version, and may serve metrics-server's API."""
-
-    version, has_metrics = "v1.37.0", False
-
-    def request(self, method, path, **options):
-        """Answer a GET or a review."""
-        if path == "/version" or (self.has_metrics and "metrics.k8s.io" in path):
-            return ApiResponse(200, {"gitVersion": self.version}, NOW)
-        if method != "GET" and not path.endswith("/subjectaccessreviews"):
-            raise Forbidden(403)
-        if path.startswith("/apis/") and path.count("/") <= 3:
-            raise NotFound(404)
-        return super().request(method, path, **options)
-
-    def reader(self):
-        """Read the installation as the release `mine`."""
-        for raw in self.objects:
-            raw["metadata"].setdefault("annotations", {})["meta.helm.sh/release-name"] = "mine"
-        made = InstallationReader(self, NAMESPACE, get_page=self._page)
-        made.server_version = self.version
-        return made
 
 
 def unused():

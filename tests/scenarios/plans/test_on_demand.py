@@ -126,7 +126,7 @@ def test_without_a_solver_the_report_says_what_to_install(monkeypatch, costs):
         shop.deploy("large", None, uses=1, requests=6)
         shop.run(30)
 
-        assert "pipx install --force '.[optimiser]'" in report(shop)["noPlan"]["reason"]
+        assert "pipx inject bayplan 'ortools" in report(shop)["noPlan"]["reason"]
         assert not costs
 
 
