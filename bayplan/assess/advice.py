@@ -17,7 +17,6 @@ from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
 from bayplan.helm import VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
-from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
@@ -75,12 +74,10 @@ def scope_lines(layout: LayoutChoice) -> Iterator[str]:
         yield f"scope: {{schedulerNames: {{add: {json.dumps(extra)}}}}}  # so that the webhook steers their pods"
 
 
-def known_policy(assessment: Assessment) -> Policy | None:
-    """Return the policy whose `enforce` the values must keep, or None if Bayplan is installed with an unknown one."""
+def may_act_already(assessment: Assessment) -> bool:
+    """Return whether Bayplan is installed and may act. New values would replace its lists, and what limits them."""
     chosen = assessment.judged_by
-    if chosen.installed:
-        return chosen.policy
-    return None if chosen.installations else load_preset(DEFAULT_PRESET).policy
+    return chosen.policy.acts if chosen.installed else bool(chosen.installations)
 
 
 def gains_from_drains(assessment: Assessment) -> bool:
@@ -133,8 +130,8 @@ def next_commands(assessment: Assessment, given: Invocation) -> list[str]:
     file = printable(str(given.values))
     upgrade = helm_command("upgrade", *flags, namespace=namespace)
     before = [*_writing_values(given), *_opening_prometheus(layout, given), *_preparing(layout, given)]
-    if (known := known_policy(assessment)) is None or known.acts:  # pasted, it would act without the user's own limits
-        copying = f"# FIRST copy your own settings into {file}, and check its `enforce`; then run:"
+    if may_act_already(assessment):  # pasted, it would empty `enforce`
+        copying = f"# FIRST copy your own settings into {file}, with `enforce`; then run:"
         return [*before, copying, f"#   {upgrade}", *_scheduler_step(layout, given)]
     example = json.dumps(_namespaces(assessment) or ["NAMESPACE"])  # quoted, as YAML would read `2024` as a number
     how_to_act = f"list namespaces in {file}, such as `enforce: {example}`"
@@ -178,8 +175,8 @@ def _preparing(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     kubectl = f"kubectl{given.cluster_options()}"
     hosts = layout.platform.control_plane.hosts
     if hosts.unlabelled:  # the extender's DaemonSet would get no pod there
-        words = shlex.join([*hosts.unlabelled, f"{CONTROL_PLANE_LABEL}={hosts.label_value}"])
-        yield f"{kubectl} label --overwrite node {words}"
+        words = shlex.join([*hosts.unlabelled, f"{CONTROL_PLANE_LABEL}="])
+        yield f"{kubectl} label node {words}"
     if layout.platform.enforces_pod_security:  # which refuses the host's network
         namespace = f"namespace {given.namespace}"
         yield f"{kubectl} get {namespace} 2>/dev/null || {kubectl} create {namespace}"

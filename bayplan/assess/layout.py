@@ -21,7 +21,7 @@ from bayplan.assess.fitting.distribution import (
     why_not_installable,
 )
 from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
-from bayplan.assess.fitting.platforms import ONLY_AS_SERVICE, Part, Platform, find_platform
+from bayplan.assess.fitting.platforms import NEEDS_A_KUBELET, Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
@@ -173,13 +173,9 @@ def _pods_to_serve(cluster: Cluster) -> list[Pod]:
 def _values(choice: LayoutChoice, cluster: Cluster) -> Iterator[ChartValue]:
     yield from chart_values(cluster, choice.version)
     yield from choice.platform.values
-    if choice.name is Layout.HOST:
-        if role := choice.platform.control_plane.hosts.label_value:
-            why = "this cluster's control-plane nodes have this label"
-            yield ChartValue(("extender", "nodeSelector", CONTROL_PLANE_LABEL), role, why)
-        if len(cluster.nodes) > ALWAYS_SEARCHED and not choice.all_nodes:
-            why = f"above {ALWAYS_SEARCHED} nodes, kube-scheduler's sample may lack a replacement's node"
-            yield ChartValue(("extender", "nominate"), value=True, reason=why)
+    if choice.name is Layout.HOST and len(cluster.nodes) > ALWAYS_SEARCHED and not choice.all_nodes:
+        why = f"above {ALWAYS_SEARCHED} nodes, kube-scheduler's sample may lack a replacement's node"
+        yield ChartValue(("extender", "nominate"), value=True, reason=why)
     ports = [(OPENSHIFT_DNS_PORT, "UDP"), (OPENSHIFT_DNS_PORT, "TCP")] if is_openshift(cluster) else []
     if choice.name is not Layout.ALONE:
         ports += [(port, "TCP") for port in choice.signals.ports]
@@ -278,7 +274,7 @@ def _host_warnings(choice: LayoutChoice) -> Iterator[str]:
     yield from scheduler_warnings(choice.scheduler_files)
     if not choice.platform.control_plane.hosts.names:
         yield f"no node was found to run kube-scheduler: give those that do the label {CONTROL_PLANE_LABEL}="
-        yield f"if kube-scheduler runs on no node, {ONLY_AS_SERVICE}"
+        yield f"if kube-scheduler runs on no node, {NEEDS_A_KUBELET}"
     if choice.signals.url is not None and not choice.signals.access.admits_hosts:
         yield (
             "the extender uses the hosts' network, so a NetworkPolicy keeps it from Prometheus: "

@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from bayplan.assess.advice import NO_DRAINS, known_policy, prometheus_lines, scope_lines
+from bayplan.assess.advice import NO_DRAINS, may_act_already, prometheus_lines, scope_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.fitting.series import nested
@@ -26,7 +26,7 @@ from sources.input_files import LARGEST_SETTINGS
 
 
 def write_values_text(assessment: Assessment, prometheus: Prometheus | None, *, registry: str | None) -> str:
-    """Return values that let Bayplan act nowhere new. `prometheus` has the settings that the user gave, if any."""
+    """Return values under which Bayplan only observes. `prometheus` has the settings that the user gave, if any."""
     body = "".join(f"{line}\n" for line in _lines(assessment, prometheus, registry))
     return f"{_heading(body)}\n{body}"
 
@@ -51,18 +51,12 @@ def _lines(assessment: Assessment, prometheus: Prometheus | None, registry: str 
     yield _line("layout", layout.name.value, layout.why)
     if layout.signals.reads_kubelets and not alone:
         yield _line("kubelets", "verified", _why_kubelets(layout.signals))
-    known = known_policy(assessment)
-    kept = []
-    if known is not None and known.drains.enforce:
-        kept.append(
-            ChartValue(("drains", "enforce"), [*known.drains.enforce], "where Bayplan already helps with drains")
-        )
-    yield from _settings([*layout.values, *kept])
+    yield from _settings(layout.values)
     yield from nested("assessed", [*_assessed_lines(assessment, prometheus)])
-    if known is None:
-        yield "# FILL THIS IN: `enforce`, as your installation has it. Without it, Bayplan would stop acting."
+    if may_act_already(assessment):  # a copied list without its protected namespaces would let more pods move
+        yield "# FILL THIS IN: `enforce`, and all your other settings. Without them, Bayplan would stop acting."
     else:
-        yield _line("enforce", [*known.enforce], "the namespaces where Bayplan acts; it observes all others")
+        yield _line("enforce", [], "the namespaces where Bayplan acts; it observes all others")
     if registry is not None:
         yield _line("image", {"registry": registry}, "where you pushed the images" if registry else "nodes have them")
     elif not is_published():
@@ -89,8 +83,7 @@ def _assessed_lines(assessment: Assessment, prometheus: Prometheus | None) -> It
     if layout.name is not Layout.ALONE:
         yield from scope_lines(layout)
         yield from _signal_lines(layout.signals, prometheus)
-    known = known_policy(assessment)
-    if layout.autoscalers.against_drains and not (known and known.drains.enforce):
+    if layout.autoscalers.against_drains:
         yield _line("drains", {"enabled": False}, NO_DRAINS)
 
 

@@ -34,6 +34,9 @@ class Applying:
 
     def _keep(self, advice: str) -> str:
         """Repeat the installed list, which a file that still says `enforce: []` would empty."""
-        if not self.enforce or "`enforce" in advice:
+        if not self.enforce:
             return ""
-        return f"keep `enforce: {json.dumps([*self.enforce], separators=(',', ':'))}` there, "
+        installed = f"`enforce: {json.dumps([*self.enforce], separators=(',', ':'))}`"
+        if "`enforce" in advice:
+            return f"compare it with the installed {installed}, "
+        return f"keep {installed} there, "

@@ -24,7 +24,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
-from policies.values.workload_kinds import traits_named
+from policies.values.workload_kinds import DEPLOYMENT, traits_named
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import label_selector, unix_seconds
@@ -44,7 +44,7 @@ PROMETHEUS: Final = "prometheus"
 REAPPLY: Final = f"let the chart restore it: take this version's chart, and your {VALUES_FILE}"
 FOLLOW_POLICY: Final = f"change the policy in {VALUES_FILE}, not in its ConfigMap"
 INSTALL_GATES: Final = write_value("steering.gates", "true")
-RUN_AS_LOOP: Final = write_value("descheduler.kind", "Deployment")
+RUN_AS_LOOP: Final = write_value("descheduler.kind", DEPLOYMENT.name)
 NEW_POLICY: Final = note(
     "the policy has just changed, and not every service uses it yet",
     "no action needed; it reaches running pods within two minutes, and a CronJob with its next run",

@@ -50,7 +50,7 @@ NODE_CLOSED: Final = "node-closed"
 What to do: No action is needed.
 """
 SINGLE_RUN: Final = "a single run closes no node, because it could not open it again in time; run a Deployment"
-NO_RIGHT: Final = "the descheduler may not taint nodes: install the component consolidation"
+NO_RIGHT: Final = "the descheduler may not taint nodes: write `enabled: true` under `consolidation` into values.yaml"
 
 _CHECK_EVERY: Final = 60.0  # seconds, while the same rails hold the moves back, or none is left
 _RETRY_FORBIDDEN: Final = 300.0

@@ -58,10 +58,8 @@ class EnrolmentController:
             enrolment = self._update(policy, listed)
         except ApiError as error:
             if policy is not None and policy.enrols:
-                absent = isinstance(error, Forbidden | NotFound)
-                self._log(
-                    f"enrolment is not in force{' (is the enrolment component installed?)' if absent else ''}: {error}"
-                )
+                hint = " (is `enrolment.enabled` on in values.yaml?)" if isinstance(error, Forbidden | NotFound) else ""
+                self._log(f"enrolment is not in force{hint}: {error}")
             return None
         if enrolment is not None and (enrolment.working or enrolment.message):  # a standby does not probe
             self._log("enrolment works" if enrolment.working else f"enrolment is not in force: {enrolment.message}")

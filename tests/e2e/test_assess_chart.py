@@ -99,5 +99,4 @@ def test_every_layout_renders_on_the_oldest_version_and_observes(assess, layout)
     assert (policy.mode, policy.drains.enabled) == ("observe", True)
     assert (5353 in ports, 10902 in ports) == (True, layout is not Layout.ALONE)
     assert ("runAsUser" in text, "kind: ResourceQuota" in text) == (False, True)
-    if layout is Layout.HOST:
-        assert objects["DaemonSet", "bayplan-extender"]["spec"]["template"]["spec"]["nodeSelector"][ROLE] == "true"
+    assert (("DaemonSet", "bayplan-extender") in objects) == (layout is Layout.HOST)

@@ -56,7 +56,9 @@ def test_policy_wins(append):
     assert ('"own"' in protected, '"metrics"' in protected) == (True, False)
 
 
-@pytest.mark.parametrize(("own", "installed"), [("", False), ("policy: {drains: {enabled: true}}", True)])
+@pytest.mark.parametrize(
+    ("own", "installed"), [("", False), ("policy: {drains: {enabled: true}}", True), ("drains: {enabled: true}", True)]
+)
 def test_webhook_for_drains_is_left_out_unless_the_policy_asks_for_it(append, own, installed):
     objects = append(f"  drains: {{enabled: false}}\n{own}")
 

@@ -95,14 +95,18 @@ def test_no_pod_has_an_empty_dir_which_would_stop_a_drain(layout, components):
     assert [key for key, pod in pods.items() if any("emptyDir" in one for one in pod.get("volumes", ()))] == []
 
 
-def test_extender_gets_a_pod_on_a_dedicated_server(scene):
+@pytest.mark.parametrize("preference", [False, True], ids=["as shipped", "with an affinity of the user's"])
+def test_extender_gets_a_pod_on_a_dedicated_server_and_on_no_worker(scene, preference):
     taints = (
         {"key": "CriticalAddonsOnly", "value": "true", "effect": "NoExecute"},
         {"key": "node-role.kubernetes.io/etcd", "effect": "NoExecute"},
         {"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"},
     )
-    (node,) = scene.nodes(1, NodeShape(labels={"node-role.kubernetes.io/control-plane": ""}, taints=taints))
-    found = render(scene.namespace, layout="control-plane-host")
+    (node,) = scene.nodes(1, NodeShape(labels={"node-role.kubernetes.io/control-plane": "true"}, taints=taints))
+    scene.nodes(1)
+    linux = {"matchExpressions": [{"key": "kubernetes.io/os", "operator": "Exists"}]}
+    affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [linux]}}}
+    found = render(scene.namespace, layout="control-plane-host", extender={"affinity": affinity if preference else {}})
     within = f"namespaces/{scene.namespace}"
 
     scene.api.create(f"/api/v1/{within}/serviceaccounts", found["ServiceAccount", scene.namespace, "bayplan-extender"])

@@ -19,8 +19,10 @@ from tests.e2e.charts import RELEASE, by_identity, installed_policy
 from tests.e2e.components import is_allowed
 from tests.manifests import NAMESPACE, identity
 from tests.nodes import guide
+from tests.samples import samples_in, sections_in
 
 HEADING = "From the Kustomize overlays"
+LEFT_OVER = "Remove what the chart no longer renders"
 APPLY = (guide.namespace_command(), guide.apply_command())
 OVERLAYS = {
     "webhook": "recommended-v2",
@@ -71,6 +73,23 @@ def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plan
     assert all(is_inert(after[key]) for key in before.keys() - rendered.keys())
     wait_until(lambda: may_evict_in(plane) == {"shop"}, "the narrower right", seen=lambda: may_evict_in(plane))
     assert {key: now - rights[key] for key, now in rights_by_account(plane).items() if now - rights[key]} == {}
+
+
+def test_what_the_overlay_had_and_the_policy_does_not_need_is_removed(plane, tmp_path):
+    checkout, released = guide.Checkout(tmp_path, plane), install_release(plane, tmp_path / "released", "webhook")
+    policy = (tmp_path / "released/policy.yaml").read_text()
+    (tmp_path / "policy.yaml").write_text(policy.replace("enabled: true", "enabled: false").rstrip())
+    (tmp_path / "previous.yaml").write_text(released)
+    _, *removal = (one.command for one in samples_in(sections_in(guide.section(guide.TEMPLATE))[LEFT_OVER]))
+
+    checkout.run(*upgrade_page.commands(HEADING))
+    checkout.render()
+    checkout.run(*APPLY, *removal)
+
+    left = {*checkout.run("kubectl get -f previous.yaml --ignore-not-found -o name").split()}
+    assert left - {*checkout.run("kubectl get -f bayplan.yaml -o name").split()} == {f"namespace/{NAMESPACE}"}
+    assert "deployment.apps/bayplan-webhook" not in left
+    assert "deletionTimestamp" not in plane.admin.get(_OWN)["metadata"]
 
 
 def install_release(plane, folder, layout):

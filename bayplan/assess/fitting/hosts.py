@@ -1,6 +1,5 @@
 """Finds the nodes on which kube-scheduler runs, so that the extender's DaemonSet can select them."""
 
-from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
@@ -20,13 +19,9 @@ _ROLE_LABELS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Hosts:
-    """The nodes with a kube-scheduler. Most have CONTROL_PLANE_LABEL with `label_value`, and `unlabelled` do not.
-
-    The chart lets values change the value of that label in the DaemonSet's selector, but not remove it.
-    """
+    """The nodes with a kube-scheduler. The `unlabelled` ones lack CONTROL_PLANE_LABEL."""
 
     names: Sequence[str] = ()
-    label_value: str = ""
     unlabelled: Sequence[str] = ()
 
 
@@ -34,7 +29,5 @@ def find_hosts(cluster: Cluster, with_static_pod: Collection[str]) -> Hosts:
     """Go by kube-scheduler's static pods. Where it is no pod, go by the nodes' roles."""
     by_role = [name for name, node in cluster.nodes.items() if not _ROLE_LABELS.isdisjoint(node.labels)]
     names = sorted(cluster.nodes.keys() & with_static_pod or by_role)
-    values = {name: cluster.nodes[name].labels.get(CONTROL_PLANE_LABEL) for name in names}
-    counts = Counter(value for value in values.values() if value is not None)
-    commonest = max(counts, key=counts.__getitem__, default="")
-    return Hosts(names=names, label_value=commonest, unlabelled=[name for name in names if values[name] != commonest])
+    unlabelled = [name for name in names if CONTROL_PLANE_LABEL not in cluster.nodes[name].labels]
+    return Hosts(names=names, unlabelled=unlabelled)

@@ -22,9 +22,7 @@ _OF_AKS: Final = (
     *("dataprotection-microsoft", "flux-system", "gatekeeper-system", "sc-system", "tigera-system"),
 )
 _FARGATE_PORTS: Final = {"drains": 10270, "steering": 10272}  # the kubelet has 10250 on the pod's address
-ONLY_AS_SERVICE: Final = (
-    "only the layout service can give it the extender: see docs/setup/layouts.md#certificates-for-the-layout-service"
-)
+NEEDS_A_KUBELET: Final = "no pod can run beside it: see docs/setup/platforms.md#k3s-rke2-talos-and-others"
 
 
 class Part(Enum):
@@ -66,7 +64,7 @@ def find_platform(api: KubeApi, cluster: Cluster, version: str, *, namespace: st
     refused = {}
     # These distributions label their hosts. Nodes that were only inferred from pods have no labels at all.
     if distribution and not control_plane.hosts.names and any(node.labels for node in cluster.nodes.values()):
-        refused[Part.HOST_EXTENDER] = f"{distribution.name} runs kube-scheduler on no node here, so {ONLY_AS_SERVICE}"
+        refused[Part.HOST_EXTENDER] = f"{distribution.name} runs kube-scheduler on no node here, so {NEEDS_A_KUBELET}"
     against_host = {}
     if distribution is not None:
         against_host[Part.HOST_EXTENDER] = f"{distribution.name} manages kube-scheduler, and undoes edits of its flags"

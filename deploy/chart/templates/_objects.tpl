@@ -56,7 +56,7 @@ bayplan-scheduler-configuration-{{ include "bayplan.schedulerConfiguration" . | 
   {{- with $values.image.architecture }}{{ $_ := set $pod.nodeSelector "kubernetes.io/arch" . }}{{ end -}}
   {{- with $own.nodeSelector }}{{ $_ := mergeOverwrite $pod (dict "nodeSelector" .) }}{{ end -}}
   {{- with $own.tolerations }}{{ $_ := set $pod "tolerations" (concat (default list $pod.tolerations) .) }}{{ end -}}
-  {{- with $own.affinity }}{{ $_ := set $pod "affinity" . }}{{ end -}}
+  {{- with $own.affinity }}{{ include "bayplan.setAffinity" (dict "pod" $pod "affinity" (deepCopy .)) }}{{ end -}}
   {{- with $own.priorityClassName }}{{ $_ := set $pod "priorityClassName" . }}{{ end -}}
   {{- range $values.image.pullSecrets -}}
     {{- $_ := set $pod "imagePullSecrets" (append (default list $pod.imagePullSecrets) (dict "name" .)) -}}
@@ -98,6 +98,18 @@ bayplan-scheduler-configuration-{{ include "bayplan.schedulerConfiguration" . | 
       {{- $_ := set $pod "containers" (append $pod.containers (omit . "restartPolicy")) -}}
     {{- end -}}
   {{- end -}}
+{{- end -}}
+
+{{/* Gives .pod the user's .affinity, in place. The pod's own node affinity still holds, so the user's can only narrow it. */}}
+{{- define "bayplan.setAffinity" -}}
+  {{- with (.pod.affinity).nodeAffinity -}}
+    {{- $own := (first .requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms).matchExpressions -}}
+    {{- range (($.affinity.nodeAffinity).requiredDuringSchedulingIgnoredDuringExecution).nodeSelectorTerms -}}
+      {{- $_ := set . "matchExpressions" (concat $own (.matchExpressions | default list)) -}}
+    {{- end -}}
+    {{- $_ := merge $.affinity (dict "nodeAffinity" .) -}}
+  {{- end -}}
+  {{- $_ := set .pod "affinity" .affinity -}}
 {{- end -}}
 
 {{/* Merges .patch into .into, a container's resources. `off`, which Helm may read as false, drops a request or limit. */}}

@@ -40,6 +40,9 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- if or (hasKey $assessed "enforce") (hasKey ($assessed.drains | default dict) "enforce") -}}
     {{- fail "assessed: expected no list of namespaces here. Write `enforce` or `drains.enforce` at the top of values.yaml" -}}
   {{- end -}}
+  {{- /* bayplan.layoutPatch has this already, unless the value drains.enabled overrules it. */ -}}
+  {{- with $assessed.drains }}{{ $_ := unset . "enabled" }}{{ end -}}
+  {{- if not $assessed.drains }}{{ $_ := unset $assessed "drains" }}{{ end -}}
   {{- range $path, $section := $sections -}}
     {{- if not (kindIs "invalid" ($section).enforce) -}}
       {{- include "bayplan.cleanList" (dict "of" $section "key" "enforce" "path" $path) -}}

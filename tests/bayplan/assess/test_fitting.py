@@ -40,7 +40,6 @@ def test_files_have_the_version_of_their_newest_kubelet(assess, newest, installs
     [
         (nodes("v1.35.1-gke.1"), "criticalPodsQuota: true"),
         ([*nodes(labels={"node.openshift.io/os_id": "rhcos"}), STATIC], "fixedUser: false"),
-        (nodes(labels={"node-role.kubernetes.io/control-plane": "true"}), "kubernetes.io/control-plane: 'true'"),
         (nodes(), "kubelets: verified"),
         ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "layout: descheduler"),
         ([*nodes(), config_map("kubelet-config", kubelet="serverTLSBootstrap: true")], "kubelets: verified"),

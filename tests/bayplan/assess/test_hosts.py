@@ -3,7 +3,6 @@
 import shlex
 
 import pytest
-import yaml
 
 from policies.feasibility.node_filters import tolerated
 from tests.bayplan.assess.clusters import cluster_of
@@ -23,19 +22,20 @@ MICROK8S = {"microk8s.io/cluster": "true", "node.kubernetes.io/microk8s-controlp
 
 
 def nodes_with_extender(found, cluster_nodes):
-    """Follow the printed `kubectl label` and the values, and return where the DaemonSet has a pod."""
+    """Follow the printed `kubectl label` and return where the DaemonSet has a pod."""
     spec = pod_spec(find("control-plane-host", "DaemonSet", "bayplan-extender"))
-    selector = spec["nodeSelector"] | yaml.safe_load(found["values"]).get("extender", {}).get("nodeSelector", {})
     extender = raw_pod("extender", patch={"spec": {"tolerations": spec["tolerations"]}})
     cluster = cluster_of([*cluster_nodes, extender])
     (pod,) = cluster.pods.values()
     labels = {name: {**one.labels} for name, one in cluster.nodes.items()}
     for line in found["next"].splitlines():
-        if line.startswith("kubectl label --overwrite node "):
-            *names, label = shlex.split(line)[4:]
+        if line.startswith("kubectl label node "):
+            *names, label = shlex.split(line)[3:]
             for name in names:
                 labels[name].update([label.split("=")])
-    selected = (name for name in labels if selector.items() <= labels[name].items())
+    (term,) = spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
+    assert (spec["nodeSelector"], term) == (LINUX, {"matchExpressions": [{"key": ROLE, "operator": "Exists"}]})
+    selected = (name for name in labels if ROLE in labels[name])
     return {name for name in selected if tolerated(cluster.nodes[name].taints, pod.constraints.tolerations)}
 
 
@@ -60,20 +60,19 @@ def test_the_extender_runs_on_every_host_and_on_no_worker(assess, version, label
     found = assess([*everywhere, *pods], HOST)
 
     assert nodes_with_extender(found, everywhere) == {host["metadata"]["name"] for host in hosts}
-    assert ("label --overwrite node" in found["next"]) == any(
-        own.get(ROLE) != labels[0].get(ROLE, "") for own in labels
-    )
+    assert ("kubectl label node" in found["next"]) == any(ROLE not in own for own in labels)
+    assert "\nextender:" not in found["values"], "a block of the guide would replace it"
 
 
 @pytest.mark.parametrize("version", ["v1.36.0+k0s", "v1.36.0+k3s1"])
-def test_controllers_without_a_kubelet_need_the_layout_service(assess, version):
+def test_controllers_without_a_kubelet_get_no_extender(assess, version):
     found = assess(nodes(version), HOST)
 
     assert (found["values"], found["schedulerFiles"]) == (None, [])
-    assert all(words in found["next"] for words in ("only the layout service", "--layout webhook"))
+    assert all(words in found["next"] for words in ("no pod can run beside it", "--layout webhook"))
 
 
 def test_hosts_that_nothing_shows_must_be_labelled_by_the_user(assess):
     warnings = assess(nodes(), HOST)["warnings"]
 
-    assert all(words in warnings for words in (f"the label {ROLE}=", "only the layout service"))
+    assert all(words in warnings for words in (f"the label {ROLE}=", "no pod can run beside it"))

@@ -5,7 +5,6 @@ from importlib import metadata
 from pathlib import Path
 
 import pytest
-import yaml
 from click.testing import CliRunner
 
 from bayplan.assess.images import how_to_push
@@ -74,10 +73,11 @@ def assess_installed(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("settings", ["enforce: [shop, '007']", "enforce: ['*']", "drains: {enforce: [kube-system]}"])
-def test_values_for_an_installation_that_acts_keep_its_lists(assess_installed, settings):
+def test_values_for_an_installation_that_acts_copy_no_list_without_its_limits(assess_installed, settings):
     screen = assess_installed(settings)
 
-    assert yaml.safe_load(settings).items() <= written().items()
+    assert {"enforce", "drains"}.isdisjoint(written())
+    assert "FILL THIS IN: `enforce`" in FILE.read_text()
     assert "FIRST copy your own settings" in screen
     assert not runs_helm(screen)
 

@@ -39,7 +39,10 @@ def test_only_a_release_of_the_users_is_upgraded_and_its_list_is_kept(marks, ste
     ("fix", "expected"),
     [
         ("read the log", "read the log"),
-        ("add b to `enforce` in values.yaml", "add b to `enforce` in values.yaml\nthen run: it"),
+        (
+            "add b to `enforce` in values.yaml",
+            'add b to `enforce` in values.yaml\nthen compare it with the installed `enforce: ["a"]`, and run: it',
+        ),
         (
             "a values.yaml\nb values.yaml c\nd",
             'a values.yaml\nb values.yaml c\nthen keep `enforce: ["a"]` there, and run: it\nd',

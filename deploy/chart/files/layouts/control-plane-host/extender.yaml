@@ -19,9 +19,14 @@ spec:
       terminationGracePeriodSeconds: 30
       hostNetwork: true  # kube-scheduler is there, and 127.0.0.1 is the one address that both know
       dnsPolicy: ClusterFirstWithHostNet  # to resolve Prometheus' Service name
-      nodeSelector: {kubernetes.io/os: linux, node-role.kubernetes.io/control-plane: ""}
+      nodeSelector: {kubernetes.io/os: linux}
+      affinity:
+        nodeAffinity:  # the label's value differs: kubeadm's is empty, and that of k3s and RKE2 is "true"
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
       tolerations:
-      - {operator: Exists}  # the selector chooses the hosts, and each distribution taints them differently
+      - {operator: Exists}  # the affinity chooses the hosts, and each distribution taints them differently
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
