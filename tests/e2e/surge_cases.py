@@ -297,13 +297,17 @@ def replacement_would_have_to_preempt(case):
 
 @case_of(replacement_starts=False, replacement_is_ready=True)
 def source_is_cordoned(case, variant):
+    """The Deployment controls the detached pod, which thus blocks no drain. So the move goes on."""
     new = case.deploy(spec={"minReadySeconds": 10}).heat().replacement()
     if variant:
         case.probe(new)
 
     case.api.patch(f"/api/v1/nodes/{case.source}", {"spec": {"unschedulable": True}})
 
-    case.ended()
+    assert controller(case.current())["kind"] == "Deployment"
+    if not variant:
+        case.probe(new)
+    assert case.ended()["phase"] == "Done"
     (surge,) = case.audit().surges
     assert surge.ended - surge.began < LANDING_TIMEOUT
 
