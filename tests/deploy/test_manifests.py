@@ -289,7 +289,7 @@ def test_image_holds_every_package_and_the_makefiles_uv(service: str) -> None:
 
     copied = re.findall(r"^COPY (\w+) \1$", text, re.MULTILINE)
 
-    assert copied == [name for name in wheel["only-include"] if not name.startswith(("deploy/", "docs", "CHANGELOG"))]
+    assert copied == [name for name in wheel["only-include"] if not name.startswith(("deploy/", "docs"))]
     assert f"uv=={uv[1]}" in text
     assert "USER 65532:65532" in text
 
