@@ -64,6 +64,12 @@ class PatchCause(StrEnum):
     PATCH_FAILED = "patch-failed"
 
 
+class CheckCause(StrEnum):
+    """Why Bayplan could not find out whether a pod can surge."""
+
+    API_ERROR = "api-error"
+
+
 class IdleCause(StrEnum):
     """Whether the webhook for drains lets every eviction pass, and why."""
 

@@ -13,7 +13,7 @@ from descheduler.moves.surge import patches
 from policies.eviction.rails.surge import why_adopted
 from policies.eviction.rails.two_copies import why_selection_changes
 from policies.values.cluster import WorkloadRef
-from policies.values.messages import PatchCause, cause_of, with_cause
+from policies.values.messages import CheckCause, PatchCause, cause_of, with_cause
 from policies.values.pods import Owner, Pod
 from policies.values.surges import Autoscaler
 from policies.values.workload_kinds import kind_by_hash
@@ -47,6 +47,7 @@ class ObstacleFinder:
         """Return why a pod cannot surge, or None if it can.
 
         The patch is tried as a dry run if the caller may patch pods. With `patching`, it must have that right.
+        Only the message of an error, which may pass, carries a cause.
         """
         now = self._clock.monotonic()
         key = (pod.owner, patching)
@@ -58,7 +59,8 @@ class ObstacleFinder:
                 # An observer predicts what enforcing would do, and enforcing opens this fence.
                 found[key] = now, None if not patching and cause_of(why) is PatchCause.OUT_OF_REACH else why
             except (ApiError, MalformedObject) as error:
-                found[key] = now, f"the objects needed to check the surge could not be read: {error}"
+                why = f"the objects needed to check the surge could not be read: {error}"
+                found[key] = now, with_cause(why, CheckCause.API_ERROR)
         self._found = found
         return found[key][1]
 
@@ -73,12 +75,11 @@ class ObstacleFinder:
             ApiError, MalformedObject: something could not be read.
         """
         if patching and may_patch_pods(self._api, pod.namespace) is False:
-            return (
-                f"the descheduler lacks permission to patch pods in {pod.namespace}; apply the chart with this policy"
-            )
+            why = f"the descheduler lacks permission to patch pods in {pod.namespace}; apply the chart with this policy"
+            return with_cause(why, CheckCause.API_ERROR)
         raw = patches.read_pod(self._api, pod)
         if raw is None or not patches.is_attached(raw):
-            return f"{pod} has changed or is gone"
+            return with_cause(f"{pod} has changed or is gone", CheckCause.API_ERROR)
         return self.look_around(pod, raw, patching=patching) or (self._try_patch(pod, raw) if patching else None)
 
     def look_around(self, pod: Pod, raw: patches.RawPod, *, patching: bool) -> str | None:
