@@ -21,6 +21,7 @@ from policies.eviction.rails.rolling_update import ready_wait
 from policies.eviction.rails.two_copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.eviction.slow_starts import extra_wait, is_on_its_way, time_in_init_containers, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
+from policies.eviction.verdict.nodes import nodes_left_lately
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
@@ -438,7 +439,21 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
     # Only on arrival: later, the replacement's own start-up may be what troubles the node.
     if name != record.verification.node and name in state.troubled and name not in record.alternatives:
         return Cause.BAD_NODE, f"the replacement landed on {name}, which is overloaded"
-    return None
+    why = _why_off_course(record, name, state.context)
+    return None if why is None else (Cause.BAD_NODE, f"the replacement landed on {name}, {why}")
+
+
+def _why_off_course(record: EvictionRecord, node: str, context: EvictionContext) -> str | None:
+    """Return why a replacement must not stay on a node that was not chosen for it, or None if it may."""
+    if record.action is not Action.MOVE or node == record.destination or node in record.alternatives:
+        return None
+    if node in nodes_left_lately(context.cluster.pods[record.pod_uid], context):
+        return "which the pod was moved off within the hour"
+    if not surge_of(record).plan or record.destination is None:
+        return None
+    # A plan has checked no other node. But the replacements of one wave may take each other's nodes.
+    wave = (other for other in context.records if other.surging and other.controller == record.controller)
+    return None if any(other.destination == node for other in wave) else f"but the plan chose {record.destination}"
 
 
 def _missed_checked_nodes(record: EvictionRecord, node: str, policy: Policy) -> bool:

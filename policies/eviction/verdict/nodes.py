@@ -7,6 +7,7 @@ from typing import Final
 
 import numpy as np
 
+from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
@@ -132,14 +133,17 @@ def _steered(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
 
 
 def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    context = forecast.context
-    if context.view.origin_of(pod.uid) is None:
-        return
+    if forecast.context.view.origin_of(pod.uid) is not None:
+        left = nodes_left_lately(pod, forecast.context)
+        yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
+
+
+def nodes_left_lately(pod: Pod, context: EvictionContext) -> list[str]:
+    """Return the nodes that a pod's predecessors were moved off within the hour."""
     earlier = moves_that_led_to(Candidate(pod=pod, node=pod.node or "", rule="", reason=""), context)
-    left = [
+    return [
         record.node for record in earlier if record.action is Action.MOVE and record.at + NO_RETURN_FOR > context.now
     ]
-    yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
 
 
 def nodes_of_other_platforms(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:

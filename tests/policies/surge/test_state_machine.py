@@ -10,7 +10,7 @@ from policies.surge import state_machine
 from policies.surge.state_machine import after_refusal, is_stray, last_refusal, next_step
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
-from policies.values.evictions import Refusal
+from policies.values.evictions import Refusal, Verification
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import NO_EVICT, Constraints, Owner, Phase, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
@@ -314,3 +314,39 @@ def test_replacement_that_the_webhook_steers_must_land_on_a_checked_node(by, che
     before = with_reservation(record(destination=checked[0], alternatives=checked[1:]), make_pod("old"), policy)
 
     assert next_step(before, state(policy=policy)).surge.cause is cause
+
+
+def _step_of_plan(target, **changes):
+    move = record(destination=target, **changes)
+    return replace(move, surge=replace(move.surge, plan="plan-1"))
+
+
+@pytest.mark.parametrize("new", [{}, PENDING | {"nominated_node": "n2"}])
+def test_replacement_that_misses_its_planned_node_is_rolled_back(new):
+    surge = next_step(_step_of_plan("n3"), state(new=new)).surge
+
+    assert (surge.phase, surge.cause) == (SurgePhase.GIVING_BACK, Cause.BAD_NODE)
+    assert surge.message == "the replacement landed on n2, but the plan chose n3"
+
+
+def test_replacement_on_its_planned_node_stays():
+    assert next_step(_step_of_plan("n2"), state()).surge.phase is SurgePhase.LANDED
+
+
+def test_replacement_may_be_nominated_to_the_node_of_another_step_of_its_wave():
+    other = replace(_step_of_plan("n2"), name="other", pod_uid="other")
+    seen = state(new=PENDING | {"nominated_node": "n2"}, records=(other,))
+
+    assert next_step(_step_of_plan("n3"), seen).surge.phase is SurgePhase.DETACHED
+
+
+@pytest.mark.parametrize(
+    ("destination", "left_ago", "cause"), [("n3", 3500, Cause.BAD_NODE), ("n3", 3700, None), ("n2", 3500, None)]
+)
+def test_replacement_returns_within_the_hour_only_if_that_node_was_chosen(destination, left_ago, cause):
+    move = record(destination=destination)
+    earlier = replace(
+        make_record("older"), node="n2", at=NOW - left_ago, verification=Verification(replacement_uid=move.pod_uid)
+    )
+
+    assert next_step(move, state(records=(earlier,))).surge.cause is cause
