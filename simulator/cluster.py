@@ -1,4 +1,4 @@
-"""A complete simulated cluster, with helpers that build manifests for nodes, Deployments and PDBs.
+"""A complete simulated cluster, with helpers that build manifests for nodes, Deployments, Services and PDBs.
 
 The same seed gives a byte-identical run on any machine, because nothing reads real time and all randomness comes from
 the seed.
@@ -12,6 +12,7 @@ from typing import Any, Final
 from policies.values.enrolment import SECOND_SCHEDULER
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers, stop_kubelet
+from simulator.controllers.workloads import IMAGE
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Raw, timestamp, too_many_requests
 from simulator.kube.server import ApiServer
@@ -59,7 +60,7 @@ def deployment(
     """
     labels = {"app": name}
     requests = {"cpu": f"{cores * 1000:.0f}m", "memory": f"{cores * 1024:.0f}Mi"}
-    container = {"name": "main", "image": "registry.invalid/main", "resources": {"requests": requests}}
+    container = {"name": "main", "image": IMAGE, "resources": {"requests": requests}}
     template = {
         "metadata": {"labels": labels, "annotations": dict(annotations or {})},
         "spec": {"containers": [container], **(spec or {})},
@@ -85,6 +86,16 @@ def as_job(workload: Raw, **spec: object) -> Raw:
     template = own["template"] | {"spec": {"restartPolicy": "Never"} | own["template"]["spec"]}
     usual = {"parallelism": own["replicas"], "selector": own["selector"], "template": template}
     return workload | {"apiVersion": "batch/v1", "kind": "Job", "spec": usual | spec}
+
+
+def service(name: str, *, namespace: str) -> Raw:
+    """Return the Service of a Deployment. Without one, its pods count as workers."""
+    return {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {"name": name, "namespace": namespace},
+        "spec": {"selector": {"app": name}, "ports": [{"port": 8080}]},
+    }
 
 
 def budget(name: str, *, namespace: str, unavailable: int = 1) -> Raw:

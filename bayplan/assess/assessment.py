@@ -24,7 +24,7 @@ from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.plan.consolidation import pins_by_rail
 from bayplan.policy.choice import ChosenPolicy, Origin, default_choice
 from bayplan.terminal import Task, progress
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import find_workers
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import DEFAULT_PRESET
@@ -265,8 +265,8 @@ class _Assessor:
 
     @cached_property
     def _cores_of_workers(self) -> dict[str, float]:
-        """The present usage of the pods with a sign of work in progress, by UID."""
-        workers = {str(pod): pod.uid for pod in self._cluster.pods.values() if may_have_work_sign(pod)}
+        """The present usage of the workers, by UID. The preset takes more pods for workers than any other policy."""
+        workers = {str(pod): pod.uid for pod in find_workers(self._cluster, default_choice().policy)}
         if not workers or self._inputs.basis == "requests":
             return {}
         try:

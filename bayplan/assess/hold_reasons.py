@@ -5,9 +5,9 @@ from typing import Final
 from bayplan.assess.remedies import seems_to_keep_data
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.checkpoints import keeps_checkpoints, why_job_stays
+from policies.eviction.rails.no_probe import find_sign
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.eviction.rails.pod import JOB, SCOPE
-from policies.eviction.rails.rolling_update import find_sign
 from policies.eviction.rails.stateful import find_second_writer, is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
@@ -48,8 +48,6 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _describe_few_replicas(refusal.no_surge, pod, context)
     if rail == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
         return "a data store's local volumes" if pod.data_store else "host paths", None
-    if rail == LOCAL_STORAGE and sign_of(pod, context):
-        return "local volumes and a sign of state", ASK_OWNER
     if rail == LOCAL_STORAGE and seems_to_keep_data(pod, context):  # a path in the policy would apply to all pods
         return "local volumes", _ASK_ABOUT_DATA
     if rail == SCOPE and context.scope.only_scheduler_differs(pod):

@@ -1,17 +1,23 @@
 """Tells whether a pod seems to keep data on its node. No change that would lose such data is advised."""
 
+import re
+from typing import Final
+
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import storage
 from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod, has_lasting_volume
-from policies.values.state_signs import DATA_WORDS
+
+_DATA_WORDS: Final = re.compile(
+    r"(?<![a-z])(\w*data|db|database|storage|uploads?|backups?|wal)(?![a-z])|^/var/(lib/|www|\w+_home)"
+)
 
 
 def seems_to_keep_data(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's image, or the name or path of a volume that the policy protects, speaks of data."""
     kept = storage.kept_volumes(typical_candidate(pod, context), context)
     return bool(pod.data_store) or any(
-        DATA_WORDS.search(name_or_path) for name in kept for name_or_path in (name, *kept[name])
+        _DATA_WORDS.search(name_or_path) for name in kept for name_or_path in (name, *kept[name])
     )
 
 

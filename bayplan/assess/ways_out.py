@@ -131,7 +131,7 @@ def _lift(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
 
 def _opt_in_change(pod: Pod, context: EvictionContext) -> str | None:
     command = opt_in_command(pod, context.cluster)
-    return command and f"{condition_to_move(pod)}, run `{command}`"
+    return command and f"{condition_to_move(pod, context)}, run `{command}`"
 
 
 def _with_released_volumes(pod: Pod) -> Pod:

@@ -19,8 +19,8 @@ from policies.consolidation.immovable import goes_with_node
 from policies.drains.preview import Outcome
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.no_probe import waits_instead_of_probe
 from policies.eviction.rails.pod import BARE
-from policies.eviction.rails.rolling_update import is_stateless, unreleased_volumes, waits_instead_of_probe
 from policies.eviction.rails.stateful import is_single, written_volumes
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rails.surge import find_obstacle
@@ -250,11 +250,6 @@ def _explain_drain(pod: DrainedPod) -> str:
 def _losses(pod: Pod, context: EvictionContext) -> Iterator[str]:
     """Yield what a pod loses because it moves as in a rolling update."""
     workload = context.workload(typical_candidate(pod, context))
-    if workload is None or not is_stateless(pod, workload, context):
-        return
-    for volume in unreleased_volumes(pod, workload.ref.kind, context):
-        where = f" at {' and '.join(volume.mounts)}" if volume.mounts else ""
-        yield f"the emptyDir {volume.name}{where}"
     if waits_instead_of_probe(pod, workload, context):
         yield "requests sent before the new pod listens (no readiness probe)"
 

@@ -26,7 +26,7 @@ from policies.drains.preview import PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.failed_starts import may_stop_cluster
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import find_workers
 from policies.explain.evaluation import EvictionCase
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
@@ -91,7 +91,7 @@ def eviction_context(
 
 def _recent_cpu_of_workers(past: Traces, context: EvictionContext) -> dict[str, RecentCpu]:
     recent_cpu = {}
-    for pod in filter(may_have_work_sign, context.cluster.pods.values()):
+    for pod in find_workers(context.cluster, context.policy):
         cores_by_time = dict(cores_in(past, pod, context.cluster.nodes, context.policy))
         if (recent := summarise_cpu(cores_by_time, now=context.now)) is not None:
             recent_cpu[pod.uid] = recent
@@ -409,8 +409,7 @@ class LiveInputs:
 
     def _with_present_cpu_of_workers(self, case: EvictionCase) -> EvictionCase:
         """Judge workers by their present usage, since only the descheduler knows their last minutes."""
-        pods = case.context.cluster.pods.values()
-        workers = [pod for pod in pods if pod.node in case.measured and may_have_work_sign(pod)]
+        workers = [pod for pod in find_workers(case.context.cluster, case.context.policy) if pod.node in case.measured]
         if not workers:
             return case
         recent_cpu = assume_steady({CPU: self.pod_use(case, workers, CPU)})

@@ -38,7 +38,7 @@ from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.eviction import benefit
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import Samples
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import find_workers, may_be_worker
 from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
@@ -61,7 +61,6 @@ from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
 from policies.values.formatting import format_duration
-from policies.values.indexer import select
 from policies.values.pods import Pod
 from policies.values.records import is_surging
 from policies.values.resources import CPU, MEMORY
@@ -233,9 +232,8 @@ class CycleSignals:
         return self._learn(analysed) if loaded.policy.learns_tolerances else analysed
 
     def with_recent_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Add the recent CPU usage of all pods with a sign of work in progress, since any might be chosen."""
-        workers = select(state.cluster.pods, may_have_work_sign)
-        if not workers or state.samples.recent_cpu:
+        """Add the recent CPU usage of all workers, since any might be chosen."""
+        if state.samples.recent_cpu or not (workers := [*find_workers(state.cluster, loaded.policy)]):
             return state
         with self._timed("signals"):
             recent_cpu = self._work_meter.measure(workers, state.cluster.nodes, loaded, now=state.cluster.now)
@@ -243,7 +241,7 @@ class CycleSignals:
 
     def measure_again(self, pod: Pod, context: EvictionContext, loaded: LoadedPolicy) -> EvictionContext:
         """Return the context of a pod's last check. A worker may have taken a task since the cycle measured it."""
-        if not may_have_work_sign(pod):
+        if not may_be_worker(pod, context.cluster, loaded.policy):
             return context
         # A last check may have read only a few nodes, and the reader expects all.
         nodes = self._all_nodes or context.cluster.nodes
@@ -285,7 +283,8 @@ class CycleSignals:
         )
         use = {name: use_by_uid(seen, name, grid) for name, grid in grids.items()}
         failure = next(filter(None, failures), state.samples.failure)
-        recent_cpu = self._work_meter.measure(pods, state.cluster.nodes, loaded, now=state.cluster.now)
+        workers = [pod for pod in pods if may_be_worker(pod, state.cluster, loaded.policy)]
+        recent_cpu = self._work_meter.measure(workers, state.cluster.nodes, loaded, now=state.cluster.now)
         return replace(state.samples, use=use, failure=failure, recent_cpu={**state.samples.recent_cpu, **recent_cpu})
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:

@@ -1,16 +1,16 @@
-"""Measures the recent CPU usage of the pods that have a sign of work in progress.
+"""Measures the recent CPU usage of the pods that may be workers.
 
 This module decides nothing. `policies/eviction/rails/work_in_progress.py` says which pods those are,
 and when one is idle.
 """
 
 import math
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
 from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.saturation import Anchors
-from policies.eviction.rails.work_in_progress import is_busy, may_have_work_sign
+from policies.eviction.rails.work_in_progress import is_busy
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.cluster import Node
@@ -32,11 +32,10 @@ class WorkMeter:
         self._cores: dict[str, dict[float, float]] = {}  # by pod UID and Unix time
 
     def measure(
-        self, pods: Iterable[Pod], nodes: Mapping[str, Node], loaded: LoadedPolicy, *, now: float
+        self, workers: Collection[Pod], nodes: Mapping[str, Node], loaded: LoadedPolicy, *, now: float
     ) -> dict[str, RecentCpu]:
-        """Return the recent usage by UID. A pod without a sign or without a fresh sample is left out."""
+        """Return the recent usage by UID. A pod without a fresh sample is left out."""
         policy = loaded.policy
-        workers = [pod for pod in pods if may_have_work_sign(pod)]
         if not workers or not policy.signals.measures_pod_cpu:
             return {}
         self._forget_old_samples(now)

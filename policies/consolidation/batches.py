@@ -11,8 +11,8 @@ from policies.consolidation.pins import is_leaving
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import in_flight
 from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
+from policies.eviction.rails.no_probe import ready_wait
 from policies.eviction.rails.order import Trait, rails_with
-from policies.eviction.rails.rolling_update import ready_wait
 from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original

@@ -7,15 +7,13 @@ from policies.consolidation.last_pods import IGNORED_BY_DRAINS, is_only_observed
 from policies.eviction.context import preview_context
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.order import PLAN_RAILS, Reads
-from policies.eviction.rails.rolling_update import unreleased_volumes
 from policies.model.policy import Policy
 from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
 from policies.values.pods import Pod
-from policies.values.state_signs import may_hold_data
-from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_of
+from policies.values.workload_kinds import REPLICA_SET, traits_of
 
 _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
 
@@ -38,13 +36,6 @@ class ImmovablePods:
         self._scope = PodScope.under(policy, own_namespace)
         self._reads_owner_kind = any(match.owner_kinds for match in policy.eviction.discard_empty_dirs.matching)
 
-    def _may_be_stateless(self, pod: Pod) -> bool:
-        """Ask only the volumes: the other signs of state need the Deployment, or fields that the extender skips."""
-        kept = unreleased_volumes(pod, DEPLOYMENT.name, self._context)
-        if traits_of(pod.owner) is not REPLICA_SET:
-            return False
-        return not any(volume.host_path or may_hold_data(volume) for volume in kept)
-
     def rail_of(self, pod: Pod) -> str | None:
         """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
         if goes_with_node(pod):
@@ -56,8 +47,6 @@ class ImmovablePods:
             pod = replace(pod, started_at=0.0)
         if self._reads_owner_kind and traits_of(found[-1]) is REPLICA_SET:
             pod = replace(pod, local_storage=())  # whether it is kept depends on the kind that owns the ReplicaSet
-        if pod.node_volumes and self._context.policy.eviction.like_rolling_update and self._may_be_stateless(pod):
-            pod = replace(pod, local_storage=())
         if pod.node_volumes and self._context.policy.eviction.discard_empty_dirs.injected:
             # Without the template, any emptyDir may be an injected one.
             on_host = tuple(volume for volume in pod.node_volumes if volume.host_path)

@@ -11,10 +11,11 @@ from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history, order, workload
+from policies.eviction.rails.evicts_first import EVICTS_FIRST
 from policies.eviction.rails.failed_starts import PODS_NOT_STARTING, stopped_namespaces
 from policies.eviction.rails.order import RefusalDuration
 from policies.eviction.rails.pod import VETOES
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import may_be_worker
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.model.plan import DAY
 from policies.values.cluster import WorkloadRef
@@ -42,7 +43,7 @@ _NEVER_WAITED_FOR: Final = frozenset(
 _VETOES: Final = [rail for rail in _ASKED if rail.name == VETOES]
 _OF_DRAINS: Final = [rail for rail in _ASKED if rail.name in IGNORED_BY_DRAINS]
 # `find_drain_obstacles` looks for gaps in their place.
-_ABOUT_GAPS: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE})
+_ABOUT_GAPS: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE, EVICTS_FIRST})
 _OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
 _shared_fields: Final = attrgetter(*(pod_field.name for pod_field in fields(Pod) if pod_field.name not in _OWN_FIELDS))
 
@@ -144,7 +145,7 @@ class PinFinder:
         ref = context.cluster.workload_of.get(pod.uid)
         if pod.claims or DO_NOT_DISRUPT in pod.annotations or ref in self._with_history:
             return None
-        if may_have_work_sign(pod):  # one replica may be busy while the others are idle
+        if may_be_worker(pod, context.cluster, context.policy):  # one replica may be busy while the others are idle
             return None
         return ref, _shared_fields(pod)
 

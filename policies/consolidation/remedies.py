@@ -78,7 +78,7 @@ class Remedies:
             case pod_rails.SCOPE:
                 return self._for_scope(pod)
             case rail if rail in LIFTED_BY_OPT_IN and (command := opt_in_command(pod, self._context.cluster)):
-                return [f"{command}  # {condition_to_move(pod)}"]
+                return [f"{command}  # {condition_to_move(pod, self._context)}"]
             case storage.LOCAL_STORAGE:
                 return [release_volumes(pod, ref)]
             case pod_rails.VETOES:

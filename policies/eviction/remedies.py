@@ -6,15 +6,20 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.evicts_first import EVICTS_FIRST
+from policies.eviction.rails.node_traffic import NODE_TRAFFIC
 from policies.eviction.rails.stateful import DATA_STORE
 from policies.eviction.rails.storage import STATEFUL_SET
+from policies.eviction.rails.versions import FLOATING_TAG
 from policies.eviction.rails.work import WORK_IN_PROGRESS
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import may_be_worker
 from policies.eviction.rails.workload import GATEWAY
 from policies.values.cluster import Cluster
 from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
-LIFTED_BY_OPT_IN: Final = frozenset({STATEFUL_SET, DATA_STORE, GATEWAY, WORK_IN_PROGRESS})
+LIFTED_BY_OPT_IN: Final = frozenset(
+    {STATEFUL_SET, DATA_STORE, GATEWAY, WORK_IN_PROGRESS, EVICTS_FIRST, FLOATING_TAG, NODE_TRAFFIC}
+)
 
 
 def opt_in_command(pod: Pod, cluster: Cluster) -> str | None:
@@ -31,9 +36,9 @@ def opted_in(pod: Pod) -> Pod:
     return replace(pod, annotations={MOVE_FOR_LOAD: "true", **pod.annotations})
 
 
-def condition_to_move(pod: Pod) -> str:
+def condition_to_move(pod: Pod, context: EvictionContext) -> str:
     """Say what the owner of a pod with state must agree to."""
-    if not pod.data_store and may_have_work_sign(pod):
+    if not pod.data_store and may_be_worker(pod, context.cluster, context.policy):
         return "if its work may be interrupted"
     return "if its data may be lost" if pod.data_store and not has_lasting_volume(pod) else "if it may restart"
 

@@ -19,7 +19,7 @@ from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain, time_overloaded
 from policies.eviction.rails.history import moves_that_led_to
-from policies.eviction.rails.order import first_plan_refusal
+from policies.eviction.rails.order import NEEDS_SURGE, first_plan_refusal
 from policies.eviction.spreading import rate_move, spread_of
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, SWAP_LEAVER, SWAP_PARTNER
 from policies.eviction.verdict.nodes import allowed_nodes
@@ -122,6 +122,7 @@ class _SwapSearch:
         self._hot = proposal.node or ""
         self._rows = forecast.occupancy.rows
         self._loads = gain.nodes(forecast)
+        self._only_surges = forecast.context.policy.eviction.only_safe_moves
         self._allowed: dict[str, Mask] = {}
         self.partner_nodes = self._coolest_nodes()
 
@@ -267,6 +268,8 @@ class _SwapSearch:
 
         def check(candidate: Candidate) -> Victim | Refusal:
             gone = Victim(candidate=candidate, destination=second.node)
+            if self._only_surges and not candidate.surge:
+                return Refusal(NEEDS_SURGE, "its replacement would be Pending until the other pod has moved")
             if candidate.surge and why_infeasible(
                 beside_original(context.replacements.of(candidate.pod)), second.node, occupancy
             ):
@@ -274,6 +277,8 @@ class _SwapSearch:
             if (refusal := first_plan_refusal(candidate, context)) is not None:
                 return refusal
             later = release_for_plan(second, context.plus(gone), asking=True)
+            if isinstance(later, Victim) and self._only_surges and not later.candidate.surge:
+                return Refusal(NEEDS_SURGE, "the other pod cannot surge")
             return later if isinstance(later, Refusal) else gone
 
         return isinstance(surge_or_evict(first, context, check, surge_first=True), Victim)
@@ -311,6 +316,8 @@ class _SwapSearch:
                 evidence={**own, **both},
             ).noting(time_overloaded=time_overloaded(on_other_node, on_busy_node)),
             surge_only=frozenset(
-                candidate.pod.uid for candidate in (leaving, partner) if first_plan_refusal(candidate, forecast.context)
+                candidate.pod.uid
+                for candidate in (leaving, partner)
+                if self._only_surges or first_plan_refusal(candidate, forecast.context)
             ),
         )

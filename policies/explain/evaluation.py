@@ -13,7 +13,7 @@ from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Reads, RefusalDuration, rails_for
 from policies.eviction.rails.pod import check_vetoes, is_evictable_kind
-from policies.eviction.rails.surge import ask_for_obstacle, why_evict_instead, why_no_surge
+from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
 from policies.eviction.rails.workload import JUST_MISPLACED
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.rules.analysis import (
@@ -158,7 +158,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         if proposal.node == candidate.node or (ref is not None and proposal.workload == ref)
     )
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
-    no_surge = why_no_surge(candidate, context) or ask_for_obstacle(candidate, context)
+    obstacle = find_obstacle(candidate, context) or ask_for_obstacle(candidate, context)
     return EvictionVerdict(
         proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
         wanted=wanted,
@@ -166,8 +166,8 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         refusals=refusals,
         destination=destination,
         passes_rails=passes_rails,
-        no_surge=no_surge,
-        surge_drawback=None if no_surge else why_evict_instead(candidate, context),
+        no_surge=obstacle.message if obstacle else None,
+        surge_drawback=None if obstacle else why_evict_instead(candidate, context),
     )
 
 

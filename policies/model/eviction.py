@@ -120,7 +120,7 @@ def tightened(limits: Sequence[Limit]) -> list[Limit]:
 
 
 class EmptyDirs(Section):
-    """An emptyDir keeps its pod in place, unless these settings or `likeRollingUpdate` allow it to be lost."""
+    """An emptyDir keeps its pod in place, unless these settings allow it to be lost."""
 
     all: Flag = Field(
         default=False,  # some hold the only copy of hours of work
@@ -358,14 +358,19 @@ class Eviction(Section):
     )
     like_rolling_update: Flag = Field(
         default=False,
-        description="Treats a Deployment's pod as its own rolling update does: it may lose its emptyDirs, and needs "
-        "no readiness probe. Pods that show a sign of state are excepted.",
+        description="Lets a Deployment's pod surge without a readiness probe, as in its own rolling update, but with "
+        "four times `readyFor`. Pods that show a sign of state are excepted.",
+    )
+    only_safe_moves: Flag = Field(
+        default=False,  # the paper and kubernetes-sigs/descheduler evict outright
+        description="Moves a pod only if that is known to be safe. A Ready pod leaves only by a surge. A pod without a "
+        "Service counts as a worker. A pod stays if its version could change, or if clients reach it through its node.",
     )
     move_cost: MoveCost = Field(default=MoveCost(), description="Which pods Bayplan prefers to move.")
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
         default="opt-in",
         description="With `opt-in`, a StatefulSet moves for load, latency or consolidation only if you annotate it "
-        'with `bayplan.dev/move-for-load: "true"`.',
+        'with `bayplan.dev/move-for-load: "true"`. With `always`, `onlySafeMoves` lets its pods be evicted too.',
     )
     descheduler_annotations: DeschedulerAnnotations = Field(
         default=DeschedulerAnnotations(),
@@ -418,6 +423,9 @@ class Eviction(Section):
         yield from limit_warnings(self.limits)
         if self.min_ready_replicas == 0:
             yield Remark(at=("minReadyReplicas",), message="with 0, a workload's only replica may be evicted")
+        if self.only_safe_moves and not self.surge.enabled:
+            message = "without surges, onlySafeMoves keeps every Ready pod that has not opted in"
+            yield Remark(at=("surge", "enabled"), message=message, chosen=True)
         yield from self._too_many_records()
 
     def _too_many_records(self) -> Iterator[Remark]:

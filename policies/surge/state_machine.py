@@ -15,10 +15,11 @@ from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.lost_constraints import find_lost_constraint
+from policies.eviction.rails.no_probe import ready_wait
 from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.rails.rolling_update import ready_wait
 from policies.eviction.rails.two_copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
+from policies.eviction.rails.versions import runs_other_version
 from policies.eviction.slow_starts import extra_wait, is_on_its_way, time_in_init_containers, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.eviction.verdict.nodes import nodes_left_lately
@@ -279,6 +280,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
         or _rule_is_off(record, state)
         or next(_objections(record, candidate, workload, context), None)
         or _lost_constraint(pod, new)
+        or _other_version(pod, new, context.policy)
         or _bad_landing(record, new, state)
     )
     record = _with_traits(_with_replacement(record, new), pod, new, workload, context)
@@ -419,6 +421,12 @@ def _stands_by(pod: Pod) -> bool:
 def _lost_constraint(old: Pod, new: Pod | None) -> _Reason | None:
     lost = None if new is None else find_lost_constraint(old, new)
     return None if lost is None else (Cause.LOST_CONSTRAINT, f"the replacement lacks the {lost} of its predecessor")
+
+
+def _other_version(old: Pod, new: Pod | None, policy: Policy) -> _Reason | None:
+    if new is None or not policy.eviction.only_safe_moves or not runs_other_version(old, new):
+        return None
+    return Cause.OTHER_VERSION, f"{new.name} runs other image digests than its predecessor"
 
 
 def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _Reason | None:

@@ -8,6 +8,7 @@ from typing import Final
 from policies.values.indexer import derive, select
 from policies.values.pods import LATENCY, Group, Pod
 from policies.values.resources import NOTHING, LabelSelector, Resources
+from policies.values.services import Service
 from policies.values.stray_objectives import STRAY_OBJECTIVE, stray_objective_of
 from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
@@ -27,6 +28,7 @@ from policies.values.workload_kinds import (
 NODES: Final = "nodes"
 PODS: Final = "pods"
 PDBS: Final = "poddisruptionbudgets"
+SERVICES: Final = "services"
 CLAIMS: Final = "persistentvolumeclaims"
 VOLUMES: Final = "persistentvolumes"
 STORAGE_CLASSES: Final = "storageclasses"
@@ -152,6 +154,14 @@ def ready_for(node: Node, now: float) -> float:
     return max(0.0, now - max(node.created_at, node.ready_since or node.created_at))
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Namespace:
+    """A namespace's labels, and those of its annotations that decisions read."""
+
+    labels: Mapping[str, str] = field(default_factory=dict)
+    annotations: Mapping[str, str] = field(default_factory=dict)
+
+
 @dataclass(frozen=True, slots=True, order=True)
 class WorkloadRef:
     """A reference to a controller or workload that owns pods, such as `Deployment shop/web`."""
@@ -219,6 +229,9 @@ class Cluster:
     `namespace_labels` are keyed by name. `groups` holds the pod groups that have an API object, under keys such as
     `PodGroup ml/train`. `templates` holds the pod templates of the controllers that want pods, by controller UID.
 
+    `services` are keyed by `namespace/name`. They are None only in a saved file that lacks them.
+    `namespace_annotations` has an entry for each namespace with an annotation that decisions read.
+
     `dra_resources` are the extended resources that a DeviceClass serves. `enrolled` are the namespaces whose new pods
     are known to be assigned to the second scheduler at admission.
 
@@ -244,6 +257,8 @@ class Cluster:
     unreadable: Mapping[str, str] = field(default_factory=dict)
     templates: Mapping[str, PodTemplate] = field(default_factory=dict)
     enrolled: frozenset[str] = frozenset()
+    services: Mapping[str, Service] | None = field(default_factory=dict)
+    namespace_annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
     def described(self, group: Group) -> Group:
         """Return a pod group as described by its API object, or unchanged if it has no such object."""

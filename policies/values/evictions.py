@@ -36,7 +36,7 @@ class ObstacleKind(StrEnum):
 
     UNSUITED = "unsuited"  # the policy, the pod, its workload or the objects around it
     NO_PROBE = "no-probe"
-    BUSY = "busy"  # its workload is not at rest
+    BUSY = "busy"  # it passes: its workload is not at rest, or the API has answered with an error
     NO_NODE = "no-node"
 
 

@@ -16,8 +16,9 @@ from policies.values.workload_kinds import namesake_of
 NO_EVICT: Final = "bayplan.dev/no-evict"
 """Set this annotation to `"true"` on a pod, workload or node to keep Bayplan from moving its pods."""
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
-"""Set this annotation to `"true"` on a workload or pod to let a StatefulSet, a data store, a busy worker or a pod
-behind a gateway move.
+"""Set this annotation to `"true"` on a workload or pod to let it move although it is busy, cannot surge, has a floating
+tag, is reached through its node, is a data store or is behind a gateway. On a namespace, it only lets busy workers with
+several replicas surge.
 """
 CHECKPOINTS: Final = "bayplan.dev/checkpoints"
 """Set this annotation to `"true"` on a Job that can resume, so that it may move for a Pending pod."""
@@ -67,6 +68,7 @@ _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UN
 _DURATION: Final = re.compile(f"(?:{_DURATION_PART.pattern})+")
 _NO_ANNOTATIONS: Final[Mapping[str, str]] = {}
 
+FLOATING_TAGS: Final = frozenset({"latest", "stable", "main"})
 DEFAULT_SCHEDULER: Final = "default-scheduler"
 GATED: Final = "SchedulingGated"  # the reason that PodScheduled has while scheduling gates hold a pod
 # In PodScheduled's message if the extender has skipped a sample of nodes. The pod fits, so it is not unschedulable.
@@ -293,6 +295,9 @@ class Pod:
     `devices` names the pod's ResourceClaims and the extended resources that DRA serves. Once counted, the devices are
     among the `requests`. `device_problem` says why they could not be.
 
+    `floating_tag` is the member of `FLOATING_TAGS` that one of its images without a digest has, if any. `version` is a
+    hash of the digests that its containers run. It is empty until all of them are known.
+
     `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
     covers static and mirror pods. `preempts` is False for `preemptionPolicy: Never`. `soft_spread` means that the pod
     has a `ScheduleAnyway` spread constraint. `pauses` means that it runs only the pause image, which is checked only
@@ -348,6 +353,9 @@ class Pod:
     health: PodHealth | None = None
     deferred: Resources | None = None  # the part of `requests` that a resize adds and the kubelet has no room for yet
     work_sign: str | None = field(default=None, compare=False)
+    host_network: bool = False
+    floating_tag: str = ""
+    version: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

@@ -17,7 +17,7 @@ MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"
 """On a detached pod: when Bayplan gives the move up."""
 SURGE: Final = "bayplan.dev/surge"
 """Set this annotation to `"false"` on a workload or pod that must never run twice. `"true"` says that two copies are
-safe.
+safe, which lets a single worker surge.
 """
 
 
@@ -93,6 +93,11 @@ class Cause(StrEnum):
     """The replacement lacks a hard constraint that admission had added to the old pod.
 
     What to do: Check the webhook that adds it.
+    """
+    OTHER_VERSION = "other-version"
+    """The replacement ran other image digests than the old pod.
+
+    What to do: When you want the new version, run `kubectl rollout restart` on the workload.
     """
     REFUSED = "refused"
     """A safety check or the API server blocked the old pod's eviction.

@@ -3,6 +3,7 @@
 import hashlib
 import math
 from collections.abc import Iterable
+from typing import Final
 
 import orjson
 
@@ -13,6 +14,10 @@ from simulator.controllers.rollouts import count_of, grown_size, recreates, shru
 from simulator.kube.objects import KINDS, Failure, Raw, ServedKind
 from simulator.kube.store import Store, StoreChange, controller_of, key_of, selector_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
+
+_REPOSITORY: Final = "registry.invalid/main"
+IMAGE: Final = f"{_REPOSITORY}:1.0.0"
+"""The image of a simulated workload. Its tag does not float."""
 
 
 def kind_named(plural: str, group: str = "apps") -> ServedKind:
@@ -237,8 +242,12 @@ class Deployments:
             self._reconcile(current, writer)
 
     def digest(self, template: Raw) -> str:
-        """Return the `pod-template-hash` of a template."""
-        return hashlib.sha256(orjson.dumps(template, option=orjson.OPT_SORT_KEYS)).hexdigest()[:8]
+        """Return the `pod-template-hash` of a template.
+
+        The tag of `IMAGE` is left out. Pods' names seed their simulated noise, so it would change every measurement.
+        """
+        text = orjson.dumps(template, option=orjson.OPT_SORT_KEYS)
+        return hashlib.sha256(text.replace(IMAGE.encode(), _REPOSITORY.encode())).hexdigest()[:8]
 
     def _reconcile(self, deployment: Raw, writer: Writer) -> None:
         sets = owned(writer.store, REPLICA_SETS, deployment)

@@ -18,6 +18,7 @@ from policies.values.pods import (
     Toleration,
 )
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.services import Service
 from policies.values.state_signs import SOME_STATE
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, NodeStorage, StorageClass, Volume
@@ -91,6 +92,12 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
     return manifest("pods", **meta) | {"spec": _pod_spec(pod), "status": _pod_status(pod)}
 
 
+def encode_service(service: Service) -> Raw:
+    """Encode a Service."""
+    spec = {"selector": dict(service.selector), "internalTrafficPolicy": "Local" if service.local else "Cluster"}
+    return manifest("services", namespace=service.namespace, name=service.name) | {"spec": spec}
+
+
 def encode_template(template: PodTemplate) -> Raw:
     """Encode a pod template."""
     pod = Pod(
@@ -161,10 +168,8 @@ def _command_name(pod: Pod) -> str:
 
 
 def _pod_spec(pod: Pod) -> Raw:
-    container: Raw = {"name": "main", "image": f"example.invalid/{_image_name(pod)}"}
+    container: Raw = {"name": "main", "image": f"example.invalid/{_image_name(pod)}:{pod.floating_tag or 1}"}
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
-    if pod.state_sign == "" and not container["ports"]:
-        container["ports"] = [{"containerPort": 8080}]  # having none would be a sign
     if pod.start_allowance:
         attempts = {"periodSeconds": 1, "failureThreshold": int(pod.start_allowance)}
         container["startupProbe"] = {"tcpSocket": {"port": 8080}, **attempts}
@@ -190,6 +195,7 @@ def _pod_spec(pod: Pod) -> Raw:
     if "UserNamespacesHostNetworkSupport" in pod.constraints.node_features:
         spec |= {"hostNetwork": True, "hostUsers": False}
     optional = {
+        "hostNetwork": pod.host_network,
         "nodeName": pod.node,
         "priorityClassName": pod.priority_class,
         "preemptionPolicy": None if pod.preempts else "Never",

@@ -5,20 +5,23 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
+from policies.eviction.rails.workers import has_service
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.gateways import GATEWAYS
 from policies.values.jobs import JobPhase, JobState, OnEviction
 from policies.values.pods import CHECKPOINTS, Owner, Phase, Pod
+from policies.values.services import Service
 from policies.values.surges import TEMPLATE_HASH, Strategy
 from policies.values.templates import PodTemplate
-from policies.values.workload_kinds import traits_of
+from policies.values.workload_kinds import HASH_LABELS, traits_of
 from simulator.kube.encoding import (
     encode_node,
     encode_node_storage,
     encode_owner,
     encode_pod_group,
     encode_selector,
+    encode_service,
     encode_storage,
     encode_template,
     manifest,
@@ -107,7 +110,10 @@ def _placeholder(pod: Pod) -> Pod:
 def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
     """Yield manifests for all objects except pods and PDBs."""
     for name, labels in cluster.namespace_labels.items():
-        yield manifest("namespaces", name=name, labels=dict(labels))
+        annotations = dict(cluster.namespace_annotations.get(name, {}))
+        yield manifest("namespaces", name=name, labels=dict(labels), annotations=annotations)
+    services = _assumed_services(cluster) if cluster.services is None else cluster.services.values()
+    yield from map(encode_service, services)
     yield from (encode_node(node, now=node.created_at) for node in cluster.nodes.values())
     yield from encode_storage(cluster)
     yield from map(encode_pod_group, cluster.groups.values())
@@ -125,6 +131,15 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
     for (owner, ref), pods in controlled.items():
         controller = _controller(owner, cluster.workloads.get(ref, Workload(ref=ref)), pods)
         yield _with_template(controller, templates.get(owner.uid))
+
+
+def _assumed_services(cluster: Cluster) -> Iterator[Service]:
+    """Yield a Service for each controller whose pods are taken to have one, in a recording that has no Services."""
+    for owner, pod in {pod.owner: pod for pod in cluster.pods.values()}.items():
+        if owner is not None and has_service(pod, cluster):
+            labels = cluster.templates[owner.uid].labels.items()
+            selector = tuple(sorted(label for label in labels if label[0] not in HASH_LABELS))
+            yield Service(namespace=pod.namespace, name=owner.name, selector=selector)
 
 
 def _complete_templates(cluster: Cluster) -> dict[str, PodTemplate]:

@@ -116,7 +116,10 @@ class ServiceLatency(Section):
 
 
 class PodReadiness(Section):
-    """Whether pods have a readiness probe, and how long after their start it succeeds."""
+    """Whether pods have a readiness probe, and how long after their start it succeeds.
+
+    A workload with a probe also gets a Service. One without is a worker.
+    """
 
     probe: Flag = True
     after: Seconds = Field(default=0.0, le=MAX_DURATION)

@@ -11,7 +11,7 @@ from policies.values.pods import LATENCY
 from simulator import cluster
 from simulator.controllers.jobs import JOBS
 from simulator.controllers.resizes import resize_pod
-from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS, active
+from simulator.controllers.workloads import DEPLOYMENTS, IMAGE, STATEFUL_SETS, active
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
 from simulator.kube.server import ApiServer
@@ -75,10 +75,11 @@ def pool_node(scenario: ScenarioSpec, name: str) -> Raw:
 def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
     yield from (pool_node(scenario, name) for name in scenario.nodes.names)
     for workload in scenario.workloads:
-        container: Raw = {"name": "main", "resources": {"requests": workload.requests.model_dump()}}
+        container: Raw = {"name": "main", "image": IMAGE, "resources": {"requests": workload.requests.model_dump()}}
         if workload.readiness.probe:
             delay = math.ceil(workload.readiness.after)
             container["readinessProbe"] = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": delay}
+            yield cluster.service(workload.name, namespace=workload.namespace)
         spec: Raw = {"containers": [container]}
         if workload.spread:
             spec |= cluster.spread_over_nodes(workload.name)

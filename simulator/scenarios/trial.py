@@ -77,14 +77,15 @@ class _NumberingReplicaSets(ReplicaSets):
 
 
 class _ProbeBlindDeployments(Deployments):
-    """A Deployment controller that leaves probes out of the template hash.
+    """A Deployment controller that leaves probes and images out of the template hash.
 
     Changing a scenario's `readiness` then affects neither pod names nor the simulated noise, which depends on pod
     names.
     """
 
     def digest(self, template: Raw) -> str:
-        containers = [merged(container, {"readinessProbe": None}) for container in template["spec"]["containers"]]
+        ignored = {"readinessProbe": None, "image": None}
+        containers = [merged(container, ignored) for container in template["spec"]["containers"]]
         return super().digest(merged(template, {"spec": {"containers": containers}}))
 
 

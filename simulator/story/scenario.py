@@ -48,7 +48,7 @@ class ScenarioWorkload:
     beside: str = ""
 
     def objects(self) -> Iterator[Raw]:
-        """Yield the Deployment and its PodDisruptionBudget."""
+        """Yield the Deployment, its Service and its PodDisruptionBudget."""
         annotations = {VETO: "false"} if self.vetoed else {}
         raw = cluster.deployment(
             self.name,
@@ -62,6 +62,7 @@ class ScenarioWorkload:
         if self.profile.latency is not None:
             raw["metadata"]["annotations"] = dict([ANNOTATION])
         yield raw
+        yield cluster.service(self.name, namespace=NAMESPACE)
         yield cluster.budget(self.name, namespace=NAMESPACE)
 
 

@@ -48,15 +48,17 @@ from sources.kube.decode.devices import (
     decode_slice,
     decode_taint_rule,
 )
-from sources.kube.decode.fields import MalformedObject, decode_checked, labels_of, name_of
+from sources.kube.decode.fields import MalformedObject, decode_checked, name_of
 from sources.kube.decode.objects import (
     decode_claim,
     decode_coscheduled,
     decode_csi_driver,
     decode_csi_node,
+    decode_namespace,
     decode_node,
     decode_pdb,
     decode_pod_group,
+    decode_service,
     decode_storage_class,
     decode_volume,
     decode_volume_attachment,
@@ -117,15 +119,12 @@ def by_path(raw: _Raw) -> str:
     return f"{metadata['namespace']}/{metadata['name']}"
 
 
-def _decode_namespace(raw: _Raw) -> dict[str, str]:
-    return labels_of(raw["metadata"].get("labels"))
-
-
 NODES: Final = WatchedKind(name=cluster.NODES, path="/api/v1/nodes", decode=decode_node, key=by_name)
 PODS: Final = WatchedKind(name=cluster.PODS, path="/api/v1/pods", decode=decode_pod, key=by_uid)
 PDBS: Final = WatchedKind(
     name=cluster.PDBS, path="/apis/policy/v1/poddisruptionbudgets", decode=decode_pdb, key=by_path
 )
+SERVICES: Final = WatchedKind(name=cluster.SERVICES, path="/api/v1/services", decode=decode_service, key=by_path)
 CLAIMS: Final = WatchedKind(
     name=cluster.CLAIMS, path="/api/v1/persistentvolumeclaims", decode=decode_claim, key=by_path
 )
@@ -191,7 +190,7 @@ DEVICE_TAINTS: Final = WatchedKind(
 )
 DEVICE_KINDS: Final[tuple[WatchedKind[Any], ...]] = (RESOURCE_SLICES, RESOURCE_CLAIMS, CLAIM_TEMPLATES, DEVICE_TAINTS)
 NAMESPACES: Final = WatchedKind(
-    name=cluster.NAMESPACES, path="/api/v1/namespaces", decode=_decode_namespace, key=by_name
+    name=cluster.NAMESPACES, path="/api/v1/namespaces", decode=decode_namespace, key=by_name
 )
 DEPLOYMENTS: Final = WatchedKind(
     name=DEPLOYMENT.resource, path=DEPLOYMENT.path(), decode=decode_deployment, key=by_path
@@ -235,7 +234,7 @@ COSCHEDULED: Final = WatchedKind(
 # In the order in which they are listed: what a pod depends on before the pods, so that an owner is seldom unknown.
 DESCHEDULER_KINDS: Final[tuple[WatchedKind[Any], ...]] = (
     NODES, NAMESPACES, DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, JOBS,
-    CLAIMS, VOLUMES, STORAGE_CLASSES, CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS, PDBS,
+    CLAIMS, VOLUMES, STORAGE_CLASSES, CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS, PDBS, SERVICES,
     DEVICE_CLASSES, *DEVICE_KINDS, POD_GROUPS, COSCHEDULED, PODS,
 )  # fmt: skip
 

@@ -84,7 +84,7 @@ class RelatedObjects:
         self._read_owners(list(self.cluster().pods.values()))
 
     def read_around(self, pods: Collection[Pod], *, scalable: Collection[str]) -> frozenset[str]:
-        """Read the pods' owners, sibling pods, PDBs and volumes.
+        """Read the pods' owners, sibling pods, PDBs, Services and volumes.
 
         Returns the UIDs of the pods whose siblings could not be determined.
 
@@ -105,9 +105,9 @@ class RelatedObjects:
         return frozenset(unknown)
 
     def read_protections(self, pods: Collection[Pod]) -> None:
-        """Read the pods' owners and PDBs, which takes no right outside their namespaces."""
+        """Read the pods' owners, PDBs and Services, which takes no right outside their namespaces."""
         self._read_owners(pods)
-        self.read(ObjectQuery(listing.PDBS, pod.namespace) for pod in pods)
+        self.read(ObjectQuery(kind, pod.namespace) for pod in pods for kind in (listing.PDBS, listing.SERVICES))
 
     def read_constraints(self, pods: Collection[Pod]) -> None:
         """Read what the pods' hard constraints refer to: all nodes, and the pods that their selectors match."""
@@ -158,6 +158,7 @@ def _constrained_by(pod: Pod) -> Iterator[ObjectQuery]:
 
 def _referenced(pod: Pod) -> Iterator[ObjectQuery]:
     yield ObjectQuery(listing.PDBS, pod.namespace)
+    yield ObjectQuery(listing.SERVICES, pod.namespace)
     for claim in pod.claims:
         yield named(listing.CLAIMS, claim, pod.namespace)
         yield ObjectQuery(listing.STORAGE_CLASSES)

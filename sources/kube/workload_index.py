@@ -2,14 +2,26 @@
 
 import math
 import threading
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final
 
 from policies.drains.new_nodes import may_grow
-from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, NODES, PDBS, PODS, REPLICA_SETS, Cluster, Pdb
+from policies.values.cluster import (
+    CLAIMS,
+    DEPLOYMENTS,
+    NAMESPACES,
+    NODES,
+    PDBS,
+    PODS,
+    REPLICA_SETS,
+    SERVICES,
+    Cluster,
+    Pdb,
+)
 from policies.values.drains import mark_of
 from policies.values.pods import Pod
 from policies.values.resources import Operator
+from policies.values.services import Service, ServiceKey, key_of, keys_for
 from policies.values.workload_kinds import HASH_LABELS, MARKS, REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.informers import ClusterWatch, ObjectChange
@@ -17,7 +29,7 @@ from sources.kube.workloads import assemble_cluster
 
 INDEXED_KINDS: Final[tuple[listing.WatchedKind[Any], ...]] = (
     listing.NODES, listing.NAMESPACES, listing.DEPLOYMENTS, listing.REPLICA_SETS, listing.CLAIMS, listing.PDBS,
-    listing.PODS,
+    listing.SERVICES, listing.PODS,
 )  # fmt: skip
 _NAMES: Final = frozenset(kind.name for kind in INDEXED_KINDS)
 _CHANGED_BY_DETACHING: Final = frozenset({*HASH_LABELS, *MARKS})
@@ -31,7 +43,7 @@ def workload_name(pod: Pod) -> str:
 
 
 class WorkloadIndex:
-    """Indexes the pods and PDBs of a watch, whose changes must be passed to `heard`. Any thread may read."""
+    """Indexes the pods, PDBs and Services of a watch, whose changes must be passed to `heard`. Any thread may read."""
 
     def __init__(self, watch: ClusterWatch) -> None:
         self._watch = watch
@@ -43,24 +55,33 @@ class WorkloadIndex:
         self._moves: dict[tuple[str, str], dict[str, str]] = {}  # the marks of detached pods, likewise
         self._pdbs: dict[str, dict[str, Pdb]] = {}
         self._pdbs_by_labels: dict[str, dict[_Words, dict[_Words, dict[str, Pdb]]]] = {}  # namespace, keys, values
+        self._services: dict[ServiceKey, dict[str, Service]] = {}
+        self._put_by_kind: Mapping[str, Callable[[Any, Any], None]] = {
+            PODS: self._put_pod,
+            PDBS: self._put_pdb,
+            SERVICES: self._put_service,
+        }
 
     def fill(self) -> None:
         """Add what the watch had seen before it was heard."""
         with self._lock:
-            for kind in (PODS, PDBS):
+            for kind in self._put_by_kind:
                 for value in self._watch.values(kind).values():
                     self.heard(ObjectChange(kind, None, value))
 
     def heard(self, change: ObjectChange) -> None:
         """Take a change of the watch."""
-        if change.kind not in {PODS, PDBS}:
+        if (put := self._put_by_kind.get(change.kind)) is None:
             return
-        put = self._put_pod if change.kind == PODS else self._put_pdb
         with self._lock:
             if change.before is not None:
                 put(change.before, None)
             if change.after is not None:
                 put(change.after, change.after)
+
+    def _put_service(self, service: Service, value: Service | None) -> None:
+        if (key := key_of(service)) is not None:
+            _put(self._services, key, str(service), value)
 
     def _put_pdb(self, pdb: Pdb, value: Pdb | None) -> None:
         _put(self._pdbs, pdb.namespace, pdb.name, value)
@@ -156,11 +177,20 @@ class WorkloadIndex:
             kind: {key: watched for key in keys[kind] if (watched := watch.get(kind, key)) is not None} for kind in keys
         }
         return assemble_cluster(
-            {**stores, PODS: pods, PDBS: pdbs},
+            {**stores, PODS: pods, PDBS: pdbs, SERVICES: self._services_for(pods.values())},
             now=watch.server_time.now(),
             unreadable={kind: why for kind, why in watch.troubles().items() if kind in _NAMES},
             skipped={kind: objects for kind, objects in watch.skipped().items() if kind in _NAMES},
         )
+
+    def _services_for(self, pods: Iterable[Pod]) -> dict[str, Service]:
+        """Return the Services that may select one of these pods."""
+        distinct = {id(pod.labels): pod for pod in pods}  # the pods of a template share their labels as one object
+        services: dict[str, Service] = {}
+        with self._lock:
+            for key in {key for pod in distinct.values() for key in keys_for(pod)}:
+                services |= self._services.get(key, {})
+        return services
 
 
 def _required_labels(pdb: Pdb) -> dict[str, str]:

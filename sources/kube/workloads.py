@@ -17,7 +17,7 @@ from policies.feasibility.devices.counting import DeviceCounter
 from policies.model.eviction import ScalableOwner
 from policies.model.policy import Policy
 from policies.values import cluster
-from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
+from policies.values.cluster import SCALE, Cluster, Namespace, Workload, WorkloadRef
 from policies.values.devices import DeviceObjects
 from policies.values.indexer import Indexer, as_indexer, changed_keys, derive, index_by
 from policies.values.pods import LATENCY, Owner, Pod
@@ -62,10 +62,11 @@ def assemble_cluster(
     """Build a `Cluster` from `stores`, which holds the decoded objects by kind and key.
 
     If one PDB is malformed, all PDBs are marked unreadable, because that PDB might protect any pod. The same holds for
-    CSIDrivers, VolumeAttachments and CSINodes (a node without its CSINode would appear to have no attach limits).
+    CSIDrivers, VolumeAttachments and CSINodes (a node without its CSINode would appear to have no attach limits),
+    and for Services.
     """
     pods: Mapping[str, Pod] = stores.get(cluster.PODS, {})
-    for kind in (cluster.PDBS, cluster.CSI_NODES, cluster.CSI_DRIVERS, cluster.VOLUME_ATTACHMENTS):
+    for kind in (cluster.PDBS, cluster.SERVICES, cluster.CSI_NODES, cluster.CSI_DRIVERS, cluster.VOLUME_ATTACHMENTS):
         broken = skipped.get(kind)
         if broken:
             unreadable = {kind: f"malformed: {'; '.join(broken.values())}", **unreadable}
@@ -89,7 +90,9 @@ def assemble_cluster(
         csi_drivers=stores.get(cluster.CSI_DRIVERS, {}),
         volume_attachments=stores.get(cluster.VOLUME_ATTACHMENTS, {}),
         dra_resources=frozenset(name for device_class in classes.values() for name in device_class.resources),
-        namespace_labels=stores.get(cluster.NAMESPACES, {}),
+        namespace_labels=derive(stores.get(cluster.NAMESPACES, {}), _labels_of_namespaces),
+        namespace_annotations=derive(stores.get(cluster.NAMESPACES, {}), _annotations_of_namespaces),
+        services=as_indexer(stores.get(cluster.SERVICES, {})),
         groups={str(group): group for kind in _GROUPS for group in stores.get(kind, {}).values()},
         unreadable=dict(unreadable),
         templates={
@@ -108,6 +111,14 @@ def assemble_cluster(
         templates=stores.get(cluster.CLAIM_TEMPLATES, _NONE),
     )
     return (resolver or WorkloadResolver()).devices.add_to(assembled, objects)
+
+
+def _labels_of_namespaces(namespaces: Mapping[str, Namespace]) -> dict[str, Mapping[str, str]]:
+    return {name: namespace.labels for name, namespace in namespaces.items()}
+
+
+def _annotations_of_namespaces(namespaces: Mapping[str, Namespace]) -> dict[str, Mapping[str, str]]:
+    return {name: namespace.annotations for name, namespace in namespaces.items() if namespace.annotations}
 
 
 def _templates(controllers: Mapping[str, PodController]) -> dict[str, PodTemplate]:

@@ -189,7 +189,10 @@ def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
         name: {**{key: stored for key, stored in objects.items() if key not in removed[name]}, **changed[name]}
         for name, objects in _collections(before).items()
     }
-    return _snapshot(after, change.at)
+    snapshot = _snapshot(after, change.at)
+    if before.cluster.services is None:
+        return replace(snapshot, cluster=replace(snapshot.cluster, services=None))
+    return snapshot
 
 
 def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
@@ -197,6 +200,7 @@ def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
     cluster = snapshot.cluster
     return {field.name: getattr(cluster, field.name) for field in fields(cluster) if field.name != "now"} | {
         "pdbs": {str(pdb): pdb for pdb in cluster.pdbs},
+        "services": cluster.services or {},
         "dra_resources": {name: name for name in cluster.dra_resources},
         "enrolled": {name: name for name in cluster.enrolled},
         "records": {record.name: record for record in snapshot.records},

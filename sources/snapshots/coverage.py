@@ -16,7 +16,7 @@ from policies.values.formatting import name_some
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
 from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, Raw, field_at, text_at
 
-KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
+KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc -A -o json"
 # Two commands, because kubectl prints nothing if one kind is unknown, as these are without metrics-server.
 SAVE_CLUSTER: Final = f"{KUBECTL_GET} > cluster.json; kubectl get nodemetrics,podmetrics -A -o json >> cluster.json"
 # Every namespace has a ServiceAccount, so this output is known to be whole even if only one namespace has pods.

@@ -6,6 +6,7 @@ so such a snapshot is never acted on.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, Final
 
 from policies.values import cluster
@@ -27,6 +28,7 @@ _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "Pod": listing.PODS,
     **{qualified: listing.CONTROLLERS[kind] for kind, qualified in CONTROLLERS.items()},
     "PodDisruptionBudget.policy": listing.PDBS,
+    "Service": listing.SERVICES,
     "PersistentVolumeClaim": listing.CLAIMS,
     "PersistentVolume": listing.VOLUMES,
     "StorageClass.storage.k8s.io": listing.STORAGE_CLASSES,
@@ -95,6 +97,8 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
     if ageless:
         lacks["timestamps"] = "stripped from nodes or pods, which are taken to be a day old"
     assembled = assemble_cluster(stores, now=now, unreadable=unreadable, skipped={})
+    if cluster.SERVICES not in stores:
+        assembled = replace(assembled, services=None)
     records = tuple(stores.get(cluster.RECORDS, {}).values())
     return Snapshot(
         cluster=assembled,
@@ -174,6 +178,8 @@ def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind, missing_nodes: Sequen
         )
     if "PodDisruptionBudget.policy" not in objects:
         yield cluster.PDBS, "none in the files, so none is assumed"
+    if not objects.get("Service"):
+        yield cluster.SERVICES, f"{_ABSENT}, so each pod with a readiness probe is assumed to have one"
     if errors := objects.get(ERRORS):
         yield (
             "kubectl reported",

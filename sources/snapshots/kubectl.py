@@ -28,11 +28,12 @@ _OUR_KIND: Final = re.compile(rb'\s*\{\s*"kind"\s*:\s*"(Snapshot|Recording)"')
 _BY_PATH: Final = {
     **dict.fromkeys(("node", "nodes"), "Node"),
     **dict.fromkeys(("pod", "pods"), "Pod"),
-    **dict.fromkeys(("events", "services", "replicationcontrollers", "replication-controllers"), "Unknown"),
+    **dict.fromkeys(("events", "replicationcontrollers", "replication-controllers"), "Unknown"),
     **{kind.resource: CONTROLLERS[kind.name] for kind in WATCHED},
     **dict.fromkeys(("pvcs", "persistentvolumeclaims"), "PersistentVolumeClaim"),
     **dict.fromkeys(("pvs", "persistentvolumes"), "PersistentVolume"),
     **dict.fromkeys(("pdb", "pdbs", "poddisruptionbudgets", "pod-disruption-budgets"), "PodDisruptionBudget.policy"),
+    "services": "Service",
     "storage-classes": "StorageClass.storage.k8s.io",
 }
 

@@ -40,6 +40,7 @@ from policies.values.health import STANDARD_CONDITIONS
 from policies.values.node_sizes import ACCELERATOR_LABELS, is_accelerator
 from policies.values.pods import (
     CHECKPOINTS,
+    FLOATING_TAGS,
     GATED,
     INDEX_FAILURES,
     LATENCY,
@@ -47,18 +48,17 @@ from policies.values.pods import (
     POD_GROUP_KINDS,
     SAFE_VOLUMES,
     SCALE_DOWN_DISABLED,
-    Pod,
     duration,
     volume_names,
 )
 from policies.values.resources import COUNTED, RequestParts
-from policies.values.state_signs import NO_PORT, SIGNS, SOME_STATE, may_hold_data
+from policies.values.state_signs import SIGNS
 from policies.values.steering import STEERED_TO
 from policies.values.surges import SURGE
 from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
 from policies.values.volumes import ATTACHMENTS, FAILURE_DOMAINS
 from policies.values.work_signs import WORK_SIGNS
-from policies.values.workload_kinds import BARE_POD, DEPLOYMENT, KINDS
+from policies.values.workload_kinds import BARE_POD, KINDS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
@@ -90,7 +90,8 @@ _CONSTANTS: Final = {
     "kind": _KINDS,
     "rule": _RULES,
     "data_store": DATA_STORES,
-    "state_sign": SIGNS,
+    "state_sign": SIGNS | WORK_SIGNS,  # older snapshots have both in one field
+    "floating_tag": FLOATING_TAGS,
     "work_sign": WORK_SIGNS,
     "gateway": GATEWAYS,
 }
@@ -158,6 +159,7 @@ _WORDS: Final = frozenset(
 _BELOW: Final = {
     "labels": "labels",
     "namespace_labels": "labels",
+    "namespace_annotations": "annotations",
     "workload_of": "ref",
     "attachable": "attachable",
     "services": "service",
@@ -183,7 +185,6 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
             pod,
             requests=pod.requests.without(ignored),
             request_parts=_without(pod.request_parts, ignored),
-            state_sign=_state_sign(pod),
         )
         for uid, pod in snapshot.cluster.pods.items()
     }
@@ -199,12 +200,6 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload}, workloads)
     masked = {key: masker.value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
-
-
-def _state_sign(pod: Pod) -> str | None:
-    """Return a sign that also stands for the pod's volumes, whose masked names no longer suggest data."""
-    kept = (volume for volume in pod.node_volumes if not _scratch_space().cover(volume, owner_kind=DEPLOYMENT.name))
-    return SOME_STATE if pod.state_sign in {"", NO_PORT} and any(map(may_hold_data, kept)) else pod.state_sign
 
 
 def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:

@@ -12,8 +12,10 @@ from pydantic import ConfigDict, TypeAdapter
 
 from policies.values.cluster import Cluster, Node, Pdb, Workload, WorkloadRef
 from policies.values.evictions import EvictionRecord
+from policies.values.indexer import Indexer
 from policies.values.pods import Constraints, Group, Pod
 from policies.values.scale_ups import AutoscalerWait
+from policies.values.services import Service
 from policies.values.signals import NodeStanding
 from policies.values.templates import PodTemplate
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
@@ -90,6 +92,8 @@ class SnapshotDocument:
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
     tolerances: Tolerances | None = None
     autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)
+    service_objects: tuple[Service, ...] | None = None  # None if they were not saved
+    namespace_annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 ADAPTER: Final = TypeAdapter(SnapshotDocument)
@@ -115,7 +119,9 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         csi_drivers=tuple(cluster.csi_drivers.values()),
         volume_attachments=tuple(cluster.volume_attachments.values()),
         dra_resources=tuple(sorted(cluster.dra_resources)),
+        service_objects=None if cluster.services is None else tuple(cluster.services.values()),
         namespace_labels=cluster.namespace_labels,
+        namespace_annotations=cluster.namespace_annotations,
         enrolled=tuple(sorted(cluster.enrolled)),
         groups=tuple(cluster.groups.values()),
         unreadable=cluster.unreadable,
@@ -135,6 +141,7 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
     """
     shared: dict[Constraints, Constraints] = {}
     pods = (replace(pod, constraints=shared.setdefault(pod.constraints, pod.constraints)) for pod in saved.pods)
+    services = saved.service_objects
     cluster = Cluster(
         now=saved.now,
         nodes={node.name: node for node in saved.nodes},
@@ -150,7 +157,9 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         csi_drivers={driver.name: driver for driver in saved.csi_drivers},
         volume_attachments={attachment.name: attachment for attachment in saved.volume_attachments},
         dra_resources=frozenset(saved.dra_resources),
+        services=None if services is None else Indexer({str(service): service for service in services}),
         namespace_labels=saved.namespace_labels,
+        namespace_annotations=saved.namespace_annotations,
         enrolled=frozenset(saved.enrolled),
         groups={str(group): group for group in saved.groups},
         unreadable=saved.unreadable,

@@ -10,7 +10,7 @@ from descheduler.plans.execution.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.work_in_progress import may_have_work_sign
+from policies.eviction.rails.work_in_progress import may_be_worker
 from policies.plans.trimming import victim_is_running
 from policies.plans.validation import check_awaited_room
 from policies.surge.state_machine import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
@@ -85,7 +85,8 @@ class PlanSurges:
         return None
 
     def _moves_worker(self, cluster: Cluster) -> bool:
-        return any(may_have_work_sign(cluster.pods[step.uid]) for step in self.open if step.uid in cluster.pods)
+        pods = (cluster.pods[step.uid] for step in self.open if step.uid in cluster.pods)
+        return any(may_be_worker(pod, cluster, self._deps.policy().policy) for pod in pods)
 
     def give_back(self, why: str, *, keep: Collection[PlanEntry] = ()) -> bool:
         """Undo the unfinished surges except `keep`. Return False if one is left for the cycles after the plan's end."""

@@ -12,6 +12,7 @@ also give it a line in `policies/explain/what_if.py`. Add examples to `tests/cas
 A new reason against a second copy is a member of `Copies` and a row in `two_copies.py`. It also applies to drains,
 unless the intent `DRAIN` waives it.
 
-A new sign of state goes into `policies/values/state_signs.py` or `rolling_update.py`. A new sign of work goes into
-`policies/values/work_signs.py` or `work_in_progress.py`. `make docs` lists their words.
+`eviction.onlySafeMoves` turns on `evicts_first.py`, `workers.py`, `versions.py` and `node_traffic.py`. They go by a
+pod's structure. Look for such a rule before you add a word to `state_signs.py` or `work_signs.py`. A word may only add
+protection.
 """

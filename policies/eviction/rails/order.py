@@ -20,14 +20,17 @@ from typing import Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import (
     cluster,
+    evicts_first,
     failed_starts,
     history,
     limits,
     max_in_flight,
+    node_traffic,
     pod,
     stateful,
     storage,
     surge,
+    versions,
     work,
     workload,
 )
@@ -142,6 +145,7 @@ _NO_CLEAN_UP = Trait.NOT_FOR_CLEAN_UPS
 _AT_START = Trait.ONLY_AT_START
 _ONLY_MOVES: Final = Trait.NOT_FOR_RESTARTS | _NO_CLEAN_UP
 _AWAITS_RECOVERY: Final = Trait.NOT_FOR_UNREADY_RESTARTS | _NO_CLEAN_UP | _AT_START
+_ONLY_IF_IT_WORKS: Final = Trait.NOT_FOR_UNREADY_RESTARTS | _NO_CLEAN_UP  # a crashing pod is still replaced
 _WAITED_FOR: Final = Trait.SURGE_WAITS | Trait.PLAN_WAITS
 
 # Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
@@ -237,12 +241,34 @@ RAILS: Final[tuple[Rail, ...]] = (
         remedy='annotate those that may be down while a pod starts with `bayplan.dev/move-for-load: "true"`',
     ),
     Rail(
+        node_traffic.NODE_TRAFFIC,
+        node_traffic.check_node_traffic,
+        traits=_ONLY_IF_IT_WORKS,
+        protects="being reached through their node",
+        remedy='annotate those that may lose connections with `bayplan.dev/move-for-load: "true"`',
+    ),
+    Rail(
+        versions.FLOATING_TAG,
+        versions.check_floating_tag,
+        traits=_ONLY_IF_IT_WORKS,
+        protects="floating image tags",
+        remedy='pin their images, or annotate them with `bayplan.dev/move-for-load: "true"`',
+    ),
+    Rail(
+        versions.OTHER_VERSION,
+        versions.check_other_version,
+        reads=Reads.SIBLINGS,
+        traits=_ONLY_IF_IT_WORKS | _AT_START,
+        protects="replicas that run different versions",
+        remedy="restart the workloads when you want the new version",
+    ),
+    Rail(
         work.WORK_IN_PROGRESS,
         work.check_work_in_progress,
         duration=RefusalDuration.OPEN_ENDED,
         lasts=work.never_seen_idle,
-        traits=_NO_CLEAN_UP | Trait.NOT_FOR_UNREADY_RESTARTS,
-        protects="signs of work in progress (they move only while idle)",
+        traits=_ONLY_IF_IT_WORKS,
+        protects="being workers (they move only while idle)",
         remedy='annotate those whose work may be interrupted with `bayplan.dev/move-for-load: "true"`',
     ),
     # The state of its node and workload.
@@ -281,6 +307,14 @@ RAILS: Final[tuple[Rail, ...]] = (
         reads=Reads.SIBLINGS,
         traits=_NO_CLEAN_UP | _AT_START | Trait.LIFTED_BY_SURGE | Trait.BEHIND_A_SURGE,
         remedy="run more replicas where the program supports that, or lower `{section}.minReadyReplicas`",
+    ),
+    Rail(
+        evicts_first.EVICTS_FIRST,
+        evicts_first.check_evicts_first,
+        reads=Reads.WORKLOAD,
+        traits=_NO_CLEAN_UP | _AT_START | Trait.LIFTED_BY_SURGE | Trait.BEHIND_A_SURGE,
+        protects="replacements that cannot start first",
+        remedy='annotate those that can spare a pod with `bayplan.dev/move-for-load: "true"`',
     ),
     Rail(
         workload.MIN_AGE,
@@ -460,7 +494,7 @@ def refusal_in_turn(
     obstacle = surge.find_obstacle(candidate, context) if candidate.surge else None
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
         return Refusal(surge.NO_SURGE, obstacle.message)
-    passing = (rails_with(Trait.BEHIND_A_SURGE) | {limits.PDB}) - {workload.READY_FLOOR}
+    passing = (rails_with(Trait.BEHIND_A_SURGE) | {limits.PDB}) - {workload.READY_FLOOR, evicts_first.EVICTS_FIRST}
     refusals = (rail.check(candidate, context) for rail in PLAN_RAILS if rail.name not in passing)
     return next(filter(None, refusals), None) or check_failed_plan(candidate, context, resting)
 

@@ -4,12 +4,12 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.rolling_update import find_sign, is_stateless, unreleased_volumes
+from policies.eviction.rails.injected_volumes import injected_empty_dirs
 from policies.eviction.rails.stateful import opts_in
 from policies.model.policy import Policy
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.plans import CONSOLIDATION, RELIEF, RULE
-from policies.values.pods import MOVE_FOR_LOAD, SAFE_VOLUMES, Pod, is_stateful, volume_names
+from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume, Pod, is_stateful, volume_names
 from policies.values.resources import has_devices
 from policies.values.volumes import Volume
 
@@ -20,21 +20,21 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     """The pod would lose data in a local volume.
 
     That is an emptyDir, a hostPath, an ephemeral or writable inline CSI volume, or a PVC that the pod owns or that is
-    being deleted. A Deployment's emptyDirs do not count, unless its pod shows a sign of state.
+    being deleted. Known scratch space, such as an emptyDir at `/tmp`, does not count.
 
     What to do: If the data may be lost, name the volumes in a pod annotation:
     `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`. Or list all their mount paths,
     including those of sidecars and init containers, in `eviction.discardEmptyDirs.matching.add`.
 
     `safe-to-evict: "true"` allows all of a pod's emptyDirs and hostPaths to be lost. The other settings that do so are
-    `eviction.likeRollingUpdate`, the rest of `eviction.discardEmptyDirs`, and `eviction.evictPodsWithHostPaths`.
+    the rest of `eviction.discardEmptyDirs`, and `eviction.evictPodsWithHostPaths`.
     """
     pod = candidate.pod
     released = context.policy.eviction.descheduler_annotations.release(pod.annotations)
     # The kubelet has already given up the volumes of a pod that has ended.
     released = released or candidate.action is Action.CLEAN_UP
     if pod.local_storage and not released and (kept := kept_volumes(candidate, context)):
-        why = _described(kept, pod) + _sign_and_override(kept, candidate, context)
+        why = _described(kept, pod) + _override(kept, pod)
         return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {why}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
@@ -49,20 +49,32 @@ def kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, li
     ref = context.ref(candidate)
     discarded = context.policy.eviction.discard_empty_dirs
     kind = ref.kind if ref else ""
-    unreleased = [*unreleased_volumes(pod, kind, context)]
-    if unreleased and is_stateless(pod, context.workload(candidate), context):
-        return {}
+    unreleased = _unreleased_volumes(pod, kind, context)
     paths = {volume.name: [*filter(None, discarded.unmatched(volume, owner_kind=kind))] for volume in unreleased}
     released = {volume.name for volume in pod.node_volumes} - paths.keys()
     return {name: [] for name in pod.local_storage if name not in released} | paths
 
 
-def _sign_and_override(kept: Mapping[str, list[str]], candidate: Candidate, context: EvictionContext) -> str:
-    sign = find_sign(candidate.pod, context.workload(candidate), context)
-    if sign is None or kept.keys() - {volume.name for volume in candidate.pod.node_volumes}:
+def _unreleased_volumes(pod: Pod, owner_kind: str, context: EvictionContext) -> Iterator[NodeVolume]:
+    """Yield the emptyDirs and host paths that neither an annotation nor a setting marks as disposable."""
+    if not pod.node_volumes or pod.annotations.get(SAFE_TO_EVICT) == "true":
+        return
+    eviction = context.policy.eviction
+    named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
+    if eviction.discard_empty_dirs.injected:
+        named += injected_empty_dirs(pod, context.cluster)
+    for volume in pod.node_volumes:
+        allowed = volume.name in named or (volume.host_path and eviction.evict_pods_with_host_paths)
+        if not (allowed or eviction.discard_empty_dirs.cover(volume, owner_kind=owner_kind)):
+            yield volume
+
+
+def _override(kept: Mapping[str, list[str]], pod: Pod) -> str:
+    """Name the annotation that releases these volumes, if there is one."""
+    if kept.keys() - {volume.name for volume in pod.node_volumes}:
         return ""
-    names = ",".join((*volume_names(candidate.pod.annotations.get(SAFE_VOLUMES, "")), *kept))
-    return f'; sign of state: {sign}; if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
+    names = ",".join((*volume_names(pod.annotations.get(SAFE_VOLUMES, "")), *kept))
+    return f'; if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
 
 
 def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:
@@ -115,8 +127,8 @@ def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusa
 
     What to do: Annotate the StatefulSet with `bayplan.dev/move-for-load: "true"`.
 
-    This takes `eviction.statefulSetsForLoad: opt-in`. An annotation on the pod takes precedence. Plans for pending or
-    misplaced pods, or for `plan.keepRoom`, need no annotation; they take `eviction.moveCost` into account instead.
+    This takes `eviction.statefulSetsForLoad: opt-in`. An annotation on the pod takes precedence. In a fix, or in a plan
+    for pending pods or for `plan.keepRoom`, only `evicts-first` demands the annotation.
     """
     pod = candidate.pod
     if context.policy.eviction.stateful_sets_for_load == "always" or not is_stateful(pod):

@@ -1,7 +1,7 @@
 """Decides whether a pod may surge.
 
 A surge detaches the pod from its ReplicaSet, so that the replacement starts before the pod is evicted. A pod that
-cannot surge may still be evicted in the ordinary way if the rails allow it.
+cannot surge is evicted in the ordinary way only if the rails allow that; see `evicts_first.py`.
 """
 
 from collections.abc import Mapping
@@ -13,6 +13,7 @@ from policies.eviction.rails.surge_history import why_never_finished
 from policies.eviction.rails.two_copies import Copies, check_copies, detached_labels, why_opted_out
 from policies.values.cluster import Cluster, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
+from policies.values.messages import cause_of
 from policies.values.pods import Pod, is_stateful
 from policies.values.resources import LabelSelector
 
@@ -25,7 +26,7 @@ def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | 
     What to do: Look the message up under "Why a replacement cannot start first".
 
     This applies only to changes between the decision and the start. A pod already known to be unable to surge is judged
-    as a plain eviction, and `ready-floor` and `pdb` then say why no surge was possible.
+    as a plain eviction, and `evicts-first`, `ready-floor` or `pdb` then says why no surge was possible.
     """
     why = why_no_surge(candidate, context) if candidate.surge else None
     return None if why is None else Refusal(NO_SURGE, why)
@@ -44,11 +45,15 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
     return None if obstacle is None else obstacle.message
 
 
-def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> str | None:
-    """Return what keeps a pod from surging that only the API shows. No optional move is worth a replica."""
+def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:
+    """Return what keeps a pod from surging that only the API shows. No optional or safe move is worth a replica."""
     why = context.surge_obstacle(candidate.pod)
-    optional = context.urgency(candidate) is Urgency.OPTIONAL
-    return why_replica_is_added(candidate, context) if why is None and optional else why
+    if why is None and (context.policy.eviction.only_safe_moves or context.urgency(candidate) is Urgency.OPTIONAL):
+        why = why_replica_is_added(candidate, context)
+    if why is None:
+        return None
+    is_error = cause_of(why) is not None
+    return SurgeObstacle(ObstacleKind.BUSY if is_error else ObstacleKind.UNSUITED, why)
 
 
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:

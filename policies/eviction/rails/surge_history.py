@@ -106,9 +106,27 @@ def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[Evict
             yield from failures
     if (record := _last_growth(workload, view)) is not None:
         yield record
+    for record in _version_changes(workload.ref, view):
+        if any(_ran_before(pod, record) for pod in view.pods_in(workload.ref)):
+            yield record
     losses = [record for record, _ in _losses(workload.ref, view)]
     if losses and any(_may_lose(pod, losses[0], view) for pod in view.pods_in(workload.ref)):
         yield from losses
+
+
+def find_version_change(pod: Pod, view: ClusterIndex) -> EvictionRecord | None:
+    """Return a surge whose replacement has shown that a new pod gets another version than this one has."""
+    changes = _version_changes(view.cluster.workload_of.get(pod.uid), view)
+    return next((record for record in changes if _ran_before(pod, record)), None)
+
+
+def _version_changes(ref: WorkloadRef | None, view: ClusterIndex) -> Iterator[EvictionRecord]:
+    records = view.workload_records(ref)
+    return (record for record in records if record.surge and record.surge.cause is Cause.OTHER_VERSION)
+
+
+def _ran_before(pod: Pod, record: EvictionRecord) -> bool:
+    return record.surge is not None and pod.created_at < record.surge.started_at
 
 
 def _losses(ref: WorkloadRef | None, view: ClusterIndex) -> Sequence[tuple[EvictionRecord, Surge]]:

@@ -27,9 +27,10 @@ from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import max_in_flight
-from policies.eviction.rails.rolling_update import find_sign, waits_instead_of_probe
+from policies.eviction.rails.no_probe import find_sign, waits_instead_of_probe
 from policies.eviction.rails.stateful import find_second_writer, opts_in, why_store_runs_alone
 from policies.eviction.rails.surge_history import why_grown, why_leader_only, why_waited_in_vain
+from policies.eviction.rails.workers import why_worker_runs_alone
 from policies.eviction.rails.workload import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.slow_starts import explained_start, last_start, quickest_start
 from policies.values.cluster import Pdb, Workload
@@ -85,6 +86,11 @@ class Copies(Flag):
 
     What to do: Run `bayplan doctor`.
     """
+    SINGLE_WORKER = auto()
+    """The pod is a single replica that no Service selects, or whose name suggests a worker or a scheduler.
+
+    What to do: If two copies may run, annotate it with `bayplan.dev/surge: "true"`.
+    """
     NO_PROBE = auto()
     """The pod has no readiness probe, and shows a sign of state.
 
@@ -93,7 +99,7 @@ class Copies(Flag):
     GROUPS_AND_DISKS = auto()
     """The pod belongs to a pod group, or has a volume that only one node can use (ReadWriteOnce).
 
-    What to do: Run enough replicas for a plain eviction.
+    What to do: To let it be evicted first, annotate it with `bayplan.dev/move-for-load: "true"`.
     """
     BUDGETS_CHANGE = auto()
     """A PDB selects on `pod-template-hash`.
@@ -373,6 +379,7 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
         None if kind_by_hash(pod.labels) is traits_of(workload.ref) else _NO_REPLICA_SET
     ),
     Copies.NO_TEMPLATE: _no_template,
+    Copies.SINGLE_WORKER: why_worker_runs_alone,
     Copies.NO_PROBE: _no_probe,
     Copies.GROUPS_AND_DISKS: lambda pod, _, context: next(pod_objections(pod, context), None),
     Copies.BUDGETS_CHANGE: lambda pod, _, context: why_budgets_change(pod, context.view),

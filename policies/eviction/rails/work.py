@@ -3,7 +3,7 @@
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.stateful import opts_in
+from policies.eviction.rails.stateful import is_single, opts_in
 from policies.eviction.rails.work_in_progress import can_be_seen_idle, describe_work
 from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.pods import MOVE_FOR_LOAD
@@ -12,23 +12,33 @@ WORK_IN_PROGRESS: Final = "work-in-progress"
 
 
 def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """The pod looks like a queue worker or build agent, and has not been measured to be idle.
+    """The pod is a worker, and has not been measured to be idle.
 
-    Bayplan still moves it to fix broken placement, and restarts it if it is stuck.
-
-    An unmeasured worker never counts as idle, and neither does a named worker with a GPU. A busy worker stays even if
-    its node runs short of memory.
+    A pod is a worker if no Service selects it, or if it looks like a queue worker or build agent. An unmeasured worker
+    never counts as idle, and neither does one with a GPU. A busy worker stays even if its node runs short of memory.
 
     What to do: Wait until it is idle. If its tasks are safe to retry, annotate it with
     `bayplan.dev/move-for-load: "true"`.
 
-    It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. A surge
-    does not help, because it ends the old pod too. An annotation on the pod takes precedence over the workload's.
+    A surge does not help, because it ends the old pod too. Without `eviction.onlySafeMoves`, Services do not count, and
+    a busy worker still moves to fix broken placement.
     """
     work = describe_work_at_risk(candidate, context)
-    if work is None or is_repair(candidate, context):
+    if work is None:
+        return None
+    exempt = _namespace_opts_in if context.policy.eviction.only_safe_moves else is_repair
+    if exempt(candidate, context):
         return None
     return Refusal(WORK_IN_PROGRESS, f'{candidate.pod}: {work}; to move it anyway, annotate it {MOVE_FOR_LOAD}: "true"')
+
+
+def _namespace_opts_in(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether a namespace lets a worker with several replicas move, and the worker's owner says nothing else."""
+    pod = candidate.pod
+    workload = context.workload(candidate)
+    if workload is None or is_single(workload) or MOVE_FOR_LOAD in {*pod.annotations, *workload.annotations}:
+        return False
+    return context.cluster.namespace_annotations.get(pod.namespace, {}).get(MOVE_FOR_LOAD) == "true"
 
 
 def describe_work_at_risk(candidate: Candidate, context: EvictionContext) -> str | None:

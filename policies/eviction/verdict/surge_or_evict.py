@@ -7,18 +7,16 @@ replacement has started.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from statistics import median_low
 from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.evicts_first import EVICTS_FIRST, why_surge_is_too_slow
 from policies.eviction.rails.order import PLAN_RAILS, Rail, RefusalDuration, Trait, WorkloadOnNode, first_plan_refusal
-from policies.eviction.rails.rolling_update import ready_wait
 from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
-from policies.eviction.slow_starts import explained_start
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE, UNSAFE_LANDING
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
-from policies.values.formatting import format_duration
 from policies.values.messages import prefixed
+from policies.values.pods import MOVE_FOR_LOAD
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""
@@ -35,12 +33,14 @@ def surge_or_evict(
     With `asking`, a surge must also pass `context.surge_obstacle`, which is too slow to ask about every pod.
     """
     gap_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
-    if not (context.policy.eviction.surge.enabled and gap_matters):
+    eviction = context.policy.eviction
+    if not gap_matters or not (eviction.surge.enabled or eviction.only_safe_moves):
         return check(candidate)
-    too_slow = _too_slow(candidate, context)
+    surge_first = surge_first or eviction.only_safe_moves
+    too_slow = why_surge_is_too_slow(candidate, context)
     plain = None if surge_first and too_slow is None else check(candidate)
     if isinstance(plain, Victim) or (plain is not None and not _surge_may_pass(plain, context)):
-        return plain if too_slow is None else _without_surge(plain, too_slow)
+        return plain if too_slow is None else _without_surge(plain, SurgeObstacle(ObstacleKind.UNSUITED, too_slow))
     obstacle = find_obstacle(candidate, context)
     if obstacle is not None:
         return _without_surge(plain or check(candidate), obstacle)
@@ -61,44 +61,29 @@ def _surge_may_pass(refusal: Refusal, context: EvictionContext) -> bool:
 def _after_asking(surged: Victim, context: EvictionContext, evict: Callable[[], Victim | Refusal]) -> Victim | Refusal:
     """Return the surge, unless the objects around its pod rule it out or make a plain eviction the better way."""
     candidate = surged.candidate
-    if (why := ask_for_obstacle(candidate, context)) is not None:
-        return _without_surge(evict(), SurgeObstacle(ObstacleKind.UNSUITED, why))
+    if (obstacle := ask_for_obstacle(candidate, context)) is not None:
+        return _without_surge(evict(), obstacle)
     why = why_evict_instead(candidate, context)
     if why is not None and isinstance(plain := evict(), Victim):
         return _without_surge(plain, SurgeObstacle(ObstacleKind.UNSUITED, why))
     return surged
 
 
-def _too_slow(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:
-    """Return an obstacle if the node would run out of memory during a surge, in which the old pod keeps its own."""
-    if candidate.memory_lasts is None:
-        return None
-    pods = (candidate.pod, *context.siblings(candidate))
-    policy = context.policy
-    spans = (pod.ready_since - pod.bound_at for pod in pods if pod.ready and pod.ready_since and pod.bound_at)
-    # A longer span means that the pod was unready again since its start.
-    longest = policy.eviction.landing_timeout + explained_start(candidate.pod)
-    starts = [max(0.0, span) for span in spans if span <= longest]
-    wait = ready_wait(candidate.pod, context.workload(candidate), context)
-    # A sample is up to a step old, and the surge may end a step late.
-    takes = median_low(starts or [0.0]) + wait + 2 * policy.signals.step
-    if takes < candidate.memory_lasts:
-        return None
-    times = f"memory runs out in {format_duration(candidate.memory_lasts)}, and a surge takes {format_duration(takes)}"
-    return SurgeObstacle(ObstacleKind.UNSUITED, times)
-
-
 def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim | Refusal:
     if isinstance(plain, Refusal):
-        return replace(explain_no_surge(plain, obstacle.message), no_surge=obstacle) if plain.rail in _LIFTED else plain
+        return explain_no_surge(plain, obstacle)
     reason = prefixed(f"{plain.candidate.reason}; its replacement cannot start first", obstacle.message)
     return replace(plain, candidate=replace(plain.candidate, reason=reason))
 
 
-def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
-    """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
-    message = prefixed(f"{refusal.message}; its replacement cannot start first", why)
-    return replace(refusal, message=message) if refusal.rail in _LIFTED else refusal
+def explain_no_surge(refusal: Refusal, obstacle: SurgeObstacle) -> Refusal:
+    """If a surge would have avoided a refusal, append why the pod cannot surge, and the opt-in if that would help."""
+    if refusal.rail not in _LIFTED:
+        return refusal
+    message = prefixed(f"{refusal.message}; its replacement cannot start first", obstacle.message)
+    if refusal.rail == EVICTS_FIRST and obstacle.kind is not ObstacleKind.BUSY:
+        message += f'; to let it be evicted first, annotate it {MOVE_FOR_LOAD}: "true"'
+    return replace(refusal, message=message, no_surge=obstacle)
 
 
 def release_for_plan(
@@ -108,7 +93,7 @@ def release_for_plan(
     resting: Mapping[WorkloadOnNode, float] | None = None,
     asking: bool = False,
 ) -> Victim | Refusal:
-    """Return whether the rails let a plan move a pod. The victim surges only if it may not be evicted outright."""
+    """Return whether the rails let a plan move a pod. The victim surges only if it must not be evicted outright."""
 
     def check(variant: Candidate) -> Victim | Refusal:
         refusal = first_plan_refusal(variant, context, resting=resting or {})

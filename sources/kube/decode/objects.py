@@ -1,9 +1,9 @@
-"""Decoders for nodes, DeviceClasses, PodDisruptionBudgets, storage objects and pod groups."""
+"""Decoders for nodes, namespaces, Services, PodDisruptionBudgets, storage objects and pod groups."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
-from policies.values.cluster import Node, NodeCondition, Pdb, Taint
+from policies.values.cluster import Namespace, Node, NodeCondition, Pdb, Taint
 from policies.values.pods import (
     COSCHEDULED,
     JOB_SET,
@@ -17,6 +17,7 @@ from policies.values.pods import (
     relevant_annotations,
 )
 from policies.values.resources import CPU, MEMORY, NOTHING, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.services import Service
 from policies.values.volumes import Attachment, Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 from sources.kube.decode.fields import (
     amount,
@@ -109,6 +110,34 @@ def decode_device_class(raw: _Raw) -> tuple[str, ...]:
     implicit = f"deviceclass.resource.kubernetes.io/{raw['metadata']['name']}"
     declared = (raw.get("spec") or {}).get("extendedResourceName")
     return (implicit, intern_text(declared)) if declared else (implicit,)
+
+
+def decode_namespace(raw: _Raw) -> Namespace:
+    """Read a namespace.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    metadata = raw["metadata"]
+    annotations = relevant_annotations(metadata.get("annotations"))
+    return Namespace(labels=labels_of(metadata.get("labels")), annotations=annotations)
+
+
+def decode_service(raw: _Raw) -> Service:
+    """Read a Service. One of the type ExternalName selects no pod, whatever its selector says.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    metadata = raw["metadata"]
+    spec = raw.get("spec") or {}
+    selector = None if spec.get("type") == "ExternalName" else spec.get("selector")
+    return Service(
+        namespace=intern_text(metadata["namespace"]),
+        name=metadata["name"],
+        selector=tuple(sorted(labels_of(selector).items())),
+        local="Local" in {spec.get("externalTrafficPolicy"), spec.get("internalTrafficPolicy")},
+    )
 
 
 def decode_pdb(raw: Mapping[str, Any]) -> Pdb:

@@ -19,7 +19,7 @@ from policies.values.data_stores import data_store_of
 from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
 from policies.values.pods import GATED, NOT_IN_SAMPLE, DeviceClaim, NodeVolume, Owner, Phase, Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, Resources, total, whole
-from policies.values.state_signs import CLIENT_SIDECARS, NO_PORT, STORE_PORTS, names_server, sign_in_name
+from policies.values.state_signs import CLIENT_SIDECARS, STORE_PORTS, sign_in_name, strongest_sign
 from policies.values.steering import STEERED_TO
 from policies.values.stray_objectives import annotations_to_keep
 from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE, Detachment
@@ -40,6 +40,7 @@ from sources.kube.decode.fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
+from sources.kube.decode.images import decode_version
 from sources.kube.decode.objects import groups_of
 from sources.kube.decode.probes import decode_start_allowance
 from sources.kube.decode.requests import _deferred_growth, _requests_and_parts, handed_out
@@ -88,6 +89,8 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.soft_spread = has_soft_spread(spec)
     running = _running_containers(spec)
     _read_signs(pod, metadata, running)
+    pod.floating_tag, pod.version = decode_version(spec, status)
+    pod.host_network = bool(spec.get("hostNetwork"))
     pod.limits = _limits(running, spec, status)
     pod.start_allowance = shared_seconds(decode_start_allowance(spec))
     if pod.devices:
@@ -195,15 +198,11 @@ def _find_signs(containers: list[Any], owner: tuple[str, str] | None, component:
 def _state_sign(containers: list[Any], workload: str) -> str:
     """Find a sign of state in a container, a sidecar, or the name of the workload."""
     own_containers = [(name, *rest) for name, *rest in containers if name not in CLIENT_SIDECARS] or containers
-    listens = False
+    signs = []
     for name, image, _, _, ports in own_containers:
-        if sign := sign_in_name(image or "") or sign_in_name(name or ""):
-            return sign
-        for port in ports or ():
-            if port.get("containerPort") in STORE_PORTS:
-                return str(port["containerPort"])
-            listens = True
-    return sign_in_name(workload) or ("" if listens or names_server(workload) else NO_PORT)
+        signs += [sign_in_name(image or ""), sign_in_name(name or "")]
+        signs += [str(port["containerPort"]) for port in ports or () if port.get("containerPort") in STORE_PORTS]
+    return strongest_sign([*signs, sign_in_name(workload)])
 
 
 _SIGNS: Final = DecodeCache(_find_signs)

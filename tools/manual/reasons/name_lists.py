@@ -63,9 +63,9 @@ def _workers() -> Iterator[str]:
 def _signs_of_state() -> Iterator[str]:
     yield "### Signs of state"
     yield (
-        "A pod with a sign of state keeps its emptyDirs, and needs a readiness probe for its replacement to start "
-        "first. The signs include a data store's name, a PVC, an emptyDir with a name such as `data`, and these words "
-        "in the name of an image, a container or the Deployment:"
+        "A single replica with a sign of state needs a readiness probe for its replacement to start first. If the sign "
+        "is of work that must not run twice, it needs an opt-in. The signs include a data store's name, and these "
+        "words in the name of an image, a container or the Deployment:"
     )
     meanings = state_signs._WORDS  # noqa: SLF001  # only this page needs the whole list
     items = [f"* {meaning}: {_quoted(words.split())}" for meaning, words in meanings.items()]
@@ -75,7 +75,7 @@ def _signs_of_state() -> Iterator[str]:
 
 def _scratch_volumes() -> Iterator[str]:
     yield "### Scratch volumes (emptyDir)"
-    yield "The preset allows these emptyDirs to be lost, even if the pod has a sign of state."
+    yield "The preset allows these emptyDirs to be lost."
     items = []
     for match in load_preset("recommended-v2").policy.eviction.discard_empty_dirs.matching:
         owner = " or ".join(match.owner_kinds) or "workload"

@@ -18,6 +18,10 @@ rules:
 - apiGroups: [""]
   resources: [nodes, pods, namespaces, persistentvolumes, persistentvolumeclaims]
   verbs: [list, watch]
+# To tell a server from a worker, and to see whether clients reach a pod through its node.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [list, watch]
 # To see whether a workload can spare a pod, and would recreate it.
 - apiGroups: [apps]
   resources: [deployments, replicasets, statefulsets, daemonsets]

@@ -189,7 +189,8 @@ eviction:  # what every eviction must respect
   onlyIfNodeBelow: 0.3  # a missed objective on a node below 70% load is not a placement problem
   maxBreachedShare: 50%  # nor is a breach by most replicas at once
   surge: {enabled: true}  # a Deployment's replacement is Ready before the old pod goes
-  likeRollingUpdate: true  # what a Deployment's own rolling update does, unless there is a sign of state
+  onlySafeMoves: true  # a pod that cannot surge stays, and so does a busy worker, unless its owner opts in
+  likeRollingUpdate: true  # a Deployment without a readiness probe surges too, with a longer wait
   placeholderRoom: true  # a replacement may preempt an idle pod of negative priority that only keeps capacity free
   statefulSetsForLoad: opt-in  # by the annotation bayplan.dev/move-for-load: "true"
   moveCost: {statefulSet: 4, claims: 3}  # other pods cost 1, and go first if that is enough
@@ -212,6 +213,9 @@ eviction:  # what every eviction must respect
               /usr/local/apisix, /opt/bitnami/kong/server, /.config, /.console, /.mongodb]
       names: [empty-dir]  # their volume for a read-only root file system
       ownerKinds: [Deployment]  # databases rewrite their configuration as they run
+    # Argo CD's keyring, working folders and plugins, which it fills again at each start.
+    - paths: [/app/config/gpg/keys, /helm-working-dir, /home/argocd, /home/argocd/cmp-server/plugins]
+      ownerKinds: [Deployment]
 steering:  # where a replacement goes
   avoidSource: 10m  # keep it off the node that its predecessor was evicted from
   reserveDestination: true  # and send it to the node that was checked

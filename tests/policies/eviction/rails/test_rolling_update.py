@@ -1,6 +1,7 @@
 """The signs of state, and the two permissions that they withhold."""
 
 from policies.eviction.rails.rolling_update import find_sign, ready_wait
+
 from policies.eviction.rails.storage import check_local_storage
 from policies.eviction.rails.two_copies import Copies, check_copies
 from policies.values.cluster import WorkloadRef

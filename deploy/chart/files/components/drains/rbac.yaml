@@ -18,6 +18,10 @@ rules:
 - apiGroups: [""]
   resources: [nodes, pods, namespaces, persistentvolumeclaims]
   verbs: [list, watch]
+# To tell a server from a worker, which gets no second copy.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [list, watch]
 # To see whether the workload allows a second pod.
 - apiGroups: [apps]
   resources: [deployments, replicasets]
