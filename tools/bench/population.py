@@ -205,6 +205,10 @@ class BulkCreator:
         self.each(wanted, make)
         return uids
 
+    def services(self, numbers: Iterable[int]) -> None:
+        """Create the Services of these workloads."""
+        self.each(numbers, lambda api, one: api.create(f"/api/v1/namespaces/{namespace(one)}/services", service(one)))
+
     def pods(self, pods: Iterable[Object]) -> None:
         """Create pods."""
         self.each(pods, lambda api, pod: api.create(f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods", pod))
@@ -246,6 +250,14 @@ def stored_controllers(number: int, replicas: int) -> tuple[Object, Object]:
     replica_set = _replica_set(deployment, replicas) | {"status": _counts(replicas)}
     replica_set["metadata"]["uid"] = replica_set["metadata"]["name"]
     return deployment, replica_set
+
+
+def service(workload: int) -> Object:
+    """Return a workload's Service. Without one, its pods count as workers."""
+    name = workload_name(workload)
+    spec = {"selector": {"app": name}, "ports": [{"port": 8080}]}
+    metadata = {"name": name, "namespace": namespace(workload)}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
 
 
 def _node(number: int, shape: NodeShape) -> Object:

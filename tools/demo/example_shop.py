@@ -12,7 +12,7 @@ from bayplan.assess.inputs import AssessInputs
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU
 from policies.values.signals import Floats
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from sources.kube.listing import list_cluster
 from sources.signals.past_use import FINEST_STEP, RESOURCES, NodeUse, PodUse, capacity
 
@@ -56,6 +56,7 @@ def _start_shop() -> Cluster:
         for key, app in _APPS.items():
             namespace, name = key.split("/")
             server.put(deployment(name, namespace=namespace, replicas=len(app.nodes), cores=0, spec=_pod_spec(app)))
+            server.put(service(name, namespace=namespace))
             pods = [one["metadata"] for one in server.all("pods", namespace) if "nodeName" not in one["spec"]]
             for pod, number in zip(pods, app.nodes, strict=True):
                 server.bind(pod["name"], f"worker-{number}", namespace)

@@ -15,6 +15,8 @@ from controlplane.api import Api, ApiRefusedError
 from controlplane.exporter import NodeUse, PodLocation, PodUse, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.objects import Object, PodShape
 from simulator import prometheus
+from simulator.cluster import service
+from simulator.controllers.workloads import IMAGE
 from simulator.loads import DemandModel, Machine, NodeDemand, Profile
 from simulator.prometheus import RunningPod
 from simulator.story.scenario import NAMESPACE, VETO
@@ -25,6 +27,7 @@ _APART: Final = {"placement": "apart"}
 _APART_TERM: Final = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": _APART}}
 _REPELS: Final = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [_APART_TERM]}}
 _CONTAINER: Final = {
+    "image": IMAGE,
     "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}},
     "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}],  # noqa: S108  # a path in a container that never runs
 }
@@ -47,7 +50,7 @@ class DemoWorkload:
     apart: bool = False
 
     def objects(self) -> Iterator[Object]:
-        """Yield the workload, its PodDisruptionBudget, and an autoscaler for a Deployment of several replicas."""
+        """Yield the workload, its Service and PDB, and an autoscaler for a Deployment of several replicas."""
         shape = PodShape(
             cpu=f"{self.cores * 1000:.0f}m",
             labels=_APART if self.apart else {},
@@ -57,6 +60,7 @@ class DemoWorkload:
         body = (objects.stateful_set if self.stateful else objects.deployment)(self.name, self.replicas, shape)
         body["spec"]["template"]["spec"]["containers"][0].update(_CONTAINER)
         yield body
+        yield service(self.name, namespace=NAMESPACE)
         yield objects.pdb(self.name, app=self.name, minAvailable=max(1, self.replicas - 1))
         if self.replicas > 1 and not self.stateful:
             target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name}

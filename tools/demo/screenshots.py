@@ -19,7 +19,7 @@ from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from launching.browser import chromium
 from policies.model.presets import DEFAULT_PRESET, preset_text
-from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.loads import DemandModel, Profile
 from simulator.prometheus import running
 from simulator.story import scenario
@@ -59,6 +59,7 @@ def _busy_cluster() -> SimulatedCluster:
     cluster.server.put(deployment("batch", namespace="data", replicas=_NODES, cores=9, annotations=veto))
     for app in _SERVICES:
         cluster.server.put(deployment(app, namespace="shop", replicas=40, cores=2), budget(app, namespace="shop"))
+        cluster.server.put(service(app, namespace="shop"))
     cluster.run(60)
     chance = random.Random(1)  # noqa: S311  # a repeatable load, no secret
     pods = running(cluster.server.peek("pods"))
@@ -77,10 +78,10 @@ def _watch(page: Page, cluster: SimulatedCluster) -> None:
     """Serve the live page of the cluster's extender, and let it run for some minutes before the picture."""
     if cluster.extender is None:
         raise ValueError("the cluster has no extender")
-    service, app, stop = cluster.extender.service, Flask(__name__), threading.Event()
-    reader, title = FrameReader(service.memory), "bayplan-system/extender-0"
+    extender, app, stop = cluster.extender.service, Flask(__name__), threading.Event()
+    reader, title = FrameReader(extender.memory), "bayplan-system/extender-0"
     app.register_blueprint(
-        LivePage(reader, title=title, clock=cluster.clock, warnings=service.readiness.remarks).routes
+        LivePage(reader, title=title, clock=cluster.clock, warnings=extender.readiness.remarks).routes
     )
     server = AdminServer(app, host="127.0.0.1", port=0)
     threading.Thread(target=server.run, args=(stop,), daemon=True).start()

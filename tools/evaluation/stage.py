@@ -14,7 +14,7 @@ from controlplane.incidents.collecting import excusing
 from controlplane.incidents.kinds import Expectation, IncidentKind
 from evaluation.crashes.processes import DEAD, EXPLAINED_BY_DEATH
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.faults import RecordedCall, Serve
 from simulator.kube.objects import Raw, kind_named, merged, timestamp
@@ -111,7 +111,7 @@ class Stage:
         """Create a workload whose first pods start on `nodes`; None is left to kube-scheduler.
 
         Each pod requests `cores` and as many GiB, and by default uses half of both.
-        A `starts_in` of None means no probe.
+        A `starts_in` of None means no probe and no Service.
         """
         spec = {"terminationGracePeriodSeconds": 5} | (spec or {})
         marks = PINNED if pinned else None
@@ -119,6 +119,7 @@ class Stage:
         if starts_in is not None:
             probe = {"tcpSocket": {"port": 80}, "initialDelaySeconds": starts_in}
             raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+            self.server.put(service(app, namespace=namespace))
         self.namespaces[app] = namespace
         self.set_load(app, cores / 2 if uses is None else uses)
         self._sizes[app] = MemoryProfile(size=(cores / 2 if gib is None else gib) * GIB)

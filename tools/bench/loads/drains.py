@@ -68,6 +68,7 @@ def _pdb(number: int) -> Object:
 
 _LISTS: Final[dict[str, tuple[Make, int]]] = {
     "namespaces": (lambda number: {"metadata": {"name": population.namespace(number)}}, population.NAMESPACES),
+    "services": (population.service, SIZES.workloads),
     "deployments": (lambda number: _controllers(number)[0], SIZES.workloads),
     "replicasets": (lambda number: _controllers(number)[1], SIZES.workloads),
     "poddisruptionbudgets": (_pdb, SIZES.workloads + _MORE_PDBS),

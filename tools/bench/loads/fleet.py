@@ -168,6 +168,7 @@ class FleetHandler(KubeHandler):
 
         lists: dict[str, tuple[Make, int]] = {
             "/api/v1/namespaces": (_namespace, population.NAMESPACES),
+            "/api/v1/services": (population.service, sizes.workloads),
             "/apis/apps/v1/deployments": (controller(0), sizes.workloads),
             "/apis/apps/v1/replicasets": (controller(1), sizes.workloads),
         }

@@ -13,6 +13,7 @@ _KINDS: Final = {
     "pods": "Pod",
     "nodes": "Node",
     "namespaces": "Namespace",
+    "services": "Service",
     "deployments": "Deployment",
     "replicasets": "ReplicaSet",
     "statefulsets": "StatefulSet",

@@ -188,6 +188,7 @@ def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
     peer.make_evictions_dry(plane.admin)
     crowd.nodes(range(sizes.nodes), contest.shape)
     uids = crowd.workloads(range(sizes.workloads), replicas=sizes.pods // sizes.workloads)
+    crowd.services(range(sizes.workloads))
     now = time.time()
     crowd.pods(contest.pod(number, sizes, uids[number % sizes.workloads], now) for number in range(sizes.pods))
     population.wait_running(plane.admin, timeout=600)

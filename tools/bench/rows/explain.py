@@ -95,6 +95,7 @@ def _lists(pods: list[Object], admin_port: int) -> dict[str, list[Object]]:
         "nodes": [population.node(_HOT)],
         PODS: [extender],
         f"/api/v1/namespaces/{namespace}/pods": pods,
+        f"/api/v1/namespaces/{namespace}/services": [population.service(_HOT)],
         f"/apis/apps/v1/namespaces/{namespace}/deployments": [deployment],
         f"/apis/apps/v1/namespaces/{namespace}/replicasets": [deployment | {"metadata": metadata}],
         f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets": [budget],

@@ -15,7 +15,7 @@ from typing import Final
 import yaml
 
 from policies.model.presets import DEFAULT_PRESET, preset_text
-from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS
 from simulator.loads import CPU, DemandModel, Machine, Profile
@@ -62,6 +62,7 @@ def steady(nodes: int) -> SimulatedCluster:
     cluster.server.put(*(node(f"node-{at}") for at in range(nodes)))
     for at, app in enumerate(apps):
         cluster.server.put(deployment(app, namespace=f"team-{at // 10}", replicas=_REPLICAS, cores=1.0))
+        cluster.server.put(service(app, namespace=f"team-{at // 10}"))
     cluster.run(_WARM_UP)
     residents = {node: pod for pod, node in cluster.scraper.scrapes[-1].places.items()}
     for pod in [*residents.values()][::_HOT_EVERY]:
@@ -80,7 +81,7 @@ def eventful(nodes: int) -> SimulatedCluster:
     for at, app in enumerate(apps):
         raw = deployment(app, namespace=f"team-{at // 10}", replicas=5, cores=0.6)
         raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
-        cluster.server.put(raw, budget(app, namespace=f"team-{at // 10}"))
+        cluster.server.put(service(app, namespace=f"team-{at // 10}"), raw, budget(app, namespace=f"team-{at // 10}"))
 
     def shift(busy: list[str]) -> None:
         busy = [*busy, chance.choice(apps)][-_BUSY_WORKLOADS:]

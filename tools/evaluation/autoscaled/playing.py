@@ -19,7 +19,7 @@ from policies.model.policy import Policy
 from policies.values.pods import SAFE_TO_EVICT
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup, ScalingLog
 from simulator.autoscaling.replicas import ReplicaAutoscaler
-from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node
+from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.estimate.outcome import HOT
 from simulator.kube.objects import Raw
@@ -175,4 +175,5 @@ def _manifests(workload: RecordedWorkload, namespace: str) -> list[Raw]:
     )
     probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": START_UP}
     raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
-    return [raw, budget(workload.name, namespace=namespace)] if workload.has_budget else [raw]
+    objects = [service(workload.name, namespace=namespace), raw]
+    return [*objects, budget(workload.name, namespace=namespace)] if workload.has_budget else objects

@@ -29,7 +29,7 @@ from evaluation.known.causes import KnownFinding, triage
 from evaluation.known.evidence import Evidence
 from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
-from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.controllers.standard import DisruptionController, Kubelets, QuotaController
 from simulator.controllers.workloads import Deployments, GarbageCollectorController, ReplicaSets
 from simulator.kube.objects import Raw, merged
@@ -249,7 +249,7 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
     pod = {"containers": [container], "terminationGracePeriodSeconds": 5}
     made = deployment(app, namespace=app, replicas=dice.choice((1, 1, 1, 2, 2, 3, 4)), cores=0, spec=pod)
     spec = {"minReadySeconds": dice.choice((0, 0, 15)), "revisionHistoryLimit": dice.choice((0, 10))}
-    objects = [merged(made, {"spec": spec})]
+    objects = [service(app, namespace=app), merged(made, {"spec": spec})]
     if limit := dice.choice(_PDBS):
         objects.append(merged(budget(app, namespace=app), {"spec": {"maxUnavailable": None} | limit}))
     return objects

@@ -14,7 +14,7 @@ from evaluation.differential.outcomes import Outcome, Recorder
 from evaluation.differential.scenes import NAMESPACE, NEWCOMER, PRESET, Scene, Workload
 from policies.values.resources import milli
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
-from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.controllers.workloads import active
 from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Rights, rights_of
@@ -139,7 +139,8 @@ def _manifests(workload: Workload) -> list[Raw]:
     if workload.recreate:
         made["spec"]["strategy"] = {"type": "Recreate"}
     pdb = merged(budget(name, namespace=NAMESPACE), {"spec": {"maxUnavailable": None, **workload.pdb}})
-    return [made, pdb] if workload.pdb else [made]
+    objects = [service(name, namespace=NAMESPACE), made] if workload.served else [made]
+    return [*objects, pdb] if workload.pdb else objects
 
 
 def _install(cluster: SimulatedCluster, scene: Scene) -> None:

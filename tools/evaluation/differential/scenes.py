@@ -31,6 +31,7 @@ class Workload:
     apart: bool = False  # a required anti-affinity gives each pod its own node
     recreate: bool = False
     objective: bool = False  # for its latency
+    served: bool = True  # whether a Service selects its pods; without one, it is a worker
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -77,6 +78,7 @@ def draw_scene(seed: int) -> Scene:
     nodes = [f"n{number}" for number in range(1, dice.randint(3, 5) + 1)]
     pdbs = dice.choice((_PDBS, _PDBS[:1]))
     workloads = tuple(_draw_workload(name, nodes, pdbs, dice) for name in "abcd"[: dice.randint(2, 4)])
+    workloads = _with_workers(workloads, seed)
     largest = max(workloads, key=lambda one: len(one.nodes)).name
     actors = [_draw_actor("n1", largest, dice)]
     if dice.choice((True, False, False, False)):
@@ -111,7 +113,7 @@ def draw_preset_scene(seed: int) -> Scene:
     return replace(
         scene,
         whole_preset=True,
-        workloads=(replace(first, objective=True), *others),
+        workloads=(replace(first, objective=True, served=True), *others),
         actors=tuple(replace(one, returns_after=returns) if one.notice == math.inf else one for one in scene.actors),
     )
 
@@ -130,6 +132,12 @@ def _draw_workload(name: str, nodes: Sequence[str], pdbs: Sequence[Raw], dice: r
         apart=apart,
         recreate=not dice.randrange(10),
     )
+
+
+def _with_workers(workloads: Sequence[Workload], seed: int) -> tuple[Workload, ...]:
+    """Take the Service from about one workload in five."""
+    dice = random.Random(f"workers {seed}")  # noqa: S311  # repeatable by design
+    return tuple(replace(one, served=dice.randrange(5) > 0) for one in workloads)
 
 
 def _draw_actor(node: str, workload: str, dice: random.Random) -> Actor:

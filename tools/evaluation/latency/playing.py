@@ -40,7 +40,9 @@ def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures
     places = {servers.WEB: [0, 1] * (servers.WEB_REPLICAS // 2), servers.STORE: [0]}
     places |= {f"neighbour-{number}": [number % 2] for number in range(len(episode))}
     with monitored_cluster(generator, keep=keep) as (cluster, prometheus):
-        lay_out(cluster, [*servers.web_objects(), *map(servers.neighbour, range(len(episode)))], places, servers.page())
+        numbers = range(len(episode))
+        bodies = [*servers.web_objects(), *map(servers.neighbour, numbers), *map(servers.neighbour_service, numbers)]
+        lay_out(cluster, bodies, places, servers.page())
         with arms.running(arm, cluster.plane, prometheus), Observer(cluster.plane.admin, PODS) as pods, favoured():
             quiet = figures_of(generator.send(_QUIET_SECONDS + _PHASES[seed % len(_PHASES)], seed=seed))
             with ThreadPoolExecutor(1) as pool:

@@ -70,6 +70,7 @@ def _bodies(cluster: RealCluster, *, annotated: bool) -> list[Object]:
         web["metadata"]["annotations"] = {"bayplan.dev/latency": _GOAL}
     requests = [(web, 100), (store, 40)]
     requests += [(servers.neighbour(number), request) for number, (_, request, _) in enumerate(_NEIGHBOURS)]
+    others += map(servers.neighbour_service, range(len(_NEIGHBOURS)))
     return [*(servers.requesting(*one) for one in requests), *others]
 
 

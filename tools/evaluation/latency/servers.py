@@ -20,6 +20,7 @@ STORE: Final = "store"
 WEB_REPLICAS: Final = 4
 WEB_ADDRESS: Final = "10.96.0.80"
 STORE_ADDRESS: Final = "10.96.0.79"
+_HEADLESS: Final = "None"
 PORT: Final = 8080
 POD_HEADER: Final = "X-Pod"
 _PAGE_WORDS: Final = 25_000
@@ -103,6 +104,11 @@ def neighbour(number: int) -> Object:
     probe = {"httpGet": {"path": "/ready", "port": PORT}, "periodSeconds": 2, "timeoutSeconds": 10}
     container = _container("main", "-serve", image=WORKLOAD_IMAGE, readinessProbe=probe)
     return objects.deployment(f"neighbour-{number}", 1, PodShape(spec={"containers": [container]}))
+
+
+def neighbour_service(number: int) -> Object:
+    """Return a neighbour's Service. Without one, it would count as a busy worker, which stays."""
+    return _service(f"neighbour-{number}", _HEADLESS)
 
 
 def requesting(deployment: Object, millicores: int) -> Object:

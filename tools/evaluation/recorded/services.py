@@ -17,7 +17,7 @@ from evaluation.recorded.traces import SLOTS_PER_DAY
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.signals import Floats
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import DAY, HOT
@@ -205,7 +205,7 @@ def _namespace(history: ClusterHistory, workload: int) -> str:
 
 
 def _populate(cluster: SimulatedCluster, history: ClusterHistory, loads: RecordedDemand) -> None:
-    """Create the nodes and Deployments, and bind each pod where the history has it."""
+    """Create the nodes, Deployments and Services, and bind each pod where the history has it."""
     cluster.server.put(*(node(f"n{at}", cores=CORES) for at in range(len(history.cores))))
     places = {}
     for workload in range(history.workloads):
@@ -221,6 +221,7 @@ def _populate(cluster: SimulatedCluster, history: ClusterHistory, loads: Recorde
         )
         probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": START_UP}
         raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+        cluster.server.put(service(f"w{workload}", namespace=_namespace(history, workload)))
         # With no pod unavailable, the rollout of a large pod would wait forever for room.
         cluster.server.put(merged(raw, {"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}}))
     for pod in cluster.server.all("pods"):

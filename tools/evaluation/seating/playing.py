@@ -12,6 +12,7 @@ from evaluation.seating.search import App, Case, Size
 from evaluation.stage import Stage, app_of
 from policies.values.pods import MOVE_FOR_LOAD
 from simulator.cluster import budget, node
+from simulator.controllers.workloads import IMAGE
 from simulator.kube.objects import Raw, merged
 from simulator.kube.store import StoreChange, controller_of
 from simulator.kube.writes import Writer
@@ -71,7 +72,7 @@ def _quantities(size: Size) -> Raw:
 
 
 def _deploy(stage: Stage, name: str, app: App, *, nodes: Sequence[str | None]) -> None:
-    container = {"name": "main", "image": "registry.invalid/main", "resources": {"requests": _quantities(app.size)}}
+    container = {"name": "main", "image": IMAGE, "resources": {"requests": _quantities(app.size)}}
     stage.deploy(
         name,
         nodes,
