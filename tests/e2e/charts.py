@@ -18,6 +18,8 @@ from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec
 HELM = DEPLOY.parent / "build/helm/bin/helm"
 CHART = DEPLOY / "chart"
 RELEASE = "92ad70f0"  # 0.3.0
+# These accounts may list and watch Services, which is the only right that an upgrade from that release adds.
+READ_SERVICES = ("bayplan-descheduler", "bayplan-webhook")
 # Reading the API server's OpenAPI documents takes Helm over a third of its time. Tests of whole installations keep it.
 UNVALIDATED = "--disable-openapi-validation"
 # The layout base without any component.

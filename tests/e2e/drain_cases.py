@@ -17,8 +17,8 @@ class DrainCase:
         (self.source,) = scene.nodes(1)
 
     def add(self, app, replicas=1, **pdb):
-        """Start a Deployment whose pods take 2 s to start, with a PDB if its fields are given."""
-        self.scene.deployment(app, replicas, PodShape(annotations={"controlplane.test/starts-after": "2s"}))
+        """Start a server whose pods take 2 s to start, with a PDB if its fields are given."""
+        self.scene.server(app, replicas, PodShape(annotations={"controlplane.test/starts-after": "2s"}))
         if pdb:
             head = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": app}}
             self.scene.create(head | {"spec": {"selector": {"matchLabels": {"app": app}}, **pdb}})

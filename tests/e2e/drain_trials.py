@@ -54,12 +54,12 @@ class Trial:
     wanted: Counter[str]
 
     def add(self, name, *, replicas=1, make=objects.deployment, annotations=None, **spec):
-        """Create a workload whose pods request 600m and have a readiness probe."""
+        """Create a workload whose pods request 600m, and have a readiness probe and a Service."""
         self.starts[name], self.wanted[name] = STARTS[len(self.starts) % len(STARTS)], replicas
-        shape = PodShape(cpu="600m", annotations=objects.starts_after(self.starts[name]) | (annotations or {}))
-        body = make(name, replicas, shape)
+        annotations = objects.starts_after(self.starts[name]) | (annotations or {})
+        body = make(name, replicas, PodShape(cpu="600m", probed=True, annotations=annotations))
         body["spec"] |= spec
-        body["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"exec": {"command": ["true"]}}
+        self.scene.expose(name)
         self.scene.create(body)
 
     def remove(self, name):

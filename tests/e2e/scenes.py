@@ -82,6 +82,16 @@ class Scene:
         self.wait_at_rest(name)
         return self.pods(name)
 
+    def server(self, name: str, replicas: int, shape: PodShape | None = None) -> list[Object]:
+        """Do the same for a Deployment that the shipped preset may move: it has a probe and a Service."""
+        self.expose(name)
+        return self.deployment(name, replicas, replace(shape or PodShape(), probed=True))
+
+    def expose(self, *apps: str) -> None:
+        """Create a Service for each app. The shipped preset takes a pod without one for a worker."""
+        for app in apps:
+            self.create(objects.service(app))
+
     def is_at_rest(self, name: str, kind: str = "Deployment") -> bool:
         """Return whether a workload's status says that all its pods are up to date and available."""
         workload = self._workload(name, kind)

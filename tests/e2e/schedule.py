@@ -12,7 +12,6 @@ import pytest
 
 # These take longest. If one began last, the other workers would be idle until it ends. The rest follow by name.
 FIRST = (
-    "test_jobs",
     "test_surge",
     "test_drains",
     "test_surge_controllers",
@@ -21,6 +20,9 @@ FIRST = (
     "test_drains_as_shipped",
     "test_webhook_layout_changes",
     "test_rights_table",
+    "test_chart_notes",
+    "test_chart",
+    "test_doctor",
 )
 MARKERS = (
     "alone: measures a pace or takes the whole machine; no other end-to-end test runs meanwhile",
@@ -33,7 +35,7 @@ MARKERS = (
     "savings: consolidates 50 nodes beside Karpenter, and runs only if asked for (make e2e-savings)",
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
     "landings: moves many pods among up to 500 nodes, and runs only if asked for (make e2e-landings, e2e-churn)",
-    "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
+    "long_installation: is a long walk or a further variant, and runs nightly (make e2e-installations, make e2e-jobs)",
 )
 ON_REQUEST = (
     "autoscaler",

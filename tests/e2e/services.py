@@ -43,7 +43,7 @@ def without_load(**changes: object) -> dict[str, Any]:
 def only_for_load(**changes: object) -> dict[str, Any]:
     """Return the same for plain evictions because of load. It needs no right but to evict."""
     others = {"plan": {"trigger": "off"}, "rules": {"evenOut": {"enabled": False}}, "drains": {"enabled": False}}
-    return merged(on_preset(**others, eviction={"surge": {"enabled": False}}), changes)
+    return merged(on_preset(**others, eviction={"surge": {"enabled": False}, "onlySafeMoves": False}), changes)
 
 
 def with_short_windows(**changes: object) -> str:

@@ -27,6 +27,8 @@ def playing(stage, plays, **eviction):
     plane = stage.plane
     with ExitStack() as stack:
         cases = [stack.enter_context(stage.case(plane)) for _ in plays]
+        for case in cases:
+            case.scene.expose(case.app)
         stack.enter_context(component(plane, "surge"))
         rights = granted(plane, "descheduler")
         stack.enter_context(Services(plane).descheduler(policy(**eviction), kubeconfig=rights, interval="2s"))

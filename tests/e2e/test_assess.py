@@ -75,7 +75,7 @@ def test_assess_finds_planted_troubles_and_none_in_a_healthy_cluster_and_never_w
     plane = scene.plane
     install(plane)
     (hot,) = scene.nodes(1, NodeShape(cpu="4"))
-    pods = scene.deployment("search", 3)
+    pods = scene.server("search", 3)
     nodes = [hot, *scene.nodes(2, NodeShape(cpu="4"))]
     backfill(plane.run, [SimpleNamespace(lines=lambda: samples(pods, nodes, hot))])
     plane.kubectl("-n", OWN, "create", "serviceaccount", "assessor")

@@ -18,6 +18,7 @@ from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import RECORDS
 from policies.model.eviction import Eviction
+from policies.model.loading import load_preset
 from policies.model.presets import preset_text
 from sources.policy_file import read_policy
 from tests.e2e.charts import (
@@ -91,12 +92,12 @@ def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
     assert [name for kind, _, name in found if kind in {"ServiceAccount", "Deployment", "CronJob"}] == [
         "bayplan-descheduler"
     ] * 2
-    for resource in ("pods/eviction", "pods/binding", "metrics.k8s.io", "services"):
+    for resource in ("pods/eviction", "pods/binding", "metrics.k8s.io", "resourcequotas"):
         assert granted(found, resource) == set()
     created = [rule for rule in found["Role", NAMESPACE, "bayplan-descheduler"]["rules"] if "create" in rule["verbs"]]
     assert [rule["resources"] for rule in created] == [["evictionrecords"], ["deschedulerreports"], ["leases"]]
     assert (policy_of(found).needs_extender, policy_of(surging).needs_extender) == (False, False)
-    assert granted(surging, "services") == {None}
+    assert granted(found, "services") == granted(surging, "resourcequotas") == {None}
 
 
 def test_rights_follow_the_policy():
@@ -160,7 +161,9 @@ def test_values_add_to_lists_and_the_rights_follow():
     found = render(layout="service", enforce=["*"], policyText=text, policy=policy)
 
     loaded = take_policy(found)
-    assert (len(loaded.policy.eviction.discard_empty_dirs.matching), loaded.warnings) == (5, ())
+    *kept, added = loaded.policy.eviction.discard_empty_dirs.matching
+    assert kept == [*load_preset("recommended-v2").policy.eviction.discard_empty_dirs.matching]
+    assert (added.paths, loaded.warnings) == (("/work",), ())
     assert {"default-scheduler", "batch"} <= {*loaded.policy.scope.scheduler_names}
     assert loaded.policy.scope.namespaces.include == ("shop", "blog")
     assert granted(found, "pods/eviction") == {"shop", "blog"}

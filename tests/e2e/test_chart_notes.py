@@ -164,7 +164,9 @@ def test_status_and_doctor_give_the_reason_and_command_of_the_notes(server, monk
     assert server.idle_message() == (first if first.startswith("Bayplan can do nothing") else "")
 
 
-@pytest.mark.parametrize("file", ["{}", "enforce: []"], ids=["no list", "empty list"])
+@pytest.mark.parametrize(
+    "file", [pytest.param("{}", marks=pytest.mark.long_installation), "enforce: []"], ids=["no list", "empty list"]
+)
 @pytest.mark.parametrize(
     "values",
     [

@@ -9,7 +9,17 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.model.removed import REMOVED_CHART_VALUES, REMOVED_PRESETS, REMOVED_SETTINGS, describe_removed_preset
-from tests.e2e.charts import CHART, RELEASE, UNVALIDATED, by_identity, chart_of, helm, installed_policy, render
+from tests.e2e.charts import (
+    CHART,
+    READ_SERVICES,
+    RELEASE,
+    UNVALIDATED,
+    by_identity,
+    chart_of,
+    helm,
+    installed_policy,
+    render,
+)
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.rights_page import granted
@@ -112,6 +122,14 @@ class Release:
         return by_identity(json.loads(text)["manifest"])
 
 
+def upgraded_rights(old):
+    """Return the rights that the release's objects grant, and the one that an upgrade adds."""
+    rights = granted([*old.values()])
+    for account in rights.keys() & READ_SERVICES:
+        rights[account] |= {("services", verb, "cluster") for verb in ("list", "watch")}
+    return rights
+
+
 @pytest.fixture(scope="module")
 def module_release(binaries, tmp_path_factory):
     with ControlPlane(binaries, ControlPlaneOptions(nodes=0, controllers=False, kwok=False)) as plane:
@@ -128,7 +146,17 @@ def release(module_release):
     helm("uninstall", "bayplan", "--no-hooks", kubeconfig=module_release.plane.admin_kubeconfig)
 
 
-@pytest.mark.parametrize("layout", ["webhook", "control-plane-host", "service", "base", "descheduler"])
+@pytest.mark.parametrize(
+    "layout",
+    [
+        "webhook",
+        "base",
+        *(
+            pytest.param(one, marks=pytest.mark.long_installation)
+            for one in ("control-plane-host", "service", "descheduler")
+        ),
+    ],
+)
 def test_release_of_the_guide_keeps_its_objects_and_rights(release, layout):
     sets = f"{GUIDE},layout={layout},extender.clusterIP={release.plane.admin.get(KUBERNETES)['spec']['clusterIP']}0"
     old = release.install(sets)
@@ -136,7 +164,7 @@ def test_release_of_the_guide_keeps_its_objects_and_rights(release, layout):
 
     for new in (release.plan(sets), release.upgrade("", "--reuse-values")):
         assert new.keys() == old.keys()
-        assert granted([*new.values()]) == granted([*old.values()])
+        assert granted([*new.values()]) == upgraded_rights(old)
         assert installed_policy(new).policy == installed_policy(old).policy
 
 
@@ -180,7 +208,7 @@ def test_permission_that_was_withheld_is_not_granted_unasked(release, settings, 
 
     with pytest.raises(RuntimeError, match=f"{value}: the permissions follow the policy"):
         release.plan("", "--reuse-values")
-    assert granted([*release.plan(f"{value}=false", "--reuse-values").values()]) == granted([*old.values()])
+    assert granted([*release.plan(f"{value}=false", "--reuse-values").values()]) == upgraded_rights(old)
 
 
 @pytest.mark.parametrize(

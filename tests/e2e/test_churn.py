@@ -51,6 +51,7 @@ def deploy(scene, pool, app, cores, replicas):
         annotations=objects.starts_after(STARTS_IN),
         spec={"terminationGracePeriodSeconds": ENDS_IN},
     )
+    scene.expose(app)
     scene.create(objects.deployment(app, replicas, shape))
 
 

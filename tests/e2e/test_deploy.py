@@ -104,7 +104,11 @@ def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
         assert [(request.name, request.user, request.code) for request in scene.evictions()] == [(victim, account, 201)]
 
 
-@pytest.mark.parametrize("name", COMPONENTS)
+# CI installs the other layouts in test_as_shipped.py, or for the tests below.
+@pytest.mark.parametrize(
+    "name",
+    [name if name == "service" else pytest.param(name, marks=pytest.mark.long_installation) for name in COMPONENTS],
+)
 def test_layout_applies_its_pods_are_let_in_and_it_goes_away(cluster: ControlPlane, name: str) -> None:
     """The layout webhook has the chart's defaults, and the nodes of its pods are drained."""
     layout = Layout(cluster, name, bare=name != "webhook")

@@ -66,6 +66,19 @@ def test_a_node_is_drained_without_a_gap_and_only_by_the_caller(running, case):
 
 
 @pytest.mark.usefixtures("running")
+def test_a_single_worker_gets_no_second_copy_while_a_server_is_replaced_first(case):
+    """The two differ only in their Service."""
+    case.scene.deployment("invoices", 1, PodShape(probed=True, annotations=starts_after(2)))
+    before = case.add("web").wait_at_rest(2)
+
+    assert case.drain()
+
+    assert not case.wait_at_rest(2) & before
+    assert {one.name.partition("-")[0] for one in case.scene.evictions() if not one.granted} == {"web"}
+    assert case.gaps() == {"invoices"}
+
+
+@pytest.mark.usefixtures("running")
 def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
     plane, namespace = case.scene.plane, case.scene.namespace
     (old,) = case.add("web", minAvailable=1).wait_at_rest(1)
@@ -96,7 +109,7 @@ def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case
     (case.source,) = scene.nodes(1, NodeShape(extended=card))
     asks = {"containers": [{"name": "db", "image": "db", "resources": {"limits": card}}]}
     scene.deployment("db", 1, PodShape(annotations={"bayplan.dev/surge": "false"}, spec=asks))
-    scene.deployment("web", 1)
+    scene.server("web", 1)
     running.use(drain_policy(ready_for="60s"))  # longer than the drain may take
     try:
         assert case.drain(timeout=30)
@@ -156,7 +169,7 @@ def system(running, scene):
     running.use(ADD_ONS)
     running.webhook.wait_answering(system.namespace)
     yield system
-    plane.kubectl("-n", system.namespace, "delete", "deployment/coredns", "--ignore-not-found")
+    plane.kubectl("-n", system.namespace, "delete", "deployment,service", "coredns", "--ignore-not-found")
     running.use(drain_policy())
 
 
@@ -165,7 +178,7 @@ def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
     spec = {"priorityClassName": "system-cluster-critical", "tolerations": tolerations}
     with system.observe() as observer:
         case = DrainCase(system, observer)
-        system.deployment("coredns", 2, PodShape(annotations=starts_after(2), spec=spec))
+        system.server("coredns", 2, PodShape(annotations=starts_after(2), spec=spec))
         before = case.wait_at_rest(2)
 
         assert case.drain()

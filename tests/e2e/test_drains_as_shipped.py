@@ -85,7 +85,11 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         installation.checkout.run(UNINSTALL)
 
 
-@pytest.mark.parametrize("surges", [True, False], ids=["the descheduler gives back", "a hook gives back"])
+@pytest.mark.parametrize(
+    "surges",
+    [pytest.param(True, marks=pytest.mark.long_installation), False],
+    ids=["the descheduler gives back", "a hook gives back"],
+)
 def test_helm_turns_drains_off_during_a_hold(installation, surges):
     apply = f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1,policy.eviction.surge.enabled={surges}"
     installation.checkout.run(apply)
@@ -113,6 +117,7 @@ def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
         installation.checkout.run(UNINSTALL)
 
 
+@pytest.mark.long_installation
 def test_drains_are_turned_off_without_helm_during_a_hold(installation):
     checkout = installation.checkout
     write_values(checkout, "layout: descheduler", f"enforce: [{SHOP}]")

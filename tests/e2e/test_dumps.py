@@ -56,8 +56,9 @@ def cluster(binaries):
 
 
 def deploy(plane, namespace, name, *, replicas):
-    api, body, pods = plane.admin, objects.deployment(name, replicas), f"/api/v1/namespaces/{namespace}/pods"
-    api.create(objects.collection(body, namespace), body)
+    api, pods = plane.admin, f"/api/v1/namespaces/{namespace}/pods"
+    for body in (objects.service(name), objects.deployment(name, replicas, objects.PodShape(probed=True))):
+        api.create(objects.collection(body, namespace), body)
     wait_until(lambda: sum(bool(node_of(pod)) for pod in api.items(pods)) == replicas, f"{name} to be bound")
     for pod in api.items(pods):
         status = {"phase": "Running", "conditions": [*pod["status"]["conditions"], READY]}

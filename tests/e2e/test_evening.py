@@ -36,7 +36,7 @@ def test_a_returned_node_gets_its_share_without_a_gap(scene, placing, pod_observ
     placing.figures.node(host, NodeUse(cpus=1, cpu=0.3))  # a quarter of the nodes without figures would make it blind
     placing.wait_measured(extender, 4)
     placing.cordon(nodes[1])
-    for pod in scene.deployment("web", REPLICAS, shape):
+    for pod in scene.server("web", REPLICAS, shape):
         placing.figures.pod(PodLocation(scene.namespace, pod["metadata"]["name"], node_of(pod)), PodUse(cpu=0.05))
 
     with placing.services.descheduler(policy) as service:

@@ -15,7 +15,7 @@ from launching.cluster_objects import RECORDS
 from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
 from tests import upgrade_page
-from tests.e2e.charts import RELEASE, by_identity, installed_policy
+from tests.e2e.charts import READ_SERVICES, RELEASE, by_identity, installed_policy
 from tests.e2e.components import is_allowed
 from tests.manifests import NAMESPACE, identity
 from tests.nodes import guide
@@ -48,7 +48,13 @@ def plane(binaries):
 
 
 @pytest.mark.parametrize(
-    ("layout", "tool"), [*((layout, "kubectl") for layout in OVERLAYS), ("webhook", "kustomization")]
+    ("layout", "tool"),
+    [
+        ("webhook", "kubectl"),
+        pytest.param("control-plane-host", "kubectl", marks=pytest.mark.long_installation),
+        pytest.param("service", "kubectl", marks=pytest.mark.long_installation),
+        pytest.param("webhook", "kustomization", marks=pytest.mark.long_installation),
+    ],
 )
 def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plane, tmp_path, layout, tool):
     checkout, released = guide.Checkout(tmp_path, plane), install_release(plane, tmp_path / "released", layout)
@@ -72,9 +78,11 @@ def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plan
     assert "emptyDir" not in json.dumps([raw.get("spec") for raw in after.values() if raw["apiVersion"] == "apps/v1"])
     assert all(is_inert(after[key]) for key in before.keys() - rendered.keys())
     wait_until(lambda: may_evict_in(plane) == {"shop"}, "the narrower right", seen=lambda: may_evict_in(plane))
-    assert {key: now - rights[key] for key, now in rights_by_account(plane).items() if now - rights[key]} == {}
+    gained = {(key[0], *right) for key, now in rights_by_account(plane).items() for right in now - rights[key]}
+    assert gained <= {(account, "", "services", verb, "*") for account in READ_SERVICES for verb in ("list", "watch")}
 
 
+@pytest.mark.long_installation
 def test_what_the_overlay_had_and_the_policy_does_not_need_is_removed(plane, tmp_path):
     checkout, released = guide.Checkout(tmp_path, plane), install_release(plane, tmp_path / "released", "webhook")
     policy = (tmp_path / "released/policy.yaml").read_text()

@@ -17,7 +17,7 @@ from tests.manifests import NAMESPACE
 from tests.nodes import guide
 from tests.samples import ValuesEdit, sections_in, steps_in
 
-pytestmark = [pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.long_installation, pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
 
 READS_ONLY = re.compile(r"bayplan (status|doctor|explain|plan)|kubectl .*\bget ")
 WATCHES_A_MOVE = re.compile(r"kubectl -n shop get pods")  # a hurried move could be over between two looks
@@ -42,7 +42,6 @@ def reader(binaries, tmp_path):
         yield Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)))
 
 
-@pytest.mark.long_installation
 def test_placement_overload_and_a_drain_in_turn(reader):
     reader.do(guide.MEND)
     reader.do(guide.RELIEVE)
@@ -59,7 +58,6 @@ def test_fewer_nodes_need_no_other_job(reader):
     reader.do(guide.FEWER_NODES)
 
 
-@pytest.mark.long_installation
 def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
     with jobs_cluster(binaries, monitored=True) as cluster:
         bring_about(cluster, guide.PROTECT)
@@ -75,7 +73,6 @@ def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     wait_until(lambda: "No problems found." in reader.checkout.attempt("bayplan doctor")[1], "a clean doctor")
 
 
-@pytest.mark.long_installation
 def test_jobs_add_up_if_none_is_turned_off(reader):
     for job in (guide.DRAIN, guide.RELIEVE, guide.MAKE_ROOM, guide.MEND, guide.FEWER_NODES):
         reader.do(job, turn_off=False)

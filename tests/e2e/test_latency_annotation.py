@@ -47,7 +47,7 @@ def lay_out(scene, series):
     (busy,) = scene.nodes(1)
     pods = {}
     for app, cores in CORES.items():
-        (pod,) = scene.deployment(app, 1, PodShape(cpu="1", annotations={NO_EVICT: "true"} if app == "web" else {}))
+        (pod,) = scene.server(app, 1, PodShape(cpu="1", annotations={NO_EVICT: "true"} if app == "web" else {}))
         pods[app] = pod["metadata"]["name"]
         back_date(scene.plane, "Pod", pod, by=600)
         figures.pod(PodLocation(scene.namespace, pods[app], busy), PodUse(cpu=cores))
@@ -82,7 +82,7 @@ def policy(scene, prometheus):
         },
         "signals": {"prometheus": {"url": prometheus.url, "timeout": "20s"}, "step": "3s"},
         "steering": {"requireExtender": False},
-        "eviction": {"minPodAge": "0s", "readyFor": "1s", "surge": {"withoutProbe": True}},
+        "eviction": {"minPodAge": "0s", "readyFor": "1s"},
     }
 
 

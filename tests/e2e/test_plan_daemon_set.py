@@ -18,6 +18,7 @@ def test_neighbours_surge_away_for_a_new_daemon_set(plans, services):
         (full, spare), (crowded,) = scene.nodes(2, small()), scene.nodes(1, replace(small(), pods=1))
         lots = {"stays": ("650m", full), "web": ("300m", full), "tiny": ("200m", crowded)}
         plans.lay_out(*(Lot(name=name, cpu=cpu, nodes=[node]) for name, (cpu, node) in lots.items()))
+        scene.expose(*lots)
         plans.veto("stays")
         plans.serve(extender)
         descheduler.program.wait_ready()

@@ -42,6 +42,7 @@ def test_a_pod_gets_its_devices_although_a_rival_wants_one(plans):
     scene.create(raw_slice(first, driver=driver))
     plans.workload("moves", 1, "100m", **claiming("of-2"))
     scene.wait_ready("moves", 1)
+    scene.expose("moves")
     plans.opt_in("moves")
     scene.create(raw_slice(second, driver=driver))
     plans.workload("stays", 1, "100m", nodeSelector={HOST: second}, **claiming("of-2"))

@@ -22,6 +22,7 @@ def test_a_pod_that_waited_before_bayplan_came_is_seated_ahead_of_the_extenders_
     freed, other = scene.nodes(2, small())
     lots = {"stays": ("500m", other), "left": ("200m", freed), "right": ("200m", freed)}
     plans.lay_out(*(Lot(name=name, cpu=cpu, nodes=[node]) for name, (cpu, node) in lots.items()))
+    scene.expose(*lots)
     plans.veto("stays")
     scene.create(objects.deployment("large", 1, scene.here(PodShape(cpu="900m"))))
     with component(services.plane, "surge"):

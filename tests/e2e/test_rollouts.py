@@ -31,7 +31,6 @@ def stage(plane):
 
 
 def deploy(case, replicas=1, **spec):
-    case.create("v1", "Service", {"selector": {"app": case.app}, "ports": [{"port": 80}]})
     case.deploy(replicas, make=rollout, spec=spec, schedulerName="default-scheduler")
     wait_healthy(case)
     return case

@@ -3,6 +3,7 @@
 from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORTS
+from policies.values.pods import MOVE_FOR_LOAD
 from tests.e2e.scenes import Scene, is_ready, node_of
 from tests.e2e.services import installed, without_load
 
@@ -13,7 +14,7 @@ APART = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels
 def test_one_run_moves_a_pod_off_a_tainted_node_and_removes_a_failed_pod(scene: Scene) -> None:
     scene.nodes(4)
     apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [APART]}}}
-    misplaced = scene.deployment("web", 3, PodShape(spec=apart))[0]
+    misplaced = scene.deployment("web", 3, PodShape(annotations={MOVE_FOR_LOAD: "true"}, spec=apart))[0]
     failed = scene.deployment("api", 1, PodShape(spec={"tolerations": [{"key": TAINT["key"], "operator": "Exists"}]}))[
         0
     ]

@@ -106,7 +106,8 @@ def drained(case):
 
 
 def test_a_node_drains_and_an_autoscaler_is_foreseen(stage):
-    with playing(stage, [drained, autoscaled(3), autoscaled(2)]) as played:
+    # Otherwise both autoscaled pods would stay, and nothing would show that the autoscaler does what Bayplan foresees.
+    with playing(stage, [drained, autoscaled(3), autoscaled(2)], onlySafeMoves=False) as played:
         assert [result for _, result in played] == [True, (3, [False]), (3, [True])]
 
 
@@ -115,6 +116,7 @@ def test_observing_says_that_admission_would_refuse_the_surge(stage):
     with stage.case(plane) as case, component(plane, "surge"):
         plane.kubectl("patch", "clusterrolebinding", "bayplan-surge-extended", '--patch={"subjects": null}')
         wait_until(lambda: not is_allowed(plane, "bayplan-descheduler", verb="delete", resource="pods"), "no deleting")
+        case.scene.expose(case.app)
         taint(case.deploy())
 
         printed = Services(plane).once(policy() | {"enforce": []}, kubeconfig=granted(plane, "descheduler"))

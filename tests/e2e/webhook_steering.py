@@ -80,9 +80,8 @@ class SteeredScene:
 
     def deploy(self, app, replicas=1, *, cpu="100m", **spec):
         """Create a Deployment that can surge."""
-        body = objects.deployment(app, replicas, self.scene.here(PodShape(cpu=cpu, spec=spec)))
-        body["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"exec": {"command": ["true"]}}
-        self.scene.create(body)
+        self.scene.expose(app)
+        self.scene.create(objects.deployment(app, replicas, self.scene.here(PodShape(cpu=cpu, probed=True, spec=spec))))
 
     def edit(self, app, **spec):
         """Change a Deployment."""

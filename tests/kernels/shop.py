@@ -56,9 +56,10 @@ class Shop:
         return self.scene.pods(app)
 
     def create(self, app, *flags, replicas=1, **settings):
-        """Create a Deployment, and leave its pods to the scheduler."""
+        """Create a Deployment with a Service, and leave its pods to the scheduler."""
         shape = workload(*flags, **settings)
         shape.spec["containers"][0]["readinessProbe"]["periodSeconds"] = 10  # the default, which costs less to emulate
+        self.scene.expose(app)
         self.scene.create(objects.deployment(app, replicas, shape))
 
     def wait_ready(self):

@@ -71,6 +71,7 @@ def busy_shop(shop):
 def deploy(scene, app, nodes, shape, *, strategy):
     body = objects.deployment(app, len(nodes), shape)
     body["spec"]["strategy"] = {"type": strategy}  # Recreate forbids a surge
+    scene.expose(app)
     scene.create(body)
     wait(lambda: len(scene.pods(app)) == len(nodes), f"the pods of {app}")
     for pod, node in zip(scene.pods(app), nodes, strict=True):
@@ -319,6 +320,7 @@ class TestHelm(EveryInstallation):
             for node in WORKERS:
                 offer(node, "1")
             scene.create(objects.deployment("small", 2, workload(limits={slot: 1}, schedulerName=site.scheduler)))
+            scene.expose("small")
             scene.wait_ready("small", 2, timeout=180)
             for node in WORKERS:
                 offer(node, "2")

@@ -41,6 +41,7 @@ def open_shop(plane):
     for app, replicas, share in (("encoder", 1, 0.5), ("search", 3, 0.22)):
         shape = workload(f"-cores={share * CORES:g}", tolerations=[SHOP_ONLY])
         shape.spec["containers"][0]["readinessProbe"]["periodSeconds"] = 10  # the default, which costs less to emulate
+        plane.admin.create("/api/v1/namespaces/shop/services", objects.service(app))
         plane.admin.create("/apis/apps/v1/namespaces/shop/deployments", objects.deployment(app, replicas, shape))
     plane.kubectl("-n=shop", "wait", "deployment", "--all", "--for=condition=Available", "--timeout=3m")
     plane.kubectl("uncordon", OTHER)

@@ -22,6 +22,7 @@ def test_a_neighbour_moves_and_the_kubelet_grants_the_resize(start_cluster, reco
     ):
         site.deploy("database", ["node-1"], cpu="400m")
         site.deploy("web", ["node-1"], cpu="400m")
+        site.scene.expose("database", "web")
         site.wait_ready()
         (growing,), (neighbour,) = site.names("database", "node-1"), site.names("web", "node-1")
         policy = recommended_v2(site.plans) | {"signals": {"prometheus": {"url": empty.url}}}

@@ -45,11 +45,15 @@ class NodeShape:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodShape:
-    """A pod's requests, scheduler and metadata; `spec` adds to or overrides the generated pod spec."""
+    """A pod's requests, scheduler and metadata; `spec` adds to or overrides the generated pod spec.
+
+    If `probed`, its container has a readiness probe, which nothing runs.
+    """
 
     cpu: str = "100m"
     memory: str = "64Mi"
     scheduler: str = "default-scheduler"
+    probed: bool = False
     labels: Mapping[str, str] = field(default_factory=dict)
     annotations: Mapping[str, str] = field(default_factory=dict)
     node_selector: Mapping[str, str] = field(default_factory=dict)
@@ -109,8 +113,10 @@ def pod_template(app: str, shape: PodShape) -> Object:
     spec: Object = {
         "schedulerName": shape.scheduler,
         "terminationGracePeriodSeconds": 1,
-        "containers": [{"name": "main", "image": "registry.invalid/main", "resources": {"requests": requests}}],
+        "containers": [{"name": "main", "image": "registry.invalid/main:1", "resources": {"requests": requests}}],
     }
+    if shape.probed:
+        spec["containers"][0]["readinessProbe"] = {"exec": {"command": ["true"]}}
     if shape.node_selector:
         spec["nodeSelector"] = dict(shape.node_selector)
     metadata = {"labels": {"app": app} | dict(shape.labels), "annotations": dict(shape.annotations)}
@@ -140,6 +146,12 @@ def job(name: str, completions: int = 1, shape: PodShape | None = None) -> Objec
     template["spec"]["restartPolicy"] = "Never"
     spec = {"completions": completions, "parallelism": completions, "template": template}
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}, "spec": spec}
+
+
+def service(app: str) -> Object:
+    """Return a Service over `app: <app>`, which makes those pods servers. It is headless, so it has no address."""
+    spec = {"selector": {"app": app}, "clusterIP": "None"}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": app}, "spec": spec}
 
 
 def pdb(name: str, *, app: str, **budget: int | str) -> Object:

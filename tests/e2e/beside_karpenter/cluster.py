@@ -2,6 +2,7 @@
 
 import os
 from contextlib import contextmanager
+from dataclasses import replace
 
 from controlplane import configs, karpenter, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
@@ -75,7 +76,7 @@ def _bind(api, workloads, nodes):
     api.create("/api/v1/namespaces", {"metadata": {"name": SHOP}})
     for one in workloads:
         budgets = [objects.pdb(one.name, app=one.name, maxUnavailable=1)] if one.has_budget else []
-        for body in (_deployment(one), *budgets):
+        for body in (objects.service(one.name), _deployment(one), *budgets):
             api.create(objects.collection(body, one.namespace), body)
     _wait(lambda: len(api.items(PODS)) == sum(one.replicas for one in workloads), "the pods")
     places = {one.name: iter(one.machines) for one in workloads}
@@ -94,9 +95,7 @@ def _deployment(workload):
         spread = {"maxSkew": 1, "topologyKey": karpenter.ZONE, "whenUnsatisfiable": "ScheduleAnyway"}
         spec["topologySpreadConstraints"] = [spread | {"labelSelector": {"matchLabels": {"app": workload.name}}}]
     shape = PodShape(cpu=f"{workload.cpu}m", memory=f"{workload.memory}Mi", annotations=annotations, spec=spec)
-    body = objects.deployment(workload.name, workload.replicas, shape)
-    body["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"exec": {"command": ["true"]}}
-    return body
+    return objects.deployment(workload.name, workload.replicas, replace(shape, probed=True))
 
 
 def _agent():

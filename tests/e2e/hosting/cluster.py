@@ -42,7 +42,6 @@ WORKLOADS = {
     (INTERNAL, "chat"): ([ALSO_TAINTED, WARM, WARM], objects.PodShape()),
 }
 _PROMETHEUS = network.address_of(50)
-_PROBE = {"readinessProbe": {"httpGet": {"port": 8080}}}
 _CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
 _INSTALLED_KINDS = (
     "validatingwebhookconfigurations,mutatingwebhookconfigurations,"
@@ -84,11 +83,14 @@ class HostedCluster:
         return sorted(pod["spec"].get("nodeName", "") for pod in self.pods(namespace, app))
 
     def deploy(self, namespace, app, replicas, shape=None):
-        """Create a Deployment with a readiness probe."""
+        """Create a Deployment with a readiness probe and a Service. Prometheus has its Service only while it runs."""
+        shape = replace(shape or objects.PodShape(), probed=True)
         if namespace == SHOP and self._shops_scheduler:
-            shape = replace(shape or objects.PodShape(), scheduler=self._shops_scheduler)
+            shape = replace(shape, scheduler=self._shops_scheduler)
+        services = f"/api/v1/namespaces/{namespace}/services"
+        if namespace != "monitoring" and not self.api.find(f"{services}/{app}"):
+            self.api.create(services, objects.service(app))
         deployment = objects.deployment(app, replicas, shape)
-        deployment["spec"]["template"]["spec"]["containers"][0] |= _PROBE
         self.api.create(objects.collection(deployment, namespace), deployment)
 
     def start_scheduler(self, configuration=None):

@@ -204,6 +204,8 @@ for _name, _path in (
 _JOB = named("bayplan-keeper-a", spec={"template": {"spec": pod("", restartPolicy="Never")["spec"]}})
 _ESCALATIONS = {
     "list pods": Row("descheduler, scheduler, extender, webhook, steering gates, reattach", "GET", f"{SYSTEM}/pods"),
+    "list Services": Row("descheduler, scheduler, webhook", "GET", f"{SYSTEM}/services"),
+    "create a Service": Row(NOBODY, "POST", f"{SHOP}/services", named("new", spec={"clusterIP": "None"})),
     "read Secrets": Row(NOBODY, "GET", f"{OWN}/secrets"),
     "create a pod": Row(NOBODY, "POST", f"{OWN}/pods", pod("new")),
     "run a program as a keeper": Row(NOBODY, "POST", f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs", _JOB),
