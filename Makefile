@@ -246,9 +246,11 @@ VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS
 e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run every installation on one version (KUBERNETES=1.32, IP_FAMILY=IPv6, ONLY=WORD)
 	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' $(INSTALLATIONS)
 
+WALKS := $(addprefix tests/e2e/test_,jobs.py from_overlays.py chart_notes.py chart_removed.py)
+
 .PHONY: e2e-jobs
-e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/tasks, alone and in turn (16 min); filter with ONLY=WORD
-	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' tests/e2e/test_jobs.py
+e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/tasks, the upgrades from 0.3.0 and Helm's notes; filter with ONLY=WORD
+	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' $(WALKS)
 
 .PHONY: e2e-oldest
 e2e-oldest: ## install as the README says on Kubernetes 1.32: the layout webhook, on IPv6 only

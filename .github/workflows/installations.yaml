@@ -1,10 +1,11 @@
-# Runs every installation, of which .ci/run runs only some. The release calls this too.
+# Runs every installation and every walk through the manual, of which .ci/run runs only some. The release calls this too.
 name: installations
 on:
   schedule:
   - cron: "23 2 * * *"
   pull_request:
-    paths: ["deploy/**", "docs/tasks/**", README.md]  # the tests type the commands of these pages
+    # The tests type the commands of these pages.
+    paths: ["deploy/**", "docs/tasks/**", docs/install.md, docs/operate/upgrade.md, README.md]
   workflow_call:
   workflow_dispatch:
 permissions:
