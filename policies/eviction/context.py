@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection, Container, Iterable, Iterator,
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 from itertools import filterfalse
-from typing import Any, Protocol
+from typing import Any, Final, Protocol
 
 from policies.buoyancy.expected_use import ExpectedUse
 from policies.eviction.known_load import KnownLoad, Samples
@@ -18,6 +18,7 @@ from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Refusal, Urgency, Victim
 from policies.values.index import ClusterIndex
+from policies.values.messages import CheckCause, with_cause
 from policies.values.pods import Pod
 from policies.values.recent_cpu import RecentCpu
 from policies.values.scale_ups import AutoscalerWait
@@ -25,6 +26,8 @@ from policies.values.sightings import Sightings
 from policies.values.signals import NodeStanding
 from policies.values.surges import Autoscaler
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
+
+_NOT_READ: Final = with_cause("the objects around the pod were not read", CheckCause.API_ERROR)
 
 
 class VictimIndex:
@@ -328,7 +331,7 @@ def live_context(  # noqa: PLR0913  # none has a default, so that none can be fo
         controls=controls or Controls(unreadable="they were not asked for"),
         records=records or (),
         has_ledger=records is not None,
-        surge_obstacle=lookups.obstacle if lookups else lambda _: "the objects around the pod were not read",
+        surge_obstacle=lookups.obstacle if lookups else lambda _: _NOT_READ,
         autoscaler_of=lookups.find_autoscaler if lookups else lambda _: None,
         **_fields_of(load),
     )

@@ -69,7 +69,14 @@ def test_the_shipped_preset_differs_from_the_defaults_only_in_what_bayplan_may_d
         "signals": {"resources"},
         "objectives": {"namespaces"},
         "rules": True,
-        "eviction": {"limits", "surge", "like_rolling_update", "discard_empty_dirs", "placeholder_room"},
+        "eviction": {
+            "limits",
+            "surge",
+            "only_safe_moves",
+            "like_rolling_update",
+            "discard_empty_dirs",
+            "placeholder_room",
+        },
         "drains": {"enabled"},
         "plan": {"trigger": True, "eviction": {"limits", "victims_per_workload"}},
     }

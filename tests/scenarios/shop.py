@@ -4,7 +4,7 @@ from collections import Counter
 
 import yaml
 
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
 from tests.scenarios.settings import BY_BUOYANCY
@@ -27,8 +27,9 @@ class Shop:
         self.cluster.close()
 
     def deploy(self, app, *nodes, uses, requests=0.1, **more):
-        """Start a Deployment's pods on these nodes; None leaves one to the scheduler."""
+        """Start a Deployment's pods on these nodes; None leaves one to the scheduler. It gets a Service."""
         self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
+        self.server.put(service(app, namespace="shop"))
         self.server.put(deployment(app, namespace="shop", replicas=len(nodes), cores=requests, **more))
         for pod, name in zip(self.pods(app), nodes, strict=True):
             if name:

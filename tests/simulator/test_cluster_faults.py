@@ -5,12 +5,12 @@ from contextlib import closing
 import pytest
 import yaml
 
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from simulator.loads import DemandModel, Profile
 from sources.kube.api import ApiError
-from tests.simulator.enforcing import policy
+from tests.simulator.enforcing import policy, server
 
 
 @pytest.fixture
@@ -29,7 +29,7 @@ def cluster():
 
 
 def deploy(cluster, app, replicas, **spec):
-    cluster.server.put(deployment(app, namespace="shop", replicas=replicas, cores=0.5, spec=spec))
+    cluster.server.put(*server(app, replicas=replicas, cores=0.5, spec=spec))
 
 
 def pods(cluster, app):

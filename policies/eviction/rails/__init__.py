@@ -13,6 +13,6 @@ A new reason against a second copy is a member of `Copies` and a row in `two_cop
 unless the intent `DRAIN` waives it.
 
 `eviction.onlySafeMoves` turns on `evicts_first.py`, `workers.py`, `versions.py` and `node_traffic.py`. They go by a
-pod's structure. Look for such a rule before you add a word to `state_signs.py` or `work_signs.py`. A word may only add
+pod's structure. Look for such a rule before you add a word to `policies/values/work_signs.py`: a word may only add
 protection.
 """

@@ -49,3 +49,26 @@
 - {<<: *busy, name: a GPU, pod: &gpu {workSign: "", requests: {nvidia.com/gpu: 1}}, refused: a device without a readiness probe}
 - {<<: *busy, name: a model server, pod: *gpu, template: {probed: true}, refused: null}
 - {<<: *busy, name: a runner in an older snapshot, pod: {stateSign: runner}, refused: '"runner" in its name'}
+
+# With onlySafeMoves, the Services decide.
+- &unserved
+  name: no Service selects it
+  policy: {onlySafeMoves: true}
+  pod: {workSign: "", requests: {cpu: 1000}}
+  workload: {wanted: 3}
+  recent: {peak: 3.8}
+  rules: *rules
+  refused: "default/web-0: no Service selects it, so it counts as a worker, and it used up to 3.80 cores"
+- {<<: *unserved, name: although its name says that it serves, pod: {workSign: answers-requests, requests: {cpu: 1000}}}
+- {<<: *unserved, name: also on a tainted node, candidate: {rule: nodeTaints}}
+- {<<: *unserved, name: one that is idle, recent: {peak: 0.01}, refused: null}
+- {<<: *unserved, name: one with a GPU, pod: *gpu, recent: {peak: 0.0}, refused: the usage of its device is not measured}
+- {<<: *unserved, name: a Service selects it, services: &served [{name: web}], refused: null}
+- {<<: *unserved, name: a Service without a selector, services: [{name: web, selector: {}}]}
+- {<<: *unserved, name: a word adds protection, services: *served, pod: *agent, refused: '"agent" in its name'}
+- {<<: *unserved, name: no word takes any away, services: *served, pod: {workSign: answers-requests, graceSeconds: 600}, refused: 600 s}
+- {<<: *unserved, name: a probe stands in for Services that were not saved, services: null, template: {probed: true}, refused: null}
+- {<<: *unserved, name: its workload opts in, workload: *willing, refused: null}
+- {<<: *unserved, name: its namespace opts in, namespace: &team {bayplan.dev/move-for-load: "true"}, refused: null}
+- {<<: *unserved, name: but it is a single replica, namespace: *team, workload: {wanted: 1}}
+- {<<: *unserved, name: but its workload refuses, namespace: *team, workload: {wanted: 3, annotations: {bayplan.dev/move-for-load: "false"}}}

@@ -42,10 +42,10 @@ class _Source:
         return self.meter.measure([pod], NODES, LOADED, now=now).get(pod.uid)
 
 
-def test_a_web_pod_costs_no_query():
+def test_without_a_worker_nothing_is_queried():
     source = _Source(1.0)
 
-    assert (source.measure(pod=make_pod(work_sign="")), source.asked) == (None, [])
+    assert (source.meter.measure([], NODES, LOADED, now=1000.0), source.asked) == ({}, [])
 
 
 def test_the_past_of_a_busy_worker_is_not_read():

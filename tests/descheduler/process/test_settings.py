@@ -22,7 +22,7 @@ from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.scripted import At, ScriptedSignals
 from tests.descheduler.site import CPU, EXTENDER, OWN, WIDE, Site
-from tests.raw import raw_claim, raw_stateful_set, raw_template, raw_volume
+from tests.raw import raw_claim, raw_stateful_set, raw_volume
 
 SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}
 BASE: Final[Raw] = {
@@ -98,11 +98,8 @@ def claimed(site: Site) -> None:
     edit("pods", "web-0", {"spec": {"volumes": volumes}})(site)
 
 
-def stateless(site: Site) -> None:
-    """Give `web-0` scratch space, and the image and strategy by which signs of state are judged."""
-    (container,) = raw_template({})["spec"]["containers"]
-    spec = {"containers": [container | {"image": "web"}], "volumes": [{"name": "tmp", "emptyDir": {}}]}
-    edit("pods", "web-0", {"spec": spec})(site)
+def rolling(site: Site) -> None:
+    """Give `web` the strategy with which its pods may surge."""
     edit("deployments", "web", {"spec": {"strategy": {"type": "RollingUpdate"}}})(site)
 
 
@@ -218,7 +215,13 @@ SCENARIOS: Final = (
         values=({}, {"all": True}),
         prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "tmp", "emptyDir": {}}]}}),
     ),
-    Scenario(setting="eviction.likeRollingUpdate", values=(False, True), prepare=stateless),
+    Scenario(
+        setting="eviction.likeRollingUpdate",
+        values=(False, True),
+        prepare=rolling,
+        given={"eviction.surge.enabled": True},
+    ),
+    Scenario(setting="eviction.onlySafeMoves", values=(False, True)),
     Scenario(setting="eviction.protectedStorageClasses", values=(["fast"], ["disk"]), given=SAME_COST, prepare=claimed),
     Scenario(
         setting="eviction.evictPodsWithHostPaths",

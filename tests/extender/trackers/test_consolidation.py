@@ -197,13 +197,12 @@ def test_the_extender_decodes_enough_to_tell_a_pin_and_takes_nothing_unknown_for
 @pytest.mark.parametrize(
     ("kind", "volume", "rail"),
     [
-        ("ReplicaSet", {"name": "logs", "emptyDir": {}}, None),
-        ("ReplicaSet", {"name": "data", "emptyDir": {}}, "local-storage"),
+        ("ReplicaSet", {"name": "logs", "emptyDir": {}}, "local-storage"),
         ("ReplicaSet", {"name": "logs", "hostPath": {"path": "/var/log"}}, "local-storage"),
         ("StatefulSet", {"name": "logs", "emptyDir": {}}, "local-storage"),
     ],
 )
-def test_what_a_rolling_update_discards_is_no_pin(kind, volume, rail):
+def test_a_local_volume_is_a_pin_although_a_rolling_update_discards_it(kind, volume, rail):
     policy = load(
         "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], eviction: {likeRollingUpdate: true}}",
         file="p",

@@ -45,4 +45,4 @@ def test_an_input_that_was_not_read_refuses_the_eviction(unread):
 
 
 def test_no_pod_surges_unless_its_surroundings_were_read():
-    assert ask_for_obstacle(make_candidate(), build()) == "the objects around the pod were not read"
+    assert ask_for_obstacle(make_candidate(), build()).message == "the objects around the pod were not read"

@@ -177,7 +177,7 @@ def test_adding_is_not_suggested_inside_an_entry():
 @pytest.mark.parametrize(
     ("text", "lost"),
     [
-        (SCRATCH % "[{paths: [/work]}]", "4 of its entries"),
+        (SCRATCH % "[{paths: [/work]}]", "5 of its entries"),
         (SCRATCH % "{replace: [{paths: [/work]}]}", None),
         (SCRATCH % "[]", None),
         (SHORT + "scope: {namespaces: {exclude: [ops]}}", "kube-system, monitoring"),

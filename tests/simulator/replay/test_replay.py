@@ -238,6 +238,7 @@ def test_a_pod_decodes_to_what_was_recorded(kind):
             NodeVolume(name="logs", host_path=True),
         ),
         disks=(Attachment("ebs.csi.aws.com", "vol-1"),),
+        host_network=True,
         constraints=Constraints(node_features=("UserNamespacesHostNetworkSupport", "VolumeBindMountOptions")),
         preempts=False,
     )

@@ -288,7 +288,7 @@ OBSTACLES = {
         Fail(Failure(403, "Forbidden", "denied")), method="PATCH", path=POD
     ),
     "could not be read": lambda site: site.server.faults.add(
-        Fail(Failure(403, "Forbidden", "denied")), path="*/services"
+        Fail(Failure(403, "Forbidden", "denied")), path="*/namespaces/*/services"
     ),
 }
 

@@ -19,9 +19,10 @@ from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster, Node, Pdb, Taint, Workload
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Landing, RecordState, Verdict, Victim
-from policies.values.pods import Group, Owner, Phase, Pod
+from policies.values.pods import Constraints, Group, HostPort, Owner, Phase, Pod
 from policies.values.recent_cpu import RecentCpu
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.services import Service
 from policies.values.sightings import Sightings
 from policies.values.surges import Cause, Detachment, Strategy, Surge, SurgePhase
 from policies.values.templates import PodTemplate
@@ -51,6 +52,8 @@ KEYS = frozenset(
         "victims",
         "proposed",
         "pdbs",
+        "services",
+        "namespace",
         "claims",
         "volumes",
         "groups",
@@ -117,6 +120,7 @@ def read_examples() -> list[Example]:
 def _cluster(given: Mapping[str, Any], pods: list[Pod]) -> Cluster:
     claims = (Claim(namespace="default", **each) for each in given.get("claims", []))
     volumes = (_volume(each) for each in given.get("volumes", []))
+    services = given.get("services", [])
     cluster = make_cluster(
         [_node(each) for each in given.get("nodes", [{"name": "n1"}, {"name": "n2"}, {"name": "n3"}])],
         pods,
@@ -126,6 +130,8 @@ def _cluster(given: Mapping[str, Any], pods: list[Pod]) -> Cluster:
         volumes={volume.name: volume for volume in volumes},
         groups={str(group): group for group in map(_group, given.get("groups", []))},
         unreadable=given.get("unreadable", {}),
+        services=None if services is None else {str(service): service for service in map(_service, services)},
+        namespace_annotations={"default": given.get("namespace", {})},
     )
     if "template" in given:
         template = PodTemplate(controller_uid=pods[0].owner.uid, **_snake(given["template"]))
@@ -160,6 +166,8 @@ def _pod(data: Mapping[str, Any]) -> Pod:
         changes["detached"] = Detachment(template_hash=changes["detached"])
     if "requests" in changes:
         changes["requests"] = Resources(changes["requests"])
+    if "host_port" in changes:
+        changes["constraints"] = Constraints(host_ports=(HostPort(changes.pop("host_port")),))
     if "phase" in changes:
         changes["phase"] = Phase(changes["phase"])
     if "age" in changes:
@@ -200,6 +208,11 @@ def _pdb(data: Mapping[str, Any]) -> Pdb:
     labels = changes.pop("selector")
     selector = None if labels is None else LabelSelector(tuple(_exactly(*label) for label in labels.items()))
     return Pdb(selector=selector, disruptions_allowed=changes.pop("allowed"), **changes)
+
+
+def _service(data: Mapping[str, Any]) -> Service:
+    selector = tuple(data.get("selector", {"app": "web"}).items())
+    return Service(**{"namespace": "default", **data, "selector": selector})
 
 
 def _exactly(key: str, value: str) -> Requirement:

@@ -25,8 +25,11 @@ from tests.policies.eviction.scenes import assert_says, cases
 from tests.policies.situations import make_candidate, make_record, make_situation, with_objects
 from tests.policies.surge.states import BEGAN, record, state
 
-# These pods have no template that could show a probe.
-V2 = load("{preset: recommended-v2, enforce: ['*'], eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy
+# These pods have no template that could show a probe. Plain evictions have a pace too, so they are allowed.
+V2 = load(
+    "{preset: recommended-v2, enforce: ['*'], eviction: {onlySafeMoves: false, surge: {withoutProbe: true}}}",
+    file="p.yaml",
+).policy
 PODS = [make_pod(f"web-{at}") for at in range(8)]
 EVICTED = replace(make_candidate(PODS[-1]), rule="plan")
 SURGED = replace(EVICTED, surge=True)
@@ -214,7 +217,10 @@ def test_a_move_joins_those_of_its_kind_up_to_the_pace(candidate, chosen, change
     assert may_join(candidate, after(situation(**changes), *chosen), ()) is joins
 
 
-MINDS_PROBES = load("{preset: recommended-v2, plan: {eviction: {minReadyReplicas: 2}}}", file="p.yaml").policy
+MINDS_PROBES = load(
+    "{preset: recommended-v2, eviction: {likeRollingUpdate: false}, plan: {eviction: {minReadyReplicas: 2}}}",
+    file="p.yaml",
+).policy
 
 
 def unprobed(*, unheld=True, pdbs=(), **changes):

@@ -6,7 +6,6 @@ import pytest
 
 from policies.eviction.rails import pod, stateful, storage
 from policies.values.enrolment import ENROLL
-from policies.values.evictions import Refusal
 from policies.values.pods import (
     DO_NOT_DISRUPT,
     EVICT,
@@ -126,7 +125,9 @@ def test_pod_of_an_unknown_workload_can_opt_in():
 @cases(
     {
         "emptyDir": (local() | HOST_PATHS | {"cluster": {"workload_of": {}}}, "tmp (emptyDir"),
-        "hostPath": (local(host_path=True), Refusal("local-storage", "local storage on n1: tmp")),
+        "hostPath": (local(host_path=True), "local storage on n1: tmp; if the content may be lost"),
+        "another is named": (local({SAFE_VOLUMES: "other"}), f'annotate its pods {SAFE_VOLUMES}: "other,tmp"'),
+        "a rolling update would discard it": (local() | {"eviction": {"likeRollingUpdate": True}}, "tmp (emptyDir"),
         "hostPath is allowed": (local(host_path=True) | HOST_PATHS, None),
         "clean-up": (local() | CLEAN_UP, None),
         "safe to evict": (local({SAFE_TO_EVICT: "true"}), None),

@@ -98,8 +98,7 @@ def test_a_size_needs_a_unit_of_bytes(size):
         discarding(f"maxSizeLimit: {size}")
 
 
-# Without likeRollingUpdate, discardEmptyDirs alone releases a volume.
-RECOMMENDED = load("{preset: recommended-v2, eviction: {likeRollingUpdate: false}}", file="policy.yaml").policy
+RECOMMENDED = load("{preset: recommended-v2}", file="policy.yaml").policy
 
 
 def mounting(*mounts, init=(), kind="Deployment"):
@@ -122,7 +121,7 @@ def storage_refusal(snapshot, policy=RECOMMENDED):
     (pod,) = snapshot.cluster.pods.values()
     candidate = Candidate(pod=pod, node=pod.node, rule="buoyancy", reason="")
     refusal = check_local_storage(candidate, make_situation(snapshot.cluster, policy=policy))
-    return refusal and refusal.message
+    return refusal and refusal.message.partition("; if the content may be lost")[0]
 
 
 SHOP = ("empty-dir:/tmp:tmp-dir", "empty-dir:/opt/bitnami/shop/conf:app-conf-dir")
@@ -146,6 +145,8 @@ SHOP = ("empty-dir:/tmp:tmp-dir", "empty-dir:/opt/bitnami/shop/conf:app-conf-dir
         (mounting("tmp:/run/../srv", "tmp:/var/cache/shop/orders"), "tmp at /srv and /var/cache/shop/orders"),
         (mounting("tmp:/tmp", "data:/var/lib/mysql"), "data at /var/lib/mysql"),
         (mounting("tmp"), "tmp"),
+        (mounting("drafts:/app/drafts"), "drafts at /app/drafts"),
+        (mounting("plugins:/home/argocd/cmp-server/plugins"), None),
     ],
 )
 def test_recommended_releases_a_volume_only_if_all_its_mounts_are_scratch_space(snapshot, kept):
