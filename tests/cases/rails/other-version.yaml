@@ -13,7 +13,7 @@
   pod: {version: one}
   others: *same
   records: &undone [{pod: web-1, ago: 600, state: Refused, surge: {phase: Undone, cause: other-version}}]
-  refused: the replacement of web-1 ran other image digests
+  refused: the replacement of default/web-1 ran other image digests
 - name: it has been restarted since
   policy: {onlySafeMoves: true}
   pod: {version: two, createdAt: 1799999700.0}

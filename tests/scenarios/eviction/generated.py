@@ -136,7 +136,6 @@ class Scene:
                 shop.enforce(after=0, scope=scope, **self.layout, **policy)
             shop.wait(15)
             registry.has_moved = True
-            self._cause_trouble(shop)
             return self._watch(shop, registry)
 
     def _populate(self, shop):
@@ -185,7 +184,8 @@ class Scene:
         outcome = Outcome()
         names = [workload.name for workload in self.workloads]
         first = {name: {pod["metadata"]["uid"] for pod in shop.pods(name)} for name in names}
-        for _ in range(300):
+        self._cause_trouble(shop)
+        for _ in range(250):
             shop.wait(3)
             for workload in self.workloads:
                 name, pods = workload.name, shop.pods(workload.name)

@@ -8,7 +8,7 @@ from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SurgePhase
 from tests.scenarios.steering.site import GATES
 
-PLAIN = {"surge": {"enabled": False}, "minReadyReplicas": 0}
+PLAIN = {"onlySafeMoves": False, "surge": {"enabled": False}, "minReadyReplicas": 0}
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 
 

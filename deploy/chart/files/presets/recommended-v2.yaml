@@ -215,7 +215,7 @@ eviction:  # what every eviction must respect
       ownerKinds: [Deployment]  # databases rewrite their configuration as they run
     # Argo CD's keyring, working folders and plugins, which it fills again at each start.
     - paths: [/app/config/gpg/keys, /helm-working-dir, /home/argocd, /home/argocd/cmp-server/plugins]
-      ownerKinds: [Deployment]
+      ownerKinds: [Deployment]  # only there is that known
 steering:  # where a replacement goes
   avoidSource: 10m  # keep it off the node that its predecessor was evicted from
   reserveDestination: true  # and send it to the node that was checked
