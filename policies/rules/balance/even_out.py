@@ -15,6 +15,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_history import ruled_out_by_history
 from policies.eviction.rails.cluster import LEDGER, READABLE
+from policies.eviction.rails.evicts_first import EVICTS_FIRST
 from policies.eviction.rails.history import IN_FLIGHT
 from policies.eviction.rails.order import NEEDS_SURGE, RAILS, RefusalDuration
 from policies.eviction.rails.pod import SCOPE
@@ -43,8 +44,8 @@ _MOST_CANDIDATES: Final = 30  # of a workload
 _MOST_WORKLOADS: Final = 10  # of each kind that a cycle looks at closely, besides those that are being evened out
 _MOST_REFUSED: Final = 2  # of the fullest nodes; what holds all their pods is taken to hold the whole workload
 # `covers` has checked the scope, and a surge under way must not seem needless because something was not read.
-# Workers are measured only once a rule has proposed a move.
-_LEFT_TO_VERDICT: Final = frozenset({SCOPE, READABLE, WORK_IN_PROGRESS})
+# Workers are measured only once a rule has proposed a move. The verdict also makes each move a surge.
+_LEFT_TO_VERDICT: Final = frozenset({SCOPE, READABLE, WORK_IN_PROGRESS, EVICTS_FIRST})
 _PROTECTING: Final = tuple(
     rail for rail in RAILS if rail.duration > RefusalDuration.BRIEF and rail.name not in _LEFT_TO_VERDICT
 )
