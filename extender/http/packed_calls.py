@@ -23,7 +23,7 @@ from policies.placement.filter import (
 from policies.placement.immovable_pods import CHOSEN_SCORE
 from policies.placement.packing import choose_fullest_row
 from policies.placement.prioritize import ranked_scores, unrated_score
-from policies.placement.siblings import SiblingsOf, no_siblings
+from policies.placement.siblings import SiblingsOf, may_cost_spread, no_siblings
 from policies.values.pods import Pod
 
 
@@ -45,6 +45,11 @@ def filter_packed(
     most = most_refusals(len(names), share=view.buoyancy.max_refused_nodes)
     if not passed[plain] or np.count_nonzero(congested) + len(positions) > most:
         return None
+    if (ranking := view.ratings.ranking) is not None and view.ratings.below:
+        known = table.ranked(names, ranking)
+        if known is None or (may_cost_spread(ranking, known[0], kept=passed) & known[1]).any():
+            return None
+        view = replace(view, siblings_of=no_siblings)  # the spread is safe, but the few nodes below cannot show that
     position = dict(zip(names.at(positions), positions.tolist(), strict=True))
     part = decide_filter(pod, [*position], view, asked=len(names))
     if not part.passed:  # the plain node has become congested meanwhile

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Final, NamedTuple, TypeAlias
 
 from extender.trackers.replicas import ReplicaTracker
-from policies.placement.siblings import Siblings, sibling_nodes
+from policies.placement.siblings import Siblings, siblings_among
 from policies.values.pods import Owner, Pod
 
 _BOUND_WITHIN: Final = 10.0  # seconds; after that, the pod's scheduling attempt has failed
@@ -58,16 +58,15 @@ class SiblingTracker:
             self._expire(now)
             unseen = self._count_unseen(pod)
             in_flight = tuple(placement.pod for uid, placement in self._unseen.items() if uid != pod.uid)
-        nodes = sibling_nodes(pod, self._replicas.bound_replicas(pod))
-        return Siblings(nodes=nodes, unseen=unseen, in_flight=in_flight)
+        return siblings_among(pod, self._replicas.bound_replicas(pod))._replace(unseen=unseen, in_flight=in_flight)
 
     def siblings_after_wait(self, pod: Pod, *, now: float) -> Siblings:
-        """Do as `siblings_of`, but let a controller's second pod wait a moment to learn where the first one went.
+        """Do as `siblings_of`, but let a controller's first few pods wait a moment to learn where the others went.
 
-        Otherwise both could end in one zone. The caller must hold no lock that the watches need.
+        Otherwise they could end in one zone. The caller must hold no lock that the watches need.
         """
         siblings = self.siblings_of(pod, now=now)
-        if siblings.nodes or siblings.unseen != 1:
+        if not siblings.are_worth_waiting_for:
             return siblings
         if self.read_watches is not None:
             self.read_watches()

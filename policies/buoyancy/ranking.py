@@ -26,7 +26,7 @@ from policies.buoyancy.expected_overload import (
 )
 from policies.buoyancy.expected_use import HISTORY_POINTS, expected_use
 from policies.buoyancy.node_layout import NodeLayout
-from policies.buoyancy.node_scores import Standings, node_score, node_scores, score_buoyancy
+from policies.buoyancy.node_scores import Standings, filter_buoyancy, node_score, node_scores, score_buoyancy
 from policies.buoyancy.risk_scores import (
     NEAR_LIMIT,
     UNSAFE_TIME,
@@ -128,6 +128,7 @@ class RiskRanking:
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
         self._contention_costs = np.zeros(count + 1)
         self._congested: Flags = np.zeros(count + 1, np.bool_)
+        self._busy_room = np.full(count + 1, -math.inf)  # the cores left below 100%, if the node lacks nothing but CPU
         self._chances = self._model.weights(_SCENARIOS)
         self._sure_overload = sure_overload(self._model, _SCENARIOS)
         self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
@@ -168,6 +169,10 @@ class RiskRanking:
         """Return the pod's score on each of the nodes, by `scores_by_risk`. By default the pod has no siblings."""
         find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
         return scores_by_risk(self.risks(pod, rows), find_spread, filtered_out=filtered_out)
+
+    def count_congested(self, rows: NDArray[np.intp]) -> int:
+        """Return how many of the nodes are overloaded now."""
+        return int(np.count_nonzero(self._congested.take(rows)))
 
     def risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
@@ -263,6 +268,29 @@ class RiskRanking:
             is_better = with_burst.over_nearest_limit < np.fmin.reduce(elsewhere.over_nearest_limit)
             has_room[leading] = is_better & (with_burst.over_overload <= 0)
         return has_room
+
+    def only_busy(self, pod: Pod, rows: NDArray[np.intp], asked: Flags) -> Flags:
+        """Return the asked nodes that are short of nothing but CPU, and stay below 100% of it with a pod.
+
+        Such a node is fully measured, no pod has to move off it, and the pod can meet its objective there.
+        """
+        found = np.zeros_like(asked)
+        if self._cpu is None:
+            return found
+        rows = rows.compress(asked)
+        use = self._use(pod)
+        cores = use[self._cpu.columns]
+        fits = self._busy_room.take(rows) > cores.max()
+        rows = rows.compress(fits)
+        is_safe = np.ones(len(rows), np.bool_)
+        for resource in self._resources:
+            if resource is not self._cpu:
+                added = use[resource.columns].max() * resource.share_per_unit.take(rows)
+                is_safe &= resource.peak.take(rows) + added <= self._model.limit
+        if self._services is not None:
+            is_safe &= self._services.risks(service_of(pod, self._tolerances), rows, cores).danger == Danger.NONE
+        found[asked.nonzero()[0][fits]] = is_safe
+        return found
 
     def _excess(self, pods: Sequence[Pod], rows: NDArray[np.intp]) -> _Excess:
         """Return how far some new pods take each node's peak over its limits."""
@@ -430,6 +458,17 @@ class RiskRanking:
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
         self._fill_contention(rows, scores, ranked=known)
+        if self._cpu is not None:
+            self._fill_busy_room(rows, scores, self._cpu, ranked=known)
+
+    def _fill_busy_room(self, rows: slice, scores: Floats, cpu: _Resource, *, ranked: Flags) -> None:
+        """Note the cores that each node has left at its peak. It has none if its load makes pods move off it."""
+        newest = self._standings.newest
+        rest = filter_buoyancy(headroom(np.delete(scores, cpu.index, axis=0)), newest.slack[rows], newest.include)
+        lacks_only_cpu = ranked & ~below(rest, self._buoyancy.filter_below)
+        full = 1.0 - self._buoyancy.deschedule_below
+        room = (full - cpu.peak[rows]) * cpu.capacity[rows]
+        self._busy_room[rows] = np.where(lacks_only_cpu & (scores[cpu.index] < full), room, -math.inf)
 
     def _fill_contention(self, rows: slice, scores: Floats, *, ranked: Flags) -> None:
         """Judge what no forecast covers: pressure, missed SLOs, and whatever is known of a partly measured node."""

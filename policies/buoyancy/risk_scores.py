@@ -6,6 +6,9 @@ A node is in one of three states for a pod:
 * *near a limit*: it loses points, but only to a node that spreads the pod's workload as well.
 * *unsafe*: the pod would overload it, or miss its own objective there. Only that outweighs spread and preferences.
 
+An unsafe node is *only busy* if CPU is all that it lacks, and it stays below 100% with the pod. It counts as usable
+where the workload would otherwise lose a zone, or run on a single node.
+
 If all nodes are unsafe, those with the mildest danger count as usable. A missed objective is better than an overload,
 and running out of memory is worst.
 
@@ -80,9 +83,11 @@ class Spread:
         in_zone: the siblings in the node's zone.
         zone: a number for the node's zone, or `NO_ZONE`.
         bound: all siblings that have a node, also those on other nodes than the candidates.
+        older: the workload's pods of other revisions, which a rollout is about to replace.
         unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
         in_flight: the same count for the pods of all workloads.
         room_for_burst: given the leading and the trailing nodes, finds the leaders that could take all those pods.
+        only_busy: given some unsafe nodes, finds those that are only busy.
         avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
         node_preference: the sum of the weights of the preferred node affinity terms that the node meets.
         has_pod_preferences: whether the pod prefers to be near or away from other pods than its own replicas.
@@ -93,9 +98,11 @@ class Spread:
     in_zone: Counts
     zone: Counts
     bound: int
+    older: int = 0
     unseen: int = 0
     in_flight: int = 0
     room_for_burst: Callable[[Flags, Flags], Flags] = _none_has_room
+    only_busy: Callable[[Flags], Flags] = np.zeros_like
     avoided: Flags
     node_preference: Counts
     has_pod_preferences: bool = False
@@ -144,6 +151,13 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     # If every node is unsafe, the pod still has to go somewhere.
     usable = risks.danger == risks.danger.min()
     spread = find_spread()
+    needed = ~usable if usable.all() else needed_for_spread(spread, usable=usable)
+    cost = risks.cost
+    if needed.any():
+        # The workload's share of load comes there in any case, so the best of these costs as much as the best node.
+        cost = cost - needed * (cost.compress(needed).min() - cost.compress(usable).min())
+        usable |= needed
+        rules_out_nodes = filtered_out or not usable.all()
     wanted = _most_preferred(spread, among=usable)
 
     # A difference in cost could outweigh a preference with a low weight.
@@ -151,14 +165,39 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     # In a burst, only kube-scheduler knows which nodes keep the spread.
     if not prefers_some_nodes and not spread.unseen:
         best_spread = _best_spread(spread, among=wanted)
-        by_cost = _scores_by_cost(risks.cost, among=best_spread)
+        by_cost = _scores_by_cost(cost, among=best_spread)
         scores = _allow_for_pods_in_flight(by_cost, spread, among=best_spread)
     if rules_out_nodes and not spread.seeks_other_pods:
-        piled = _single_points_of_failure(spread, among=wanted)
+        piled = _piling_up(spread, among=wanted & ~needed)  # a busy node is allowed, but no pod is pushed there
         if piled.any():
             keeps_score = wanted & ~piled
             scores = np.maximum(scores * keeps_score, _LOWEST_SAFE_SCORE)
     return np.asarray(scores * usable)  # an unsafe node gets 0
+
+
+def needed_for_spread(spread: Spread, *, usable: Flags) -> Flags:
+    """Return the other nodes that are only busy, and that spread the workload as no usable node does."""
+    if spread.bound and (spread.on_node.compress(usable) == spread.bound).all():
+        needed = ~usable  # the only usable node has all the siblings
+    else:
+        needed = _in_needed_zones(spread, usable=usable)
+    return spread.only_busy(needed) if needed.any() else needed
+
+
+def _in_needed_zones(spread: Spread, *, usable: Flags) -> Flags:
+    """Return the nodes of the zones that have no usable node, but are due another replica.
+
+    Such a zone has fewer siblings than any usable one, or less than an even share of the workload. The latter lets
+    the first pods of a rollout go there, since the room may be gone when the last one comes.
+    """
+    has_zone = spread.zone != NO_ZONE
+    in_usable_zones = spread.in_zone.compress(usable & has_zone)
+    if not len(in_usable_zones):
+        return np.zeros_like(usable)
+    usable_by_zone = np.bincount(spread.zone, usable)
+    zones = np.count_nonzero(np.bincount(spread.zone.compress(has_zone)))
+    due = max(in_usable_zones.min(), (spread.bound + spread.older) // zones)
+    return np.asarray(has_zone & (usable_by_zone.take(spread.zone) == 0) & (spread.in_zone < due))
 
 
 def _differ(weights: Counts, *, among: Flags) -> bool:
@@ -216,15 +255,16 @@ def _best_spread(spread: Spread, *, among: Flags) -> Flags:
     return np.asarray(among & (crowding == crowding.compress(among).min()))
 
 
-def _single_points_of_failure(spread: Spread, *, among: Flags) -> Flags:
-    """Return the nodes that would leave the whole workload on one node or in one zone, if there is another choice.
+def _piling_up(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes that add to the workload's fullest zone, or leave it on one node, if there is a better choice.
 
     kube-scheduler's second choice may be a node that Bayplan has ruled out. Its third can then be the sibling's.
     """
     if spread.bound and not spread.unseen:
-        same_zone = spread.in_zone == spread.bound
-        if same_zone.any() and (among & ~same_zone & (spread.zone != NO_ZONE)).any():
-            return np.asarray(same_zone)
+        in_fullest_zone = spread.in_zone == spread.in_zone.max()
+        if len(elsewhere := spread.on_node.compress(among & ~in_fullest_zone & (spread.zone != NO_ZONE))):
+            # Another zone is no better if the pod would have to share a node with more siblings there.
+            return np.asarray(in_fullest_zone & (spread.on_node >= elsewhere.min()))
         same_node = spread.on_node == spread.bound
         if (among & ~same_node).any():
             return np.asarray(same_node)

@@ -7,6 +7,7 @@ found by running the filter again.
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, TypeAlias
 
 from policies.buoyancy.ranking import Ratings, rate_node
@@ -19,7 +20,7 @@ from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, fullest_node_for, pinned_node_for
 from policies.placement.score_reasons import explain_scores
-from policies.placement.siblings import Siblings, sibling_nodes
+from policies.placement.siblings import Siblings, sibling_nodes, siblings_among
 from policies.scope import PodScope, confining_nodes, owners, sick_nodes, steered_nodes
 from policies.values.cluster import Node, why_unusable
 from policies.values.formatting import format_share
@@ -104,8 +105,14 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         reserved=NOTHING_RESERVED if pod is None else reserved_nodes(pod, context.records, now=context.now),
         gathering=_gathering(pod, context) if pod is not None and policy.consolidates else None,
         packing=_packing(pod, context) if pod is not None and policy.packs else None,
-        siblings_of=lambda new_pod: Siblings(nodes=sibling_nodes(new_pod, context.cluster.pods.values())),
+        siblings_of=partial(_siblings, context=context),
     )
+
+
+def _siblings(pod: Pod, *, context: EvictionContext) -> Siblings:
+    workload = context.cluster.workload_of.get(pod.uid)
+    older = siblings_among(pod, context.view.pods_in(workload)).older if workload else 0
+    return Siblings(nodes=sibling_nodes(pod, context.cluster.pods.values()), older=older)
 
 
 def _gathering(pod: Pod, context: EvictionContext) -> Gathering | None:

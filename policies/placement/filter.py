@@ -15,7 +15,10 @@ import math
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
+from itertools import compress
 from typing import Final, TypeAlias
+
+import numpy as np
 
 from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
@@ -24,7 +27,7 @@ from policies.model.buoyancy import Buoyancy
 from policies.placement.immovable_pods import Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import ExpectedPreemption
-from policies.placement.siblings import SiblingsOf, no_siblings
+from policies.placement.siblings import SiblingsOf, no_siblings, spared_for_spread
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
 from policies.values.cluster import Node
@@ -235,8 +238,9 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
     """Filter the nodes of one request; `names` must have no duplicates.
 
     To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
-    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node. The caller must then
-    refuse the omitted nodes that are congested, and pass the other omitted nodes.
+    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node, and no spread
+    depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are congested, and
+    pass the other omitted nodes.
     """
     exempt = view.scope.exemption(pod)
     if exempt is not None:
@@ -414,8 +418,11 @@ def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
 
 
-def check_congestion(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`."""
+def check_congestion(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`.
+
+    If nodes are ranked by risk, one below 100% CPU passes where the pod's workload needs it to stay spread.
+    """
     below = view.ratings.below
     # Either collection may hold thousands of nodes, so we walk through the smaller one.
     if len(nodes.left) < len(below):
@@ -423,11 +430,25 @@ def check_congestion(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     else:
         congested = [*filter(nodes.left.__contains__, tuple(below))]  # a copy, because other threads change `below`
     limit = _refusal_limit(nodes, view)
-    if len(congested) <= limit:
-        return Reason.BUOYANCY, congested
-    # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
-    lowest_first = sorted(sorted(congested), key=lambda name: below.get(name, 0.0))
-    return Reason.BUOYANCY, lowest_first[:limit]
+    if len(congested) > limit:
+        # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
+        congested = sorted(sorted(congested), key=lambda name: below.get(name, 0.0))[:limit]
+    return Reason.BUOYANCY, _keeping_spread(pod, congested, nodes, view)
+
+
+def _keeping_spread(pod: Pod, refused: list[str], nodes: CandidateNodes, view: PlacementView) -> list[str]:
+    """Return the congested nodes that can be refused without costing the pod's workload its spread."""
+    ranking = view.ratings.ranking
+    # A move has chosen its node with the spread in mind, and a pod that is left no node waits.
+    is_moved = view.reserved.own is not None or view.planned
+    if ranking is None or is_moved or nodes.safe or not 0 < len(refused) < len(nodes.left):
+        return refused
+    rows = ranking.rows_of(nodes.left)
+    kept = np.ones(len(ranking.layout.zones), np.bool_)
+    kept[refused_rows := ranking.rows_of(refused)] = False
+    spared = spared_for_spread(pod, view.siblings_of, ranking, rows, kept=kept.take(rows))
+    kept[rows.compress(spared)] = True
+    return [*compress(refused, (~kept.take(refused_rows)).tolist())] if spared.any() else refused
 
 
 def _refusal_limit(nodes: CandidateNodes, view: PlacementView) -> int:

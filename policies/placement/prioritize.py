@@ -70,7 +70,12 @@ def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Rati
     def find_spread() -> Spread:
         return spread_among(pod, siblings_to_avoid(pod, siblings_of), ranking, rows)
 
-    return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=bool(ratings.below))
+    return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=lacks_congested_node(rows, ranking, ratings))
+
+
+def lacks_congested_node(rows: Counts, ranking: RiskRanking, ratings: Ratings) -> bool:
+    """Return whether some congested node is no candidate, so that the filter may have refused it."""
+    return bool(ratings.below) and ranking.count_congested(rows) < len(ratings.below)
 
 
 def _scores_favouring(chosen: str, names: Collection[str], ratings: Ratings) -> list[int]:

@@ -17,9 +17,4 @@ misses its objective. That comes from the simulation, never from Bayplan. A seed
 
 Bayplan delays an autoscaler's drain, which costs node-hours and lets later pods find other nodes. So where the figures
 differ, spread and preferences are compared in a further run without those delays, and each drain may take 90 s longer.
-
-Seed 7 is known to fail. One new pod avoids a node at risk and gives up a zone, which a safe node would have kept.
-
-Seed 23 is known to fail. Its cluster peaks at 50%, but `MostAllocated` fills the only node of the second zone to 91%.
-Bayplan keeps new pods off that node, so three workloads end in one zone, where only one does without Bayplan.
 """

@@ -4,13 +4,10 @@ import argparse
 import sys
 from collections.abc import Sequence
 from functools import partial
-from typing import Final
 
 from evaluation.seeds import play_seeds
 from evaluation.spread.judging import Judgement, judge_seed
 from evaluation.spread.summary import summarise
-
-_KNOWN_TO_FAIL: Final = frozenset({23})  # the package's docstring says why
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -29,10 +26,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     seeds = range(options.seed, options.seed + options.runs)
     play = partial(judge_seed, with_drain_webhook=not options.no_drain_webhook)
     judgements = []
-    had_incident = False
+    has_failed = False
     for seed, judgement, incidents in play_seeds(play, seeds, jobs=options.jobs, log=options.log):
         findings = [*judgement.findings, *incidents]
-        had_incident = had_incident or bool(incidents)
+        has_failed = has_failed or bool(findings)
         print(f"seed {seed}: {'failed' if findings else 'passed'} ({judgement.scene})")
         for finding in findings:
             print(f"  FINDING: {finding}")
@@ -41,10 +38,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         sys.stdout.flush()  # an interrupted run should still tell something
         judgements.append(judgement)
     print(summarise(judgements))
-    failed_seeds = {judgement.scene.seed for judgement in judgements if judgement.findings}
-    for seed in sorted(failed_seeds & _KNOWN_TO_FAIL):
-        print(f"seed {seed} is known to fail; see tools/evaluation/spread/__init__.py")
-    return 1 if had_incident or failed_seeds - _KNOWN_TO_FAIL else 0
+    return 1 if has_failed else 0
 
 
 def _print_details(judgement: Judgement) -> None:
