@@ -1,4 +1,4 @@
-"""Builds a scene's nodes and Deployments, and the policy that Bayplan runs with."""
+"""Builds a scene's nodes, Deployments and Services, and the policy that Bayplan runs with."""
 
 from typing import Final
 
@@ -53,6 +53,11 @@ def deployment(workload: Workload) -> Raw:
     )
     manifest["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = dict(_READINESS_PROBE)
     return manifest
+
+
+def service(workload: Workload) -> Raw:
+    """Return a workload's Service, which makes it a server that may move."""
+    return cluster.service(workload.name, namespace=NAMESPACE)
 
 
 def _constraint_fields(workload: Workload) -> Raw:

@@ -84,6 +84,7 @@ def _starting_cluster(scene: Scene, demand: DailyDemand) -> SimulatedCluster:
     server = cluster.server
     server.put(*(manifests.node(scene, node_name(number)) for number in range(1, scene.nodes + 1)))
     server.put(*(manifests.deployment(workload) for workload in scene.workloads if not workload.is_new))
+    server.put(*map(manifests.service, scene.workloads))
     for pod in server.all("pods"):
         workload = demand.workloads[pod["metadata"]["labels"]["app"]]
         if workload.first_node is not None:
