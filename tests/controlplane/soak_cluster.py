@@ -56,9 +56,11 @@ class Cluster:
         self.tell("Pod", marked)
         self.tell("Pod", marked | {"metadata": marked["metadata"] | {"deletionTimestamp": LATER}}, gone=True)
 
-    def detach(self, name):
+    def detach(self, name, *, deadline=None):
         """Take a pod out of its ReplicaSet."""
         metadata = self.pods[name]["metadata"]
+        if deadline is not None:
+            metadata = metadata | {"annotations": {"bayplan.dev/move-deadline": deadline}}
         owners = [owner | {"controller": False} for owner in metadata["ownerReferences"]]
         labels = {"app": metadata["labels"]["app"]}
         self.tell("Pod", self.pods[name] | {"metadata": metadata | {"ownerReferences": owners, "labels": labels}})

@@ -130,6 +130,38 @@ def test_pod_that_is_sent_back_within_the_hour_is_found(cluster, surge, after, f
     assert cluster.findings() == (told,) * found
 
 
+@either_way
+@pytest.mark.parametrize("why", [{"rule": "memory"}, {"rule": "relief", "evidence": {"forRule.memory": 1}}])
+def test_pod_may_go_back_for_lack_of_memory(cluster, surge, why):
+    cluster.deploy("web", "n1", "n3")
+    cluster.move("web-0", "n2", surge=surge)
+    cluster.move("web-0+", "n1", after=600, surge=surge, **why)
+
+    assert cluster.findings() == ()
+
+
+@pytest.mark.parametrize(
+    ("deadline", "lasts", "limit"),
+    [
+        ("1970-01-01T00:23:40.000000Z", 1560, None),
+        ("1970-01-01T00:23:40.000000Z", 1561, 1560),
+        ("1970-01-01T00:03:40.000000Z", 360, None),
+        ("1970-01-01T00:03:40.000000Z", 361, 360),
+        (None, 241, 240),
+    ],
+)
+def test_pod_may_stay_detached_until_its_own_deadline_and_for_a_rollback(cluster, deadline, lasts, limit):
+    cluster.deploy("web", "n1")
+    cluster.at = 100
+    cluster.tell("EvictionRecord", {"metadata": {"name": "move"}, "spec": {"pod": cluster.uid("web-0"), "rule": "any"}})
+    cluster.detach("web-0", deadline=deadline)
+    cluster.start("web-1", "n2")
+    cluster.at += lasts
+    cluster.evict("web-0")
+
+    assert cluster.findings() == ((f"web-0 was detached for {lasts} s; the limit is {limit} s",) if limit else ())
+
+
 def test_replacement_that_lands_where_its_predecessor_was_is_found(cluster):
     cluster.deploy("web", "n1", "n3")
     cluster.move("web-0", "n1")

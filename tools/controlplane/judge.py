@@ -111,9 +111,10 @@ class AuditRules:
     Ready. Workloads in `pending` may end with pods that are not Ready. Each eviction from a workload in `budgeted` must
     be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may evict pods but not delete
     them. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A surge counts against
-    the limits from its start, and may keep a pod detached for `longest_surge` seconds. Evicting its replacement to undo
-    it is no further move. A drain has waited for the pods in `held`, by UID: they may surge for it beyond the limits,
-    and stay detached for `longest_hold` seconds more.
+    the limits from its start, and may keep a pod detached for `longest_surge` seconds, of which at most
+    `longest_overdue` may follow the pod's own deadline. Evicting its replacement to undo it is no further move. A drain
+    has waited for the pods in `held`, by UID: they may surge for it beyond the limits, and stay detached for
+    `longest_hold` seconds more.
     """
 
     workload: int = 1
@@ -127,6 +128,7 @@ class AuditRules:
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
     longest_surge: float = math.inf
+    longest_overdue: float = math.inf
     held: frozenset[str] = frozenset()
     longest_hold: float = 0.0
 
@@ -262,7 +264,7 @@ def audit_evictions(
         *_deleted(calls, rules),
         *_over_limits([call for call in calls if call.uid not in unlimited], replay, chosen, rules),
         *surges.gaps,
-        *surges.leftovers(longest=rules.longest_surge, longest_hold=rules.longest_hold),
+        *surges.leftovers(longest=rules.longest_surge, overdue=rules.longest_overdue, longest_hold=rules.longest_hold),
         *bystanders.findings,
         *_under_floor([one for one in replay.evictions if one.was_ready or one.uid not in withdrawn], rules),
         *_unseen(calls, replay, known),

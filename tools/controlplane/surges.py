@@ -6,6 +6,7 @@ A surge is recognised by what happens to the pod, not by Bayplan's records. No c
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 
 from controlplane.findings import Finding, Violation, left_behind
 from controlplane.objects import Object
@@ -21,7 +22,8 @@ from controlplane.observer import (
 
 _LAG = 6.0  # seconds in which a lost pod reaches its ReplicaSet's status, its Deployment, and that one's other sets
 _HASH = "pod-template-hash"
-_MARKS = ("bayplan.dev/detached", f"{_HASH}.bayplan.dev/detached", "bayplan.dev/move", "bayplan.dev/move-deadline")
+_DEADLINE = "bayplan.dev/move-deadline"
+_MARKS = ("bayplan.dev/detached", f"{_HASH}.bayplan.dev/detached", "bayplan.dev/move", _DEADLINE)
 
 
 @dataclass(slots=True, kw_only=True)
@@ -30,6 +32,7 @@ class AuditedSurge:
 
     `end` is `evicted`, `given back` or `deleted`, and empty while the pod is detached. `earlier` has the UIDs of the
     workload's pods at the start, and `withdrawn` those of the later pods that Bayplan evicted to undo the surge.
+    `deadline` is the time that the pod was annotated with when it was detached, or `began` if it had none.
     A surge `for_drain` was not Bayplan's choice, so no limit applies to it.
     """
 
@@ -39,6 +42,7 @@ class AuditedSurge:
     workload: Key
     wanted: int
     began: float
+    deadline: float = math.inf
     ended: float = math.inf
     end: str = ""
     earlier: frozenset[str] = frozenset()
@@ -97,6 +101,7 @@ class SurgeReplay:
                     workload=workload,
                     wanted=wanted,
                     began=change.at,
+                    deadline=_deadline(after) or change.at,
                     earlier=earlier,
                     for_drain=uid in self.held and is_marked_for_drain(after),
                 )
@@ -104,16 +109,20 @@ class SurgeReplay:
         elif surge is not None and replica_set_of(after):
             surge.end, surge.ended = "given back", change.at
 
-    def leftovers(self, *, longest: float, longest_hold: float) -> Iterator[Finding | str]:
-        """Yield the pods that are still detached or marked, and those detached for too many seconds."""
+    def leftovers(self, *, longest: float, overdue: float, longest_hold: float) -> Iterator[Finding | str]:
+        """Yield the pods that are still detached or marked, and those detached for too many seconds.
+
+        A pod may be detached for `longest` seconds, and no more than `overdue` seconds past its own deadline.
+        """
         for surge in self.surges:
-            limit = longest + (longest_hold if surge.uid in self.held else 0.0)
+            limit = min(longest, surge.deadline - surge.began + overdue)
+            limit += longest_hold if surge.uid in self.held else 0.0
             if not surge.end:
                 yield left_behind(
                     f"{surge.pod} is still detached", self.state.find("Pod", surge.workload[1], surge.pod)
                 )
             elif surge.ended - surge.began > limit:
-                yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {limit:g} s"
+                yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {limit:.0f} s"
         for (kind, _, name), pod in self.state.objects.items():
             keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
             if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
@@ -167,6 +176,11 @@ def is_marked_for_drain(pod: Object) -> bool:
     """Return whether a detached pod's mark names a hold rather than a move."""
     mark: str = (pod["metadata"].get("annotations") or {}).get("bayplan.dev/move", "")
     return mark.endswith(f"/hold-{pod['metadata']['uid']}")
+
+
+def _deadline(pod: Object) -> float | None:
+    text = (pod["metadata"].get("annotations") or {}).get(_DEADLINE)
+    return datetime.fromisoformat(text).timestamp() if text else None
 
 
 def _labels(body: Object) -> dict[str, str]:

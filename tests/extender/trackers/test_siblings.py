@@ -94,10 +94,16 @@ def test_second_pod_goes_on_if_the_first_is_not_bound_soon(memory):
     assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=(FIRST,))
 
 
-def test_later_pods_of_a_burst_do_not_wait(memory):
-    memory.siblings.read_watches = lambda: pytest.fail("the third pod waited")
+@pytest.mark.parametrize(("earlier", "waits"), [(2, 1), (7, 1), (8, 0)])
+def test_only_the_first_few_pods_of_a_burst_wait(memory, earlier, waits):
+    reads = []
+    memory.siblings.read_watches = lambda: reads.append(None)
+    for number in range(earlier):
+        memory.siblings.passed_filter(make_pod(f"shop-{number}", node=None, owner=OWNER), now=1.0)
 
-    assert memory.siblings.siblings_after_wait(make_pod("shop-2", node=None, owner=OWNER), now=1.0).unseen == 2
+    siblings = memory.siblings.siblings_after_wait(make_pod("last", node=None, owner=OWNER), now=1.0)
+
+    assert (siblings.unseen, len(reads)) == (earlier, waits)
 
 
 @pytest.mark.parametrize("more", ["", "\nenforce: [shop]\nplan: {consolidation: {mode: enforce}}"])

@@ -87,6 +87,14 @@ def test_workload_keeps_two_nodes_if_the_filter_has_taken_the_unsafe_one_away():
     assert scores([0, 0], siblings=[1, 0], filtered_out=True) == [1, 4]
 
 
+def test_workload_adds_nothing_to_its_fullest_zone_while_a_safe_node_exists_in_another():
+    assert scores([0, 0, 0, UNSAFE], siblings=[1, 1, 1, 0], zones="aabc") == [1, 1, 4, 0]
+
+
+def test_emptier_zone_is_no_better_if_the_pod_would_share_a_node_there():
+    assert scores([0, 0, 0, 0, UNSAFE], siblings=[1, 1, 0, 1, 0], zones="aaabc") == [1, 1, 4, 4, 0]
+
+
 def test_only_safe_node_is_not_penalised_for_its_sibling():
     assert scores([0, UNSAFE], siblings=[1, 0], zones="ab") == [4, 0]
 

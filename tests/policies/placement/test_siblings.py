@@ -6,7 +6,7 @@ import pytest
 
 from policies.feasibility.preferences import ZONE
 from policies.feasibility.scheduler_scores import HOSTNAME
-from policies.placement.siblings import Siblings, sibling_nodes, siblings_to_avoid, spread_among
+from policies.placement.siblings import Siblings, sibling_nodes, siblings_among, siblings_to_avoid, spread_among
 from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from sources.kube.decode.fields import pod_constraints
@@ -108,3 +108,14 @@ def test_siblings_are_the_staying_pods_of_the_same_controller():
 
     assert sibling_nodes(new, others) == ["n1"]
     assert sibling_nodes(replace(new, owner=None), others) == []
+
+
+def test_staying_pods_of_other_revisions_are_counted_apart():
+    owner, older = Owner("ReplicaSet", "shop-2"), Owner("ReplicaSet", "shop-1")
+    replicas = [
+        make_pod("sibling", node="n1", owner=owner),
+        make_pod("older", node="n2", owner=older),
+        make_pod("leaving", node="n3", owner=older, terminating=True),
+    ]
+
+    assert siblings_among(make_pod("new", node=None, owner=owner), replicas) == Siblings(nodes=["n1"], older=1)

@@ -33,6 +33,7 @@ class SoakRules:
     `limits` is keyed by `AuditedMove.budget`, and `rule_limits` by rule. `users` are Bayplan's, and `outsiders` others
     who evict. `longest_open` bounds how long a node may be closed, and a plan, record or hold unfinished. `held` has
     the UIDs of the pods for which a drain has waited. The rules in `apart` have only these limits, and use up no other.
+    A pod may stay detached for `longest_rollback` past its own deadline, and for `longest_hold` more if it is `held`.
     """
 
     limits: Mapping[str, Sequence[Limit]]
@@ -43,7 +44,8 @@ class SoakRules:
     held: frozenset[str] = frozenset()
     longest_pending: float = 60.0
     no_return_within: float = 3600.0
-    longest_surge: float = 900.0
+    longest_rollback: float = 240.0  # a restart of the descheduler, a wait for the ReplicaSet, and a retry
+    longest_hold: float = 0.0
     longest_open: float = 2100.0
 
 
@@ -72,7 +74,8 @@ def audit_soak(
         unready_may_go=True,  # a pod that does not serve leaves no gap
         users=rules.users,
         outsiders=rules.outsiders,
-        longest_surge=rules.longest_surge,
+        longest_overdue=rules.longest_rollback,
+        longest_hold=rules.longest_hold,
         held=rules.held,
     )
     granted = (call for call in calls if call.subresource == "eviction" and call.granted)

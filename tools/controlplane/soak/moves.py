@@ -20,6 +20,7 @@ PLAN: Final = "plan"
 CONSOLIDATION: Final = "consolidation"
 SWAP: Final = "swap"
 NO_RULE: Final = "no rule"
+_MEMORY_RULE: Final = "memory"
 _FOR_RULE: Final = "forRule."
 _REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
 _MAX_SURGE: Final = 0.25
@@ -222,8 +223,13 @@ def over_max_surge(moves: Sequence[AuditedMove]) -> Iterator[str]:
 
 
 def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[Finding]:
-    """Yield each move whose replacement landed on a node that the pod, or a predecessor, was moved off lately."""
+    """Yield each move whose replacement landed on a node that the pod, or a predecessor, was moved off lately.
+
+    A pod that flees a node without memory may return to an earlier one, since it would otherwise be killed.
+    """
     for move in moves:
+        if move.asked_by == _MEMORY_RULE and move.target != move.source:
+            continue
         earlier = move if move.done else None
         while earlier is not None and move.began - earlier.ended < within:
             if earlier.done and earlier.source == move.target:

@@ -7,12 +7,10 @@ are killed. Jobs and DRA devices are not soaked. A seed takes about three proces
 The auditor reports a *finding* for each of these:
 
 * a gap, a wrongly deleted pod, an exceeded limit or an unfinished move;
-* a pod that waits although it fits, or that returns to a node that it left;
+* a pod that stays detached for longer than its own deadline and a rollback;
+* a pod that waits although it fits, or that returns to a node that it left, except for lack of memory;
 * a destination without headroom, or a wrong answer to a drain;
 * a pod outside `enforce` that Bayplan placed, changed, evicted or held.
-
-Seed 2 is known to fail. The auditor lets a pod stay detached for 900 s, whatever its workload. But Bayplan waits up to
-1,320 s for a pod that takes 480 s to start, and in that seed the registry fails during such a start.
 
 Each seed also runs under the preset alone, to show what optional features cost. An *emergency* is an overloaded or
 filling node. It waits from when it passes its limit until the move that relieves it begins.

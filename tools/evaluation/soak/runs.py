@@ -34,6 +34,7 @@ from evaluation.soak.setting import (
     LIMITS,
     RULE_LIMITS,
     add_crowded_apps,
+    add_workers,
     autoscale,
     enforcing,
     policy,
@@ -171,6 +172,7 @@ def run(
         for app in dice.sample(apps, _AUTOSCALED):
             autoscalers.add(stage.namespaces[app], app, phase=dice.random())
         add_crowded_apps(stage, dice)
+        add_workers(stage)
         UnevenReplicas(stage, apps, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
         stage.install(text, after=_AGE)
@@ -220,6 +222,7 @@ def _rules(stage: Stage, drainer: Drainer, *, optional: bool) -> SoakRules:
         users=frozenset({*stage.users, GIVE_BACK}),
         outsiders=frozenset({DRAIN}),
         held=held_pods(drainer.requests),
+        longest_hold=HOLDS.long_deadline,
     )
 
 

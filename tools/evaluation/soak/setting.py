@@ -139,6 +139,12 @@ def add_crowded_apps(stage: Stage, dice: random.Random) -> None:
         stage.deploy(f"crowded{number}", [shared, shared, other], cores=0.1, namespace=namespace)
 
 
+def add_workers(stage: Stage) -> None:
+    """Add Deployments without a Service or a probe: busy replicas, idle replicas, and a single idle one."""
+    for number, (replicas, uses) in enumerate(((2, 0.5), (3, 0.001), (1, 0.001))):
+        stage.deploy(f"invoicer{number}", [None] * replicas, uses=uses, starts_in=None)
+
+
 def _constraint(dice: random.Random, app: str, friend: str) -> Raw:
     own, theirs = ({"labelSelector": {"matchLabels": {"app": name}}} for name in (app, friend))
     fast = {"matchExpressions": [{"key": "disk", "operator": "In", "values": ["ssd"]}]}
