@@ -89,6 +89,22 @@ def raw_workload(name: str = "web", *, nodes: Sequence[str | None] = ("n1",), **
     return [deployment, replica_set, *pods]
 
 
+def raw_service(name: str = "web", *, namespace: str = "default", **spec: Any) -> Raw:
+    """Return a Service that selects the pods of the workload with its name."""
+    return raw_object("v1", "Service", name, namespace=namespace, spec={"selector": {"app": name}, **spec})
+
+
+def raw_server(name: str = "web", **fields: Any) -> list[Raw]:
+    """Return a `raw_workload` that can surge, with a probe, and with a Service after its ReplicaSet."""
+    deployment, replica_set, *pods = raw_workload(name, **fields)
+    hashed = {"pod-template-hash": "rs"}
+    replica_set["spec"]["selector"]["matchLabels"] = {"app": name, **hashed}
+    for pod in (replica_set["spec"]["template"], *pods):
+        pod["metadata"]["labels"] = {**pod["metadata"]["labels"], **hashed}
+        pod["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 80}}
+    return [deployment, replica_set, raw_service(name, namespace=fields.get("namespace", "default")), *pods]
+
+
 def raw_pdb(name: str = "web", *, app: str = "web", allowed: int | None = 1, **more: Any) -> Raw:
     """Return a PDB that selects `app`; `allowed=None` leaves its status unwritten."""
     spec = {"minAvailable": 1, "selector": {"matchLabels": {"app": app}}}

@@ -2,17 +2,18 @@
 
 from typing import Final
 
-from bayplan.assess.remedies import seems_to_keep_data
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.checkpoints import keeps_checkpoints, why_job_stays
+from policies.eviction.rails.evicts_first import EVICTS_FIRST
 from policies.eviction.rails.no_probe import find_sign
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.eviction.rails.pod import JOB, SCOPE
 from policies.eviction.rails.stateful import find_second_writer, is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import runs_alone
+from policies.eviction.rails.surge import is_single_worker, runs_alone
 from policies.eviction.rails.two_copies import pod_objections
 from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
+from policies.rules.registry import typical_candidate
 from policies.scope import opts_out
 from policies.values.cluster import Workload
 from policies.values.enrolment import ENROLL
@@ -30,8 +31,10 @@ FEW_REPLICAS: Final = "few replicas that cannot surge"
 _ALONE: Final = "running alone by design", None
 _WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
 _NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
-ASK_OWNER: Final = "see each sign and its override with -o csv"
-_ASK_ABOUT_DATA: Final = f"ask their owners; if the data may be lost, name the volumes in the annotation {SAFE_VOLUMES}"
+_SECOND_COPY: Final = f'annotate those that may run twice with {SURGE}: "true"'
+SINGLE_WORKER: Final = "being single workers", _SECOND_COPY
+_NO_PROBE_WITH_STATE: Final = "no readiness probe and a sign of state", f"add a probe, or {_SECOND_COPY}"
+_VOLUMES: Final = "local volumes", f"if the content may be lost, name the volumes in the annotation {SAFE_VOLUMES}"
 _PROTECTS: Final = {
     ROLLOUT: "a controller whose state is not known",
     REVISION: "a revision that a restart might change",
@@ -48,15 +51,22 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _describe_few_replicas(refusal.no_surge, pod, context)
     if rail == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
         return "a data store's local volumes" if pod.data_store else "host paths", None
-    if rail == LOCAL_STORAGE and seems_to_keep_data(pod, context):  # a path in the policy would apply to all pods
-        return "local volumes", _ASK_ABOUT_DATA
+    if rail == LOCAL_STORAGE:  # a path in the policy would apply to all pods
+        return _VOLUMES
     if rail == SCOPE and context.scope.only_scheduler_differs(pod):
         return _describe_unsteered(pod, context)
     if rail == JOB and context.policy.plan.wait_for_jobs:
         return _describe_job(pod, context)
     known = RAIL_NAMED[rail]
     remedy = known.remedy.format(section=context.section).replace("`", "")
+    if rail == EVICTS_FIRST and _has_few_replicas(pod, context):  # the same cause as for `ready-floor`
+        return _describe_few_replicas(refusal.no_surge, pod, context)[0], remedy
     return known.protects or _PROTECTS.get(rail, f"the safety check {rail}"), remedy or None
+
+
+def _has_few_replicas(pod: Pod, context: EvictionContext) -> bool:
+    workload = context.workload(typical_candidate(pod, context))
+    return workload is not None and (workload.wanted or 0) <= context.policy.eviction.min_ready_replicas
 
 
 def sign_of(pod: Pod, context: EvictionContext) -> str | None:
@@ -70,7 +80,8 @@ def must_share_volume(obstacle: SurgeObstacle | None, pod: Pod, workload: Worklo
     writer = find_second_writer(pod, workload, context.cluster)
     if obstacle is None or writer is None or pod.data_store:
         return False
-    if obstacle.kind is ObstacleKind.NO_PROBE:  # it is reported first, but a probe alone would free nothing
+    # These are reported first, but a probe alone would free nothing, and the annotation allows a second writer too.
+    if obstacle.kind is ObstacleKind.NO_PROBE or is_single_worker(typical_candidate(pod, context), context):
         return not any(pod_objections(pod, context))
     return obstacle == writer
 
@@ -112,8 +123,10 @@ def _describe_few_replicas(
         return FEW_REPLICAS, None
     if runs_alone(pod, workload, cluster):
         return _WRITER if must_share_volume(obstacle, pod, workload, context) else _ALONE
+    if is_single_worker(typical_candidate(pod, context), context):
+        return SINGLE_WORKER
     if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE:
-        return ("no readiness probe and a sign of state", ASK_OWNER) if sign_of(pod, context) else _NO_PROBE
+        return _NO_PROBE_WITH_STATE if sign_of(pod, context) else _NO_PROBE
     if is_single(workload) or is_stateful(pod) or pod.data_store or pod.claims or pod.disks:
         return FEW_REPLICAS, None
     return FEW_REPLICAS, f"run {context.policy.eviction.min_ready_replicas + 1} or more replicas"

@@ -12,14 +12,17 @@ from typing import Final
 
 from bayplan.assess import hold_reasons
 from bayplan.assess.releases import Release, find_releases
-from bayplan.assess.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out
+from bayplan.assess.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out, or_by_namespace
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.consolidation.immovable import goes_with_node
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.node_traffic import NODE_TRAFFIC
 from policies.eviction.rails.order import NEEDS_SURGE, Trait, rails_with, under_plan
 from policies.eviction.rails.storage import LOCAL_STORAGE
+from policies.eviction.rails.versions import FLOATING_TAG
 from policies.eviction.rails.work import WORK_IN_PROGRESS
+from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
 from policies.scope import is_fargate
@@ -28,7 +31,7 @@ from policies.values.evictions import Refusal
 from policies.values.pods import Pod, live_pods
 from policies.values.recent_cpu import assume_steady
 
-_ADVISE_AN_OVERRIDE: Final = (LOCAL_STORAGE, WORK_IN_PROGRESS)
+_ADVISE_AN_OVERRIDE: Final = (LOCAL_STORAGE, WORK_IN_PROGRESS, FLOATING_TAG, NODE_TRAFFIC)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -92,8 +95,16 @@ class PodVerdicts:
         causes = tuple((refusal.rail, refusal is hold_reasons.ON_FARGATE) for refusal in refusals)
         key = (pod.owner or pod.uid, pod.claims, pod.node_volumes, tuple(pod.annotations.items()), causes)
         if key not in self._ways_out:
-            self._ways_out[key] = find_way_out(pod, refusals, self.context)
+            way_out = find_way_out(pod, refusals, self.context)
+            is_only_busy = [refusal.rail for refusal in refusals] == [WORK_IN_PROGRESS]
+            if is_only_busy and not any(self.refusals(pod, self._with_all_namespaces)):
+                way_out = or_by_namespace(way_out, pod.namespace)
+            self._ways_out[key] = way_out
         return self._ways_out[key]
+
+    @cached_property
+    def _with_all_namespaces(self) -> EvictionContext:
+        return with_namespaces_opted_in(self.context, {pod.namespace for pod in self.context.cluster.pods.values()})
 
     @cached_property
     def first_refusals(self) -> dict[str, Refusal | None]:

@@ -3,21 +3,32 @@
 A change that lifts only one of several refusals frees nothing, so it is never advised alone.
 """
 
-from collections.abc import Iterator, Sequence
+import shlex
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from bayplan.assess.hold_reasons import ASK_OWNER, FEW_REPLICAS, describe_hold, must_share_volume
+from bayplan.assess.hold_reasons import FEW_REPLICAS, SINGLE_WORKER, describe_hold, must_share_volume
 from bayplan.assess.remedies import seems_to_keep_data
 from policies.consolidation.last_pods import release_volumes
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.evicts_first import EVICTS_FIRST
+from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.pod import JOB, VETOES
 from policies.eviction.rails.stateful import is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.rails.surge import find_obstacle, is_single_worker
+from policies.eviction.rails.two_copies import Copies, check_copies
 from policies.eviction.rails.workload import READY_FLOOR
-from policies.eviction.remedies import LIFTED_BY_OPT_IN, condition_to_move, opt_in_command, opted_in, with_surge
+from policies.eviction.remedies import (
+    IF_TWO_MAY_RUN,
+    LIFTED_BY_OPT_IN,
+    condition_to_move,
+    opt_in_command,
+    opted_in,
+    with_surge,
+)
 from policies.explain.evaluation import lasting_refusals
 from policies.rules.registry import typical_candidate
 from policies.values.evictions import ObstacleKind, Refusal
@@ -29,6 +40,7 @@ OVERRIDABLE: Final = LIFTED_BY_OPT_IN | {LOCAL_STORAGE}
 _ENABLE_SURGE: Final = "set eviction.surge.enabled: true"
 _SHARE_VOLUME: Final = f'if two copies may share it, annotate with {SURGE}: "true"'
 _OPT_IN: Final = f'annotate those that may restart with {MOVE_FOR_LOAD}: "true"'
+_OR_NAMESPACE: Final = f'annotate those that may be interrupted, or their namespace, with {MOVE_FOR_LOAD}: "true"'
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,9 +61,7 @@ class _Step:
         """A workload's row has room to explain one step, and takes that of the lowest rank."""
         if self.for_group is None:
             return 0
-        if self.for_group == ASK_OWNER:  # the screen sends its reader to the row
-            return 1
-        return 2 if self.for_workload is None else 3
+        return 1 if self.for_workload is None else 2
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +90,7 @@ def find_way_out(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext
     for refusal in refusals:
         if _is_about_downtime(refusal):
             continue
-        step = _lift(refusal, pod, context)
+        step = _lift(refusal, pod, context, rails={refusal.rail for refusal in refusals})
         steps.append(step)
         if step.for_group is None:
             return WayOut(tuple(steps))
@@ -93,6 +103,14 @@ def find_way_out(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext
     if not is_job and any(map(_is_about_downtime, refusals)):
         steps += _avoid_downtime(changed, context, is_only_cause=not steps)
     return WayOut(tuple(steps))
+
+
+def or_by_namespace(way_out: WayOut, namespace: str) -> WayOut:
+    """Add the namespace's annotation as an alternative, for a pod that it is known to free."""
+    (step,) = way_out.steps
+    command = shlex.join(("kubectl", "annotate", "namespace", namespace, f"{MOVE_FOR_LOAD}=true"))
+    change = f"{step.for_workload}; or, for all workers with several replicas there, `{command}`"
+    return WayOut((replace(step, for_group=_OR_NAMESPACE, for_workload=change),))
 
 
 def find_dead_end(pod: Pod, context: EvictionContext) -> Refusal | None:
@@ -108,8 +126,8 @@ def _is_about_downtime(refusal: Refusal) -> bool:
     return refusal.rail in rails_with(Trait.LIFTED_BY_SURGE)
 
 
-def _lift(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
-    """Return the step for a refusal that no surge would lift."""
+def _lift(refusal: Refusal, pod: Pod, context: EvictionContext, *, rails: Container[str] = ()) -> _Step:
+    """Return the step that lifts a refusal without a surge. `rails` are all that refuse the pod."""
     reason, remedy = describe_hold(refusal, pod, context)
     unliftable = _Step(refusal=refusal, reason=reason)
     ref = context.cluster.workload_of.get(pod.uid)
@@ -117,7 +135,7 @@ def _lift(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
         return unliftable
     change: str | None = remedy
     if refusal.rail in LIFTED_BY_OPT_IN:
-        change = _opt_in_change(pod, context)
+        change = _opt_in_change(pod, context, rails)
         if change is None:
             return unliftable
     elif refusal.rail == LOCAL_STORAGE:
@@ -129,9 +147,9 @@ def _lift(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
     return _Step(refusal=refusal, reason=reason, for_group=remedy, for_workload=change)
 
 
-def _opt_in_change(pod: Pod, context: EvictionContext) -> str | None:
+def _opt_in_change(pod: Pod, context: EvictionContext, rails: Container[str] = ()) -> str | None:
     command = opt_in_command(pod, context.cluster)
-    return command and f"{condition_to_move(pod, context)}, run `{command}`"
+    return command and f"{condition_to_move(pod, rails, context)}, run `{command}`"
 
 
 def _with_released_volumes(pod: Pod) -> Pod:
@@ -150,12 +168,21 @@ def _avoid_downtime(pod: Pod, context: EvictionContext, *, is_only_cause: bool) 
         return []
     if steps := _steps_to_surge(refusals[0], pod, context, is_only_cause=is_only_cause):
         return steps
+    budget = next((refusal for refusal in refusals if refusal.rail == PDB), None)
+    if budget and _surges_but_for_pdb(pod, context):
+        return [_step_to_evict(budget, pod, context)]
     steps = []
     for refusal in refusals:
         steps.append(_step_to_evict(refusal, pod, context))
         if steps[-1].for_group is None:
             break
     return steps
+
+
+def _surges_but_for_pdb(pod: Pod, context: EvictionContext) -> bool:
+    waived = Copies.NEVER_EVICTED | Copies.GATEWAY_MISSES_ALL | Copies.BUSY
+    obstacle = check_copies(typical_candidate(pod, context), context, waived=waived)
+    return context.policy.eviction.surge.enabled and obstacle is None
 
 
 def _steps_to_surge(refusal: Refusal, pod: Pod, context: EvictionContext, *, is_only_cause: bool) -> list[_Step]:
@@ -187,13 +214,19 @@ def _changes_to_surge(pod: Pod, context: EvictionContext) -> Iterator[tuple[str,
         pod = opted_in(pod)
         yield _OPT_IN, change, pod, context
     if must_share_volume(find_obstacle(typical_candidate(pod, context), context), pod, workload, context):
-        pod = replace(pod, annotations={**pod.annotations, SURGE: "true"})
+        pod = opted_in(pod, SURGE)
         yield _SHARE_VOLUME, _SHARE_VOLUME, pod, context
+    if is_single_worker(typical_candidate(pod, context), context):
+        change = f"{IF_TWO_MAY_RUN}, run `{opt_in_command(pod, context.cluster, SURGE)}`"
+        pod = opted_in(pod, SURGE)
+        yield SINGLE_WORKER[1], change, pod, context
     yield "add a readiness probe", "give it a readiness probe", pod, with_surge(context, without_probe=True)
 
 
 def _step_to_evict(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
-    """Only more replicas or a wider budget are left for a pod that cannot surge."""
+    """Only an opt-in, more replicas or a wider budget are left for a pod that cannot surge."""
+    if refusal.rail == EVICTS_FIRST:
+        return _lift(refusal, pod, context)
     reason, remedy = describe_hold(refusal, pod, context)
     aims_at_surge = refusal.rail == READY_FLOOR and reason != FEW_REPLICAS
     has_several_budgets = len(context.view.pdbs_of(pod)) > 1  # Kubernetes evicts no such pod

@@ -24,6 +24,7 @@ from policies.eviction.rails.pod import BARE
 from policies.eviction.rails.stateful import is_single, written_volumes
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.rails.workers import has_service
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
@@ -61,7 +62,7 @@ class WorkloadRow:
     """One workload. The outcomes of a drain are those of its worst pod, and `review` says why it may hold state.
 
     `requests` is the part of `change` about them. With `needs_node`, only a new node lets it surge in a drain.
-    `loses` is what a move costs it that only `eviction.likeRollingUpdate` allows.
+    `loses` is what a surge without a readiness probe may cost it.
     With `needs_naming`, it would surge in a drain if `drains.enforce` named its namespace.
     """
 
@@ -153,7 +154,7 @@ class WorkloadTable:
             review=review,
             loses_data=loses,
             requests=requests,
-            loses=next(("; ".join(_losses(pod, self._context)) for pod in ready if pod.uid in movable), ""),
+            loses=next((_describe_loss(pod, self._context) for pod in ready if pod.uid in movable), ""),
             needs_node=helped and any(pod.needs_node for pod in drained),
             needs_naming=needs_naming,
         )
@@ -247,11 +248,12 @@ def _explain_drain(pod: DrainedPod) -> str:
     return (pod.without_drains if pod.with_drains.outcome is Outcome.SURGES else pod.with_drains).message
 
 
-def _losses(pod: Pod, context: EvictionContext) -> Iterator[str]:
-    """Yield what a pod loses because it moves as in a rolling update."""
+def _describe_loss(pod: Pod, context: EvictionContext) -> str:
     workload = context.workload(typical_candidate(pod, context))
-    if waits_instead_of_probe(pod, workload, context):
-        yield "requests sent before the new pod listens (no readiness probe)"
+    may_serve = context.cluster.services is None or has_service(pod, context.cluster)
+    if may_serve and waits_instead_of_probe(pod, workload, context):
+        return "requests sent before the new pod listens (no readiness probe)"
+    return ""
 
 
 def _signs_of_state(pod: Pod, ref: WorkloadRef, context: EvictionContext) -> Iterator[str]:

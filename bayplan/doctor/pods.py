@@ -14,13 +14,17 @@ from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import SCOPE
+from policies.eviction.rails.surge import is_single_worker
 from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.remedies import IF_TWO_MAY_RUN, opt_in_command, opted_in
 from policies.explain.evaluation import lasting_refusals
+from policies.rules.registry import typical_candidate
 from policies.scope import PodScope, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod
 from policies.values.recent_cpu import RecentCpu
+from policies.values.surges import SURGE
 from sources.kube.workloads import ScaleReader
 from sources.signals.reader import first_and_count
 
@@ -188,6 +192,9 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     fixes = dict(_FIXES)
     if sum(workload_of(other) == workload_of(pod) for other in pods) == 1:
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
+    if is_single_worker(typical_candidate(pod, context), context):
+        steps.append(f"{IF_TWO_MAY_RUN}, run: {opt_in_command(pod, context.cluster, SURGE)}")
+        rails = [refusal.rail for refusal in lasting_refusals(opted_in(pod, SURGE), context)]
     for rail in (name for name in rails if name != SCOPE):
         unknown = f"see the safety check `{rail}` in docs/reference/reasons.md, and: bayplan explain pod {pod}"
         steps.append(_as_change_of_values(fixes.get(rail, unknown).format(section=context.section)))

@@ -26,7 +26,7 @@ from policies.drains.preview import PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.failed_starts import may_stop_cluster
-from policies.eviction.rails.work_in_progress import find_workers
+from policies.eviction.rails.work_in_progress import find_workers, may_be_worker
 from policies.explain.evaluation import EvictionCase
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
@@ -255,12 +255,14 @@ class LiveInputs:
         unknown = self._objects.read_around(pods, scalable=[owner.kind for owner in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
         selectors = policy.drains.namespace_selector, *(rule.scope.namespace_selector for rule in policy.rules.values())
-        if any(selector.compiled().requirements for selector in selectors):
+        known = self._objects.cluster()
+        has_worker = policy.eviction.only_safe_moves and any(may_be_worker(pod, known, policy) for pod in pods)
+        if has_worker or any(selector.compiled().requirements for selector in selectors):
             self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
         wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
         if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
-            self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS)])
-            self._objects.read(map(ObjectQuery, listing.CONTROLLERS.values()))
+            self._objects.read([ObjectQuery(listing.NODES)])
+            self._read_all_workloads()
         if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
             self._objects.read_constraints(pods)
             self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
@@ -358,7 +360,14 @@ class LiveInputs:
         cluster = self._objects.cluster()
         policy = self.loaded.policy
         if may_stop_cluster(eviction_context(cluster, policy, self.records, self.namespace, measured=())):
-            self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, listing.CONTROLLERS.values())])
+            self._read_all_workloads()
+
+    def _read_all_workloads(self) -> None:
+        """A neighbour whose workload is known is judged in full. Without its Services, it would pass for a worker."""
+        kinds = [listing.PODS, *listing.CONTROLLERS.values()]
+        if self.loaded.policy.eviction.only_safe_moves:
+            kinds += [listing.SERVICES, listing.NAMESPACES]
+        self._objects.read(map(ObjectQuery, kinds))
 
     def _with_signals(self, case: EvictionCase, *, age: float) -> EvictionCase:
         policy = case.context.policy

@@ -1,15 +1,17 @@
-"""Explains a pod or workload from its own namespace alone. It says nothing that depends on the policy."""
+"""Explains a pod or workload from its own namespace alone. It does not read the policy."""
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, Final
 
 import click
 
 from bayplan.exits import ClusterUnreachable
+from bayplan.explain.opt_ins import describe_opt_ins
 from descheduler.reporting.events import COMPONENT
 from policies.eviction.rails.pod import veto_since_decision
 from policies.eviction.rails.stateful import why_store_runs_alone
@@ -23,6 +25,7 @@ from policies.values.pods import OWNERS_ANNOTATIONS, Pod
 from policies.values.steering import MOVED_BECAUSE, REPLACES
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.related import RelatedObjects, named
 
 _Json = dict[str, Any]
@@ -114,8 +117,20 @@ class NamespaceReader:
         ref = ref or next((cluster.workload_of.get(pod.uid) for pod in pods), None)
         workload = cluster.workloads.get(ref) if ref else None
         settings = [*_annotations(pods, workload), *_protections(pods, workload, cluster), *_labels(pods)]
+        inherited = self._read_namespace_annotations() if pods else {}
+        settings += [f"annotation {key}={value!r} on the namespace" for key, value in inherited.items()]
+        settings += describe_opt_ins(pods, replace(cluster, namespace_annotations={self._namespace: inherited}))
         waiting = {pod.name: pod.unscheduled or "no scheduler has tried it yet" for pod in pods if pod.node is None}
         return {"namespaceOnly": True, "mode": None, "settings": [*dict.fromkeys(settings)], "waiting": waiting}
+
+    def _read_namespace_annotations(self) -> Mapping[str, str]:
+        """The role `view` may get its own namespace, but not list it."""
+        try:
+            raw = self._api.request("GET", f"/api/v1/namespaces/{self._namespace}").body
+            return decode_checked(listing.NAMESPACES.decode, raw).annotations
+        except (ApiError, MalformedObject) as error:
+            self._missing["the namespace's annotations"] = str(error)
+            return {}
 
     @cached_property
     def _events(self) -> list[_Json]:

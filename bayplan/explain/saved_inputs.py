@@ -166,7 +166,7 @@ class SavedInputs:
             pods = [pod for pod in pods if pod.uid not in short]
         found = [*map(DrainPreviewer(case.context, occupancy=occupancy).preview, pods)]
         if any(preview.held.outcome is Outcome.SURGES for preview in found):
-            self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
+            self.missing["drain"] = "not checked in a snapshot: Services, NetworkPolicies and quotas"
         return found
 
     def why_nothing_holds(self) -> str | None:

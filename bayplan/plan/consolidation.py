@@ -16,6 +16,7 @@ from policies.values.consolidation import Consolidation, Move, Pin, PinGain, Sta
 from policies.values.formatting import format_count, format_duration, format_number, format_share
 from policies.values.messages import without_pod_name
 from policies.values.plans import PlanAction
+from policies.values.pods import SAFE_VOLUMES
 
 _MOST_ROWS: Final = 30  # of each table; with more nodes than this, the answer is summed up to fit a screen
 _SAMPLE_ROWS: Final = 5
@@ -131,7 +132,7 @@ def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
     if READY_FLOOR in rails and not policy.eviction.surge.enabled:
         yield f"eviction.surge lets the single replica of a Deployment move. The preset {DEFAULT_PRESET} enables it"
     if LOCAL_STORAGE in rails:
-        yield f"eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset {DEFAULT_PRESET} lists some"
+        yield f"The pod annotation {SAFE_VOLUMES} names the emptyDirs that may be lost"
     if answer.moves and not answer.by_load:
         yield "To count load, let Bayplan measure it, or save `nodemetrics,podmetrics` too. The policy needs signals"
 

@@ -1,6 +1,6 @@
 """Says what an operator would have to change so that a pod no longer pins its node."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -10,13 +10,21 @@ from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
 from policies.consolidation.pins import PinFinder, as_candidate, can_wait_for
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import order, stateful, storage
+from policies.eviction.rails import order, storage
 from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails import workload as workload_rails
-from policies.eviction.remedies import LIFTED_BY_OPT_IN, condition_to_move, opt_in_command, opted_in, steps_to_surge
-from policies.values.cluster import WorkloadRef
+from policies.eviction.rails.surge import is_single_worker
+from policies.eviction.remedies import (
+    IF_TWO_MAY_RUN,
+    LIFTED_BY_OPT_IN,
+    condition_to_move,
+    opt_in_command,
+    opted_in,
+    steps_to_surge,
+    with_surge,
+)
 from policies.values.consolidation import Pin, Remedy
 from policies.values.pods import DO_NOT_DISRUPT, Pod
+from policies.values.surges import SURGE
 
 _GRACE_SHARE: Final = 0.2  # of `removeWithin`; with longer ones, two plans in a row would miss the deadline
 
@@ -40,16 +48,21 @@ class Remedies:
         grace = 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
             grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
-        if pins.keys() & {stateful.DATA_STORE, workload_rails.GATEWAY} and _would_surge(pod, self._context):
-            # Opting in also lets it surge.
-            pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
-        lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
+        lines = self._for_move(pod, pins)
         if by_drain := None in lines and drainable:
             lines = [*self._for_drain(pod)]
             grace = 0.0
         if None in lines or not (lines or grace):
             return None
-        return Remedy(changes=tuple(filter(None, lines)), max_grace=grace, by_drain=by_drain)
+        return Remedy(changes=tuple(dict.fromkeys(filter(None, lines))), max_grace=grace, by_drain=by_drain)
+
+    def _for_move(self, pod: Pod, pins: Mapping[str, Pin]) -> list[str | None]:
+        others = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
+        lines = [line for pin in others.values() for line in self._for_pin(pin, pod, pins) or [None]]
+        if len(others) == len(pins):
+            return lines
+        # An opt-in may also let it surge, or be evicted.
+        return [*lines, *self._for_gap(opted_in(pod) if LIFTED_BY_OPT_IN.intersection(others) else pod)]
 
     def _for_daemon(self, pod: Pod) -> Remedy | None:
         candidate = as_candidate(pod)
@@ -67,25 +80,29 @@ class Remedies:
         if self._context.policy.plan.consolidation.last_pods == "pin":
             yield "set plan.consolidation.lastPods to leave, which concerns all protected and excluded namespaces"
         yield from (obstacle.remedy for obstacle in find_drain_obstacles(pod, self._context))
-        for pin in self._finder.pins_of_drain(pod):
-            if pin.lasting and pin.rail != NOT_DRAINED:
-                yield from [None] if _is_lifted_by_surge(pin) else self._for_pin(pin, pod) or [None]
+        pins = {pin.rail: pin for pin in self._finder.pins_of_drain(pod) if pin.lasting and pin.rail != NOT_DRAINED}
+        for pin in pins.values():
+            yield from [None] if _is_lifted_by_surge(pin) else self._for_pin(pin, pod, pins) or [None]
 
-    def _for_pin(self, pin: Pin, pod: Pod) -> list[str | None]:
+    def _for_pin(self, pin: Pin, pod: Pod, rails: Container[str]) -> list[str | None]:
         if (ref := self._context.cluster.workload_of.get(pod.uid)) is None:
             return []
         match pin.rail:
             case pod_rails.SCOPE:
                 return self._for_scope(pod)
-            case rail if rail in LIFTED_BY_OPT_IN and (command := opt_in_command(pod, self._context.cluster)):
-                return [f"{command}  # {condition_to_move(pod, self._context)}"]
+            case rail if rail in LIFTED_BY_OPT_IN:
+                return [self._opt_in(pod, rails)]
             case storage.LOCAL_STORAGE:
                 return [release_volumes(pod, ref)]
             case pod_rails.VETOES:
                 # Or the annotation returns with the next pod.
                 vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
                 return [f"if {ref} can do without it, remove the {veto.message}" for veto in vetoes]
-        return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
+        return []
+
+    def _opt_in(self, pod: Pod, rails: Container[str]) -> str | None:
+        command = opt_in_command(pod, self._context.cluster)
+        return command and f"{command}  # {condition_to_move(pod, rails, self._context)}"
 
     def _for_scope(self, pod: Pod) -> list[str | None]:
         as_if_listed = replace(self._context.scope, as_if_listed=True)
@@ -93,14 +110,29 @@ class Remedies:
             return []
         return [f"add {pod.namespace} to the list enforce"]
 
-    def _for_surge(self, pod: Pod, ref: WorkloadRef) -> list[str | None]:
+    def _for_gap(self, pod: Pod) -> list[str | None]:
+        """Return the changes that let a pod surge or, failing that, let it be evicted."""
+        context = self._context
+        if _is_free_of_gaps(pod, context):
+            return []
+        if (ref := context.cluster.workload_of.get(pod.uid)) is None:
+            return [None]
+        lines: list[str | None] = []
+        surging = pod
+        if is_single_worker(as_candidate(pod), with_surge(context, enabled=True)):
+            lines.append(f"{opt_in_command(pod, context.cluster, SURGE)}  # {IF_TWO_MAY_RUN}")
+            surging = opted_in(pod, SURGE)
+            if _is_free_of_gaps(surging, context):
+                return lines
         enable = "set eviction.surge.enabled to true"
         probe = f"give {ref} a readiness probe"
-        return [*steps_to_surge(self._context, partial(_would_surge, pod), enable=enable, probe=probe)]
+        if steps := steps_to_surge(context, partial(_is_free_of_gaps, surging), enable=enable, probe=probe):
+            return [*lines, *steps]
+        return [self._opt_in(pod, ()) if _is_free_of_gaps(opted_in(pod), context) else None]
 
 
-def _would_surge(pod: Pod, context: EvictionContext) -> bool:
-    pins = PinFinder(context, resting={}).pins_of_move(opted_in(pod))
+def _is_free_of_gaps(pod: Pod, context: EvictionContext) -> bool:
+    pins = PinFinder(context, resting={}).pins_of_move(pod)
     return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in pins)
 
 

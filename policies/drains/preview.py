@@ -31,7 +31,7 @@ from policies.eviction.slow_starts import quickest_start
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import beside_original
-from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS, REPLICA_SETS, WorkloadRef
+from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS, REPLICA_SETS, SERVICES, WorkloadRef
 from policies.values.drains import Drainer
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
@@ -305,6 +305,8 @@ class DrainPreviewer:
     def _kinds_for_surge(self, pod: Pod) -> Iterator[str]:
         if traits_of(pod.owner) is REPLICA_SET:
             yield from (REPLICA_SETS, DEPLOYMENTS, *([CLAIMS] if pod.claims else ()))
+            if self._context.policy.eviction.only_safe_moves:
+                yield SERVICES
             if self._context.policy.drains.namespace_selector.compiled().requirements:
                 yield NAMESPACES
 

@@ -1,7 +1,7 @@
 """The changes that let a pod move, as far as they are the same for single moves and for consolidation."""
 
 import shlex
-from collections.abc import Callable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import replace
 from typing import Final
 
@@ -20,27 +20,39 @@ from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 LIFTED_BY_OPT_IN: Final = frozenset(
     {STATEFUL_SET, DATA_STORE, GATEWAY, WORK_IN_PROGRESS, EVICTS_FIRST, FLOATING_TAG, NODE_TRAFFIC}
 )
+IF_TWO_MAY_RUN: Final = "if two copies may run"
+_CONDITIONS: Final = {FLOATING_TAG: "its version may change", NODE_TRAFFIC: "connections may be lost"}
 
 
-def opt_in_command(pod: Pod, cluster: Cluster) -> str | None:
+def opt_in_command(pod: Pod, cluster: Cluster, annotation: str = MOVE_FOR_LOAD) -> str | None:
     """Return the command that opts a pod's workload in, or None if its owner has decided already."""
     ref = cluster.workload_of[pod.uid]
     workload = cluster.workloads.get(ref)
-    if MOVE_FOR_LOAD in {*pod.annotations, *(workload.annotations if workload else ())}:
+    if annotation in {*pod.annotations, *(workload.annotations if workload else ())}:
         return None
-    return shlex.join(("kubectl", "-n", ref.namespace, "annotate", ref.kind.lower(), ref.name, f"{MOVE_FOR_LOAD}=true"))
+    return shlex.join(("kubectl", "-n", ref.namespace, "annotate", ref.kind.lower(), ref.name, f"{annotation}=true"))
 
 
-def opted_in(pod: Pod) -> Pod:
-    """Return a pod as it will be once it has opted in, which matters for a data store or behind a gateway."""
-    return replace(pod, annotations={MOVE_FOR_LOAD: "true", **pod.annotations})
+def opted_in(pod: Pod, annotation: str = MOVE_FOR_LOAD) -> Pod:
+    """Return a pod as it will be once it has opted in."""
+    return replace(pod, annotations={annotation: "true", **pod.annotations})
 
 
-def condition_to_move(pod: Pod, context: EvictionContext) -> str:
-    """Say what the owner of a pod with state must agree to."""
-    if not pod.data_store and may_be_worker(pod, context.cluster, context.policy):
-        return "if its work may be interrupted"
-    return "if its data may be lost" if pod.data_store and not has_lasting_volume(pod) else "if it may restart"
+def with_namespaces_opted_in(context: EvictionContext, names: Iterable[str]) -> EvictionContext:
+    """Return the context as it will be once these namespaces have opted in, unless their owners have decided."""
+    known = context.cluster.namespace_annotations
+    changed = {name: {MOVE_FOR_LOAD: "true", **known.get(name, {})} for name in names}
+    return replace(context, cluster=replace(context.cluster, namespace_annotations={**known, **changed}))
+
+
+def condition_to_move(pod: Pod, rails: Container[str], context: EvictionContext) -> str:
+    """Say what a pod's owner must agree to. One annotation lifts all of these rails at once."""
+    conditions = [condition for rail, condition in _CONDITIONS.items() if rail in rails]
+    if pod.data_store:
+        conditions.insert(0, "it may restart" if has_lasting_volume(pod) else "its data may be lost")
+    elif may_be_worker(pod, context.cluster, context.policy):
+        conditions.insert(0, "its work may be interrupted")
+    return f"if {' and '.join(conditions) or 'it may restart'}"
 
 
 def steps_to_surge(

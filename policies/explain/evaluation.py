@@ -11,10 +11,12 @@ from policies.buoyancy.saturation import Anchors
 from policies.eviction.bystanders import check_relief
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.evicts_first import check_evicts_first
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Reads, RefusalDuration, rails_for
 from policies.eviction.rails.pod import check_vetoes, is_evictable_kind
+from policies.eviction.rails.stateful import is_single
 from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
-from policies.eviction.rails.workload import JUST_MISPLACED
+from policies.eviction.rails.workload import JUST_MISPLACED, READY_FLOOR
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.rules.analysis import (
     SignalAnalysis,
@@ -137,7 +139,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         candidate = replace(wanted[0][0], pod=candidate.pod, scores=wanted[0][0].scores or candidate.scores)
     ref = context.ref(candidate)
     destination = None
-    refusals = tuple(_refusals(case, context, candidate))
+    refusals = _without_futile_advice(tuple(_refusals(case, context, candidate)), candidate, context)
     passes_rails = not refusals
     overload = next((proposal.overload for proposal in case.proposals if candidate in proposal.candidates), None)
     if passes_rails and case.standings is not None:
@@ -179,6 +181,17 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
     protections = find_protections(candidate, context, rails, surge_first=True)
     return (protection.refusal for protection in protections if protection.hold)
+
+
+def _without_futile_advice(
+    refusals: tuple[Refusal, ...], candidate: Candidate, context: EvictionContext
+) -> tuple[Refusal, ...]:
+    """The opt-in that `evicts-first` names frees no single replica, since `ready-floor` keeps that too."""
+    workload = context.workload(candidate)
+    if workload is None or not is_single(workload) or all(refusal.rail != READY_FLOOR for refusal in refusals):
+        return refusals
+    plain = check_evicts_first(candidate, context)
+    return tuple(plain if plain and refusal.rail == plain.rail else refusal for refusal in refusals)
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:

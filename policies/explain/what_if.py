@@ -16,6 +16,8 @@ from pydantic.alias_generators import to_snake
 from policies.eviction.rails.failed_starts import check_failed_replacement
 from policies.eviction.rails.limits import evictions_in_window, kept_places, sized_limit
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
+from policies.eviction.rails.storage import kept_volumes
+from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import (
     NOT_PROPOSED,
     EvictionCase,
@@ -25,9 +27,8 @@ from policies.explain.evaluation import (
 )
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
-from policies.model.scratch import MountMatch
 from policies.rules.registry import rules_for
-from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES, Pod, volume_names
 from policies.values.signals import Grid
 from policies.values.surges import SURGE
 
@@ -49,6 +50,21 @@ class _Variation:
     show: Callable[[Any], str] = str
 
 
+@dataclass(frozen=True, slots=True)
+class _Step:
+    """A variation with one of its values."""
+
+    variation: _Variation
+    value: object
+
+    @property
+    def text(self) -> str:
+        return self.variation.text.format(self.variation.show(self.value))
+
+    def apply(self, case: EvictionCase) -> EvictionCase:
+        return self.variation.apply(case, self.value)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionChange:
     """A set of changes applied together, with the obstacles that it removes and those that remain."""
@@ -68,18 +84,31 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
     before = judge_eviction(case, uid)
     found = []
     for variation in _variations(case, uid):
-        for text, _, after in _nearest(case, uid, variation, before):
-            found.append(_change((text,), before, after))
+        for step, after in _nearest(case, uid, variation, before):
+            found.append(_change((step.text,), before, after))
     found.sort(key=lambda change: len(change.leaves))
     if before.obstacles and found and found[0].leaves:
-        texts = list[str]()
-        left = before
-        for variation in tuple(_variations(case, uid)):
-            if left.obstacles and (steps := _nearest(case, uid, variation, left)):
-                text, case, left = steps[-1]
-                texts.append(text)
-        found += [_change(tuple(texts), before, left)] if len(texts) > 1 else []
+        steps, left = _combine(case, uid, before)
+        found += [_change(tuple(step.text for step in steps), before, left)] if len(steps) > 1 else []
     return found
+
+
+def _combine(case: EvictionCase, uid: str, before: EvictionVerdict) -> tuple[list[_Step], EvictionVerdict]:
+    """Make each change that removes an obstacle. Then drop those that a later one has made needless."""
+    steps = []
+    changed = case
+    left = before
+    for variation in _variations(case, uid):
+        if left.obstacles and (found := _nearest(changed, uid, variation, left)):
+            step, left = found[-1]
+            changed = step.apply(changed)
+            steps.append(step)
+    for step in steps[:-1]:
+        others = [other for other in steps if other is not step]
+        without = judge_eviction(reduce(lambda case, other: other.apply(case), others, case), uid)
+        if (without.obstacles, without.proposed) == (left.obstacles, left.proposed):
+            steps = others
+    return steps, left
 
 
 def _with_settled_proposals(case: EvictionCase, uid: str) -> EvictionCase:
@@ -110,7 +139,7 @@ def _removed(before: EvictionVerdict, after: EvictionVerdict) -> frozenset[str]:
 
 def _nearest(
     case: EvictionCase, uid: str, variation: _Variation, before: EvictionVerdict
-) -> list[tuple[str, EvictionCase, EvictionVerdict]]:
+) -> list[tuple[_Step, EvictionVerdict]]:
     """Use bisection to find the smallest value of a variation that removes or creates each obstacle."""
 
     def ask(value: object) -> EvictionVerdict:
@@ -131,7 +160,7 @@ def _nearest(
         changed = variation.apply(case, values[at])
         policy = changed.context.policy
         if not any((*policy.buoyancy.conflicts(), *policy.eviction.conflicts())):  # else the policy would be rejected
-            found.append((variation.text.format(variation.show(values[at])), changed, ask(values[at])))
+            found.append((_Step(variation, values[at]), ask(values[at])))
     return found
 
 
@@ -168,11 +197,8 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     ref = case.context.cluster.workload_of.get(pod.uid)
     scheduler = case.context.policy.scope.scheduler_names[0]
     yield _without_vetoes(case, pod)
-    veto, opted_in, surging = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD, SURGE))
+    yield from _of_annotations(case, pod)
     edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
-        (f'the pod is annotated {NO_EVICT}: "true"', "pods", pod.uid, {"annotations": veto}),
-        (f'the pod is annotated {MOVE_FOR_LOAD}: "true"', "pods", pod.uid, {"annotations": opted_in}),
-        (f'the pod is annotated {SURGE}: "true"', "pods", pod.uid, {"annotations": surging}),
         (f"the pod has schedulerName {scheduler}", "pods", pod.uid, {"scheduler_name": scheduler}),
         (f"the rollout of {ref} ends", "workloads", ref, {"rollout": None}),
         (f"{pod.node} is Ready, uncordoned and untainted", "nodes", pod.node, _USABLE),
@@ -186,6 +212,24 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     for pdb in case.context.view.pdbs_of(pod):
         for allowed in (0, 1):
             yield _Variation(f"PDB {pdb} allows {{}} disruption(s)", partial(_allow, str(pdb)), (allowed,))
+
+
+def _of_annotations(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
+    """No path is added to the policy in place of the volumes' annotation, since that would apply to all pods."""
+    values = dict.fromkeys((NO_EVICT, MOVE_FOR_LOAD, SURGE), "true")
+    if kept := kept_volumes(unproposed_candidate(case, pod.uid), case.context):
+        values[SAFE_VOLUMES] = ",".join((*volume_names(pod.annotations.get(SAFE_VOLUMES, "")), *kept))
+    for key, value in values.items():
+        yield _Variation(f'the pod is annotated {key}: "{{}}"', partial(_annotate, pod.uid, key), (value,))
+    yield _Variation(f'namespace {{}} is annotated {MOVE_FOR_LOAD}: "true"', _annotate_namespace, (pod.namespace,))
+
+
+def _annotate(uid: str, key: str, case: EvictionCase, value: str) -> EvictionCase:
+    return _edit(case, "pods", uid, annotations={**case.context.cluster.pods[uid].annotations, key: value})
+
+
+def _annotate_namespace(case: EvictionCase, name: str) -> EvictionCase:
+    return replace(case, context=with_namespaces_opted_in(case.context, [name]))
 
 
 def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
@@ -294,9 +338,8 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield _setting("buoyancy.descheduleAfter", range(int(buoyancy.deschedule_after), -1, -1), duration_text)
     for sign in (1, -1):
         yield _setting("buoyancy.descheduleBelow", [round(buoyancy.deschedule_below + sign * by, 3) for by in shares])
-    yield _more_scratch_space(case, pod)
     switches = {"paused": not eviction.paused, "evictPodsWithClaims": True}
-    switches |= {f"discardEmptyDirs.{which}": True for which in ("injected", "memory", "all")}
+    switches |= {f"discardEmptyDirs.{which}": True for which in ("injected", "memory")}
     switches |= {"surge.enabled": True, "surge.withoutProbe": True}
     for name, value in (switches | {"fallBack": "next", "netGain": "off"}).items():
         yield _setting(f"eviction.{name}", (value,), lambda value: str(value).lower())
@@ -308,17 +351,6 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         path = "scope.namespaces.include"
         yield _Variation(f"{pod.namespace} is added to {path}", partial(_set, path), ((*included, pod.namespace),))
     yield _higher_limits(case, pod)
-
-
-def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
-    discarded = case.context.policy.eviction.discard_empty_dirs
-    ref = case.context.cluster.workload_of.get(pod.uid)
-    unmatched = (discarded.unmatched(volume, owner_kind=ref.kind if ref else "") for volume in pod.node_volumes)
-    paths = tuple(sorted({path for some in unmatched for path in some if path}))
-    values = ((*discarded.matching, MountMatch.model_construct(paths=paths)),) if paths else ()
-    setting = "eviction.discardEmptyDirs.matching"
-    listed = ", ".join(paths).replace("{", "{{").replace("}", "}}")
-    return _Variation(f"{setting} lists {listed}", partial(_set, setting), values)
 
 
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:

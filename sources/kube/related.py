@@ -105,9 +105,10 @@ class RelatedObjects:
         return frozenset(unknown)
 
     def read_protections(self, pods: Collection[Pod]) -> None:
-        """Read the pods' owners, PDBs and Services, which takes no right outside their namespaces."""
+        """Read the pods' owners, PDBs, Services and claims, which takes no right outside their namespaces."""
         self._read_owners(pods)
         self.read(ObjectQuery(kind, pod.namespace) for pod in pods for kind in (listing.PDBS, listing.SERVICES))
+        self.read(named(listing.CLAIMS, claim, pod.namespace) for pod in pods for claim in pod.claims)
 
     def read_constraints(self, pods: Collection[Pod]) -> None:
         """Read what the pods' hard constraints refer to: all nodes, and the pods that their selectors match."""

@@ -7,7 +7,7 @@ import os
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
@@ -21,23 +21,26 @@ from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import Trait, rails_with
+from policies.eviction.remedies import opted_in
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
-from policies.values.pods import live_pods
+from policies.values.pods import SAFE_VOLUMES, Pod, live_pods
 from policies.values.resources import CPU
+from policies.values.surges import SURGE
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw, merged
 from sources.kube.listing import list_cluster
 
-_KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim"})
+_KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim", "Service"})
 _NO_APPLICATION: Final = rails_with(Trait.PART_OF_NODE) | {
     pod_rails.SCOPE,
     pod_rails.CRITICAL,
     pod_rails.PROTECTED,
 }
 _NODES: Final = 6
+_BUSY_CORES: Final = 1.0
 _LINUX: Final = {
     "metadata": {"labels": {"kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}},
     "status": {"allocatable": {"ephemeral-storage": "1Ti"}},
@@ -47,11 +50,12 @@ _SETTLE_SECONDS: Final = 900.0  # the longest initial delay of a probe, and then
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Verdict:
-    """What the rails say about one pod without and with `eviction.likeRollingUpdate`."""
+    """What first keeps one pod while it is `idle`, while it is `busy`, and while busy once it has `opted_in`."""
 
     workload: str
-    before: Refusal | None
-    after: Refusal | None
+    idle: Refusal | None
+    busy: Refusal | None
+    opted_in: Refusal | None
 
 
 def install(charts: Mapping[str, str]) -> Cluster:
@@ -82,38 +86,44 @@ def _objects(text: str, namespace: str) -> Iterator[Raw]:
 
 
 def judge(cluster: Cluster) -> Iterator[Verdict]:
-    """Judge the Ready application pods as `bayplan assess` does if they are idle."""
+    """Judge the Ready application pods as `bayplan assess` does. Charts and dumps have no usage, so one is assumed."""
     cluster = with_missing_nodes(cluster)
-    before, after = (_verdicts(cluster, like_rolling_update=one) for one in (False, True))
-    for uid, refusal in after.first_refusals.items():
+    idle, busy = (_verdicts(cluster, cores=cores) for cores in (0.0, _BUSY_CORES))
+    for uid, refusal in idle.first_refusals.items():
         pod = cluster.pods[uid]
-        if _NO_APPLICATION.isdisjoint(one.rail for one in after.refusals(pod)):
+        if _NO_APPLICATION.isdisjoint(one.rail for one in idle.refusals(pod)):
             yield Verdict(
-                workload=str(cluster.workload_of.get(uid, pod)), before=before.first_refusals[uid], after=refusal
+                workload=str(cluster.workload_of.get(uid, pod)),
+                idle=refusal,
+                busy=busy.first_refusals[uid],
+                opted_in=next(busy.refusals(_with_all_annotations(pod)), None),
             )
 
 
-def _verdicts(cluster: Cluster, *, like_rolling_update: bool) -> PodVerdicts:
+def _with_all_annotations(pod: Pod) -> Pod:
+    empty_dirs = ",".join(volume.name for volume in pod.node_volumes if not volume.host_path)
+    return opted_in(opted_in(replace(pod, annotations={SAFE_VOLUMES: empty_dirs, **pod.annotations})), SURGE)
+
+
+def _verdicts(cluster: Cluster, *, cores: float) -> PodVerdicts:
     policy = load_preset(DEFAULT_PRESET).policy
     schedulers = tuple({pod.scheduler_name for pod in cluster.pods.values()})
-    scope = policy.scope.model_copy(update={"scheduler_names": schedulers})
-    eviction = policy.eviction.model_copy(update={"like_rolling_update": like_rolling_update})
-    policy = policy.model_copy(update={"scope": scope, "eviction": eviction})
+    policy = policy.model_copy(update={"scope": policy.scope.model_copy(update={"scheduler_names": schedulers})})
     verdicts = PodVerdicts(cluster, policy, namespace=DEFAULT_NAMESPACE, enrolled=True, served=None)
-    # Charts and dumps have no usage, so the question is what may move while it is idle.
-    verdicts.assume_use({CPU: dict.fromkeys(cluster.pods, 0.0)})
+    verdicts.assume_use({CPU: dict.fromkeys(cluster.pods, cores)})
     return verdicts
 
 
 def summarise(verdicts: Sequence[Verdict]) -> str:
-    """Say how many pods can be judged, how many of those may move, and which rails keep the others."""
-    judged = [one for one in verdicts if one.after is None or one.after.rail != READABLE]
+    """Say how many pods can be judged, how many of those may move, and which rails keep the idle ones."""
+    judged = [one for one in verdicts if one.idle is None or one.idle.rail != READABLE]
     counts = {
-        "as shipped": sum(one.after is None for one in judged),
-        "without likeRollingUpdate": sum(one.before is None for one in judged),
+        "idle": sum(one.idle is None for one in judged),
+        "busy": sum(one.busy is None for one in judged),
+        "with all annotations": sum(one.opted_in is None for one in judged),
     }
     shares = ", ".join(f"{name} {count} ({count / max(1, len(judged)):.0%})" for name, count in counts.items())
-    rails = Counter(one.after.rail for one in judged if one.after)
+    rails = Counter(one.idle.rail for one in judged if one.idle)
     kept = ", ".join(f"{rail} {count}" for rail, count in rails.most_common())
     return f"{len(judged)} of {len(verdicts)} pods judged; may move: {shares}; kept by: {kept or 'none'}"
 
@@ -122,15 +132,15 @@ def _report(name: str, cluster: Cluster, *, workloads: bool) -> list[Verdict]:
     verdicts = [*judge(cluster)]
     unready = sum(not pod.ready for pod in live_pods(cluster.pods.values()))
     click.echo(f"{name}: {summarise(verdicts)}; not Ready: {unready}")
-    for workload, one in sorted({one.workload: one for one in verdicts if workloads and one.before}.items()):
-        click.echo(f"  {workload}: {one.after or 'freed'}")
+    for workload, one in sorted({one.workload: one for one in verdicts if workloads and one.busy}.items()):
+        click.echo(f"  {workload}: {one.idle or 'moves only while idle'}")
     return verdicts
 
 
 @click.command()
-@click.option("--workloads", is_flag=True, help="Also list the workloads that are freed, and why the others stay.")
+@click.option("--workloads", is_flag=True, help="Also list the workloads that stay, and why.")
 def main(*, workloads: bool) -> None:
-    """Print the share of application pods that may move, with and without eviction.likeRollingUpdate."""
+    """Print the share of application pods that may move: while idle, while busy, and with annotations."""
     folder = os.environ.get("BAYPLAN_DATA")
     charts = sorted(Path(folder, "charts").rglob("*.yaml")) if folder else []
     dumps = sorted(Path(folder, "dumps").glob("*")) if folder else []

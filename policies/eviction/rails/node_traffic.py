@@ -4,6 +4,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import opts_in
+from policies.eviction.rails.surge import name_opt_ins
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
 from policies.values.pods import MOVE_FOR_LOAD, Pod
@@ -24,7 +25,7 @@ def check_node_traffic(candidate: Candidate, context: EvictionContext) -> Refusa
         return None
     if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
         return None
-    advice = f'if connections may be lost, annotate it {MOVE_FOR_LOAD}: "true"'
+    advice = f"if connections may be lost, annotate it {name_opt_ins(candidate, context)}"
     return Refusal(NODE_TRAFFIC, f"{pod}: clients reach it through its node, because {way}; {advice}")
 
 

@@ -11,11 +11,13 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import find_second_writer, is_single
 from policies.eviction.rails.surge_history import why_never_finished
 from policies.eviction.rails.two_copies import Copies, check_copies, detached_labels, why_opted_out
+from policies.eviction.rails.workers import why_worker_runs_alone
 from policies.values.cluster import Cluster, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
 from policies.values.messages import cause_of
-from policies.values.pods import Pod, is_stateful
+from policies.values.pods import MOVE_FOR_LOAD, Pod, is_stateful
 from policies.values.resources import LabelSelector
+from policies.values.surges import SURGE
 
 NO_SURGE: Final = "no-surge"
 
@@ -43,6 +45,19 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return the message of `find_obstacle`."""
     obstacle = find_obstacle(candidate, context)
     return None if obstacle is None else obstacle.message
+
+
+def is_single_worker(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether the first thing that keeps a pod from surging is that it is a single worker."""
+    workload = context.workload(candidate)
+    why = workload and why_worker_runs_alone(candidate.pod, workload, context)
+    return bool(why) and why == why_no_surge(candidate, context)
+
+
+def name_opt_ins(candidate: Candidate, context: EvictionContext) -> str:
+    """Name the annotations with which a pod moves although a rail asks for an opt-in."""
+    second_copy = f' and {SURGE}: "true"' if is_single_worker(candidate, context) else ""
+    return f'{MOVE_FOR_LOAD}: "true"{second_copy}'
 
 
 def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:

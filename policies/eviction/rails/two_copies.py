@@ -322,6 +322,12 @@ def _no_template(pod: Pod, _workload: Workload, context: EvictionContext) -> str
     return None if pod.owner and pod.owner.uid in context.cluster.templates else _NO_REPLICA_SET
 
 
+def _single_worker(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
+    """Name the annotation only if no group, disk or PDB rules out a second copy anyway."""
+    why = why_worker_runs_alone(pod, workload, context)
+    return why and (next(pod_objections(pod, context), None) or why_never_evicted(pod, context) or why)
+
+
 def _no_probe(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
     if not max_in_flight.lacks_probe(pod, context):
         return None
@@ -379,7 +385,7 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
         None if kind_by_hash(pod.labels) is traits_of(workload.ref) else _NO_REPLICA_SET
     ),
     Copies.NO_TEMPLATE: _no_template,
-    Copies.SINGLE_WORKER: why_worker_runs_alone,
+    Copies.SINGLE_WORKER: _single_worker,
     Copies.NO_PROBE: _no_probe,
     Copies.GROUPS_AND_DISKS: lambda pod, _, context: next(pod_objections(pod, context), None),
     Copies.BUDGETS_CHANGE: lambda pod, _, context: why_budgets_change(pod, context.view),

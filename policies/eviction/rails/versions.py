@@ -5,6 +5,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import opts_in
+from policies.eviction.rails.surge import name_opt_ins
 from policies.eviction.rails.surge_history import find_version_change
 from policies.values.evictions import Candidate, Refusal
 from policies.values.pods import MOVE_FOR_LOAD, Pod
@@ -26,7 +27,7 @@ def check_floating_tag(candidate: Candidate, context: EvictionContext) -> Refusa
     if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
         return None
     why = f'an image has the tag "{pod.floating_tag}", so a new pod may get another version'
-    return Refusal(FLOATING_TAG, f'{pod}: {why}; pin the image, or annotate it {MOVE_FOR_LOAD}: "true"')
+    return Refusal(FLOATING_TAG, f"{pod}: {why}; pin the image, or annotate it {name_opt_ins(candidate, context)}")
 
 
 def check_other_version(candidate: Candidate, context: EvictionContext) -> Refusal | None:

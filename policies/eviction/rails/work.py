@@ -4,6 +4,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import is_single, opts_in
+from policies.eviction.rails.surge import name_opt_ins
 from policies.eviction.rails.work_in_progress import can_be_seen_idle, describe_work
 from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.pods import MOVE_FOR_LOAD
@@ -29,7 +30,8 @@ def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Re
     exempt = _namespace_opts_in if context.policy.eviction.only_safe_moves else is_repair
     if exempt(candidate, context):
         return None
-    return Refusal(WORK_IN_PROGRESS, f'{candidate.pod}: {work}; to move it anyway, annotate it {MOVE_FOR_LOAD}: "true"')
+    advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
+    return Refusal(WORK_IN_PROGRESS, f"{candidate.pod}: {work}; {advice}")
 
 
 def _namespace_opts_in(candidate: Candidate, context: EvictionContext) -> bool:

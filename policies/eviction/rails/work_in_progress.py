@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.workers import NO_SERVICE, has_probe, has_service
+from policies.eviction.rails.workers import describe_no_service, has_probe, has_service
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.formatting import format_duration
@@ -99,7 +99,7 @@ def is_busy(pod: Pod, recent: RecentCpu) -> bool:
 def describe_work(pod: Pod, context: EvictionContext) -> str | None:
     """Say why a pod may be in the middle of its work. Return None if it is no worker, or is idle."""
     if _lacks_service(pod, context.cluster, context.policy):
-        why = f"{NO_SERVICE}, so it counts as a worker"
+        why = f"{describe_no_service(context.cluster)}, so it counts as a worker"
     elif sign := find_work_sign(pod, context):
         why = f"{sign} suggests work in progress"
     else:

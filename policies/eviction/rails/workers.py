@@ -4,23 +4,26 @@ A server answers requests, which its replacement can take over. A worker finds i
 task, and a second copy may do each task twice.
 """
 
-from typing import Final
-
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import is_single, opts_in
-from policies.values.cluster import Cluster, Workload
+from policies.values.cluster import SERVICES, Cluster, Workload
 from policies.values.pods import Pod
 from policies.values.services import selecting
 from policies.values.state_signs import RUNS_ONCE
 from policies.values.surges import SURGE
 from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
 
-NO_SERVICE: Final = "no Service selects it"
-
 
 def has_service(pod: Pod, cluster: Cluster) -> bool:
     """Return whether a Service selects a pod. In a file without Services, a readiness probe stands in for one."""
     return has_probe(pod, cluster) if cluster.services is None else bool(selecting(pod, cluster.services))
+
+
+def describe_no_service(cluster: Cluster) -> str:
+    """Say why a pod fails `has_service`. Services that were not read may well exist."""
+    if SERVICES in cluster.unreadable:
+        return "it is not known whether a Service selects it"
+    return "it has no probe and no Services were saved" if cluster.services is None else "no Service selects it"
 
 
 def has_probe(pod: Pod, cluster: Cluster) -> bool:
@@ -33,7 +36,8 @@ def why_worker_runs_alone(pod: Pod, workload: Workload, context: EvictionContext
     """Return a message if a single replica might do its work twice in a surge."""
     if not context.policy.eviction.only_safe_moves or not is_single(workload) or opts_in(SURGE, pod, workload):
         return None
-    why = _find_word(pod, context.cluster) if has_service(pod, context.cluster) else NO_SERVICE
+    cluster = context.cluster
+    why = _find_word(pod, cluster) if has_service(pod, cluster) else describe_no_service(cluster)
     if why is None:
         return None
     return f'{why}, so a second copy might do its work twice; if two copies may run, annotate it {SURGE}: "true"'

@@ -12,11 +12,11 @@ from sources.signals.past_use import PrometheusUse
 from sources.snapshots.from_objects import snapshot_from_objects
 from sources.snapshots.kubectl import parse_objects
 from tests.builders import HOUR, NOW
-from tests.raw import raw_dump, raw_node, raw_object, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_server, raw_workload
 
 MARKUP = "<img src=x onerror=alert(1)>\x1b[2J"
 NODES = [raw_node(f"n{at}") for at in (1, 2, 3)]
-HEALTHY = [*NODES, *raw_workload("web", nodes=("n1", "n2", "n3")), *raw_workload("search", nodes=("n1", "n1", "n2"))]
+HEALTHY = [*NODES, *raw_server("web", nodes=("n1", "n2", "n3")), *raw_server("search", nodes=("n1", "n1", "n2"))]
 CRASHING = {
     "conditions": [{"type": "Ready", "status": "False"}],
     "containerStatuses": [{"name": "main", "restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}],
@@ -24,7 +24,7 @@ CRASHING = {
 TROUBLED = [
     *NODES[:2],
     raw_node("n3", patch={"spec": {"taints": [{"key": "gpu", "value": MARKUP, "effect": "NoSchedule"}]}}),
-    *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=2000),
+    *raw_server("web", nodes=("n1", "n2", "n3"), cpu=2000),
     *raw_workload("crash", nodes=("n2",), patch={"status": CRASHING}),
     *raw_workload("big", nodes=(None,), cpu=3000, unschedulable_since=NOW - HOUR, unscheduled="Unschedulable: no room"),
     *raw_workload(

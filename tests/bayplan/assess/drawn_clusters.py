@@ -12,7 +12,7 @@ from simulator.kube.objects import merged
 from sources.signals.past_use import PresentUse
 from sources.snapshots.kubectl import parse_objects
 from tests.bayplan.assess.clusters import cluster_of, listed
-from tests.raw import raw_claim, raw_node, raw_object, raw_pdb, raw_volume, raw_workload
+from tests.raw import raw_claim, raw_node, raw_object, raw_pdb, raw_service, raw_volume, raw_workload
 
 HOST = "kubernetes.io/hostname"
 EKS = {"eks.amazonaws.com/nodegroup": "main"}
@@ -34,7 +34,10 @@ class App:
     cpu: int = 100
     uses: int = 100
     image: str = "shop"
+    tag: str = "1"
     probe: bool = True
+    served: bool = True
+    local: bool = False
     recreate: bool = False
     mount: str = ""
     claim: bool = False
@@ -44,7 +47,7 @@ class App:
 
     def _pod_spec(self):
         requests = {"cpu": f"{self.cpu}m", "memory": "64Mi"} if self.cpu else {}
-        main = {"name": "main", "image": self.image, "resources": {"requests": requests}}
+        main = {"name": "main", "image": f"{self.image}:{self.tag}", "resources": {"requests": requests}}
         main |= {"readinessProbe": {"tcpSocket": {"port": 80}}} if self.probe else {}
         main["volumeMounts"] = [{"name": "work", "mountPath": self.mount}] * bool(self.mount)
         source = {"persistentVolumeClaim": {"claimName": self.name}} if self.claim else {"emptyDir": {}}
@@ -59,6 +62,8 @@ class App:
         yield merged(deployment, {"spec": {"template": template, "strategy": strategy}})
         yield merged(replica_set, {"spec": {"template": template, "selector": {"matchLabels": hashed}}})
         yield from pods
+        if self.served:
+            yield raw_service(self.name, externalTrafficPolicy="Local" if self.local else "Cluster")
         if self.claim:
             yield raw_claim(self.name, volume=self.name, spec={"accessModes": ["ReadWriteMany"]})
             yield raw_volume(self.name)
@@ -79,12 +84,13 @@ class Site:
     apps: list[App]
     labels: dict = field(default_factory=dict)
     measured: bool = False
+    namespaces: list = field(default_factory=list)
 
     def objects(self):
         """Return what kubectl would list."""
         nodes = [raw_node(name, labels={HOST: name, **self.labels}) for name in self.nodes]
         owned = [one for app in self.apps for one in app.objects(measured=self.measured)]
-        return [*nodes, *owned, raw_pdb("unused", app="unused")]
+        return [*nodes, *owned, raw_pdb("unused", app="unused"), raw_service("unused"), *self.namespaces]
 
 
 def draw_held_site(seed):
@@ -94,7 +100,7 @@ def draw_held_site(seed):
     apps = []
     for number in range(dice.randint(3, 12)):
         app = App(f"app{number}", dice.choices(nodes, k=dice.choice([1, 1, 1, 2, 3, 7])), cpu=50)
-        app.image = dice.choice(["shop", "shop", "redis:7", "celery", "wordpress"])
+        app.image = dice.choice(["shop", "shop", "redis", "celery", "wordpress"])
         app.uses = dice.choice([1, 60])
         app.mount = dice.choice(["", "", "/work", "/data"])
         app.claim = bool(app.mount) and dice.random() < 0.4
@@ -103,7 +109,11 @@ def draw_held_site(seed):
         app.allowed = dice.choice([None, None, None, 0, 1])
         app.annotations = dict(dice.choice([{}] * 9 + OWNERS_CHOICES))
         apps.append(app)
-    return Site(nodes, apps, measured=dice.random() < 0.7)
+    site = Site(nodes, apps, measured=dice.random() < 0.7)
+    for app in apps:
+        app.served, app.local = dice.random() < 0.6, dice.random() < 0.15
+        app.tag = dice.choice(["1", "1", "1", "latest"])
+    return site
 
 
 def draw_site(seed):
@@ -118,7 +128,7 @@ def draw_site(seed):
                 free[node] -= cpu
                 nodes.append(node)
         app = App(f"app{at}", nodes, cpu=cpu, uses=pick([50, cpu, cpu, 3000]), mount=mount)
-        app.image, app.allowed = pick(["shop"] * 4 + ["redis:7"]), pick([None, None, 0, 1])
+        app.image, app.allowed = pick(["shop"] * 4 + ["redis"]), pick([None, None, 0, 1])
         app.probe, app.recreate, app.claim = (dice.random() < one for one in (0.7, 0.15, 0.3 * bool(mount)))
         app.spec = {"nodeSelector": {HOST: nodes[0]}} if len(nodes) == 1 and dice.random() < 0.1 else {}
         apps += [app] * bool(nodes)

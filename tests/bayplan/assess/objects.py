@@ -1,10 +1,10 @@
 """Nodes, workloads and other objects from which tests put together a cluster to assess."""
 
 from tests.builders import HOUR
-from tests.raw import raw_node, raw_object, raw_pod, raw_workload
+from tests.raw import raw_node, raw_object, raw_pod, raw_server, raw_workload
 
 NAMES = ("n1", "n2", "n3")
-WEB = raw_workload("web", nodes=NAMES, scheduler_name="default-scheduler")
+WEB = raw_server("web", nodes=NAMES, scheduler_name="default-scheduler")
 URL = "http://prometheus.m.svc:80"
 STATIC = raw_pod("kube-scheduler-n1", namespace="kube-system", static=True, owner=None)
 TAINTED = {"spec": {"taints": [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]}}
@@ -23,12 +23,7 @@ def deployment(name, *args, labels=None):
 
 def single_replica():
     """Return a workload that a held drain would save from a gap."""
-    single = raw_workload("single", scheduler_name="default-scheduler")
-    for one in single[1:]:
-        one["metadata"]["labels"]["pod-template-hash"] = "rs"
-    single[1]["spec"]["selector"]["matchLabels"]["pod-template-hash"] = "rs"
-    single[1]["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 80}}
-    return single
+    return raw_server("single", scheduler_name="default-scheduler")
 
 
 def config_map(name, **data):
@@ -44,8 +39,10 @@ def prometheus(target=9090):
 
 def workload(name="web", scheduler="default-scheduler", nodes=("n1", "n2", "n3"), **fields):
     """Return a workload whose template names no scheduler."""
-    made = raw_workload(name, nodes=nodes, scheduler_name=scheduler, **fields)
-    made[1]["spec"]["template"] = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "main"}]}}
+    made = raw_server(name, nodes=nodes, scheduler_name=scheduler, **fields)
+    made[1]["spec"]["template"]["spec"] = {
+        "containers": [{"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}}}]
+    }
     return made
 
 

@@ -8,18 +8,18 @@ from pathlib import Path
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from simulator.cluster import deployment
+from simulator.cluster import deployment, service
 from simulator.kube.objects import merged
 from tests.raw import raw_claim, raw_dump, raw_volume
 from tests.scenarios.shop import Shop
 
-MAIN = {"name": "main", "image": "shop", "readinessProbe": {"tcpSocket": {"port": 80}}}
+MAIN = {"name": "main", "image": "shop:1", "readinessProbe": {"tcpSocket": {"port": 80}}}
 REDIS = {"name": "cache", "image": "redis:7"}
 CLAIM = {"name": "data", "persistentVolumeClaim": {"claimName": "data"}}
 WRITES = {"volumeMounts": [{"name": "data", "mountPath": "/data"}]}
 AGENT, KEYS = {"name": "agent", "emptyDir": {}}, {"name": "keys", "emptyDir": {"medium": "Memory"}}
-SAVED = "nodes pods deployments replicasets statefulsets persistentvolumeclaims persistentvolumes"
-WEB = {"name": "main", "image": "shop", "ports": [{"containerPort": 8080}]}
+SAVED = "nodes pods deployments replicasets statefulsets services persistentvolumeclaims persistentvolumes"
+WEB = {"name": "main", "image": "shop:1", "ports": [{"containerPort": 8080}]}
 
 
 def policy_with(eviction):
@@ -28,7 +28,7 @@ def policy_with(eviction):
     return "--policy=changed.yaml"
 
 
-def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, **more):
+def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, served=True, **more):
     """Save a cluster with one workload, and return the name of one of its pods."""
     spec = {"containers": [MAIN], **(spec or {})}
     raw = deployment("app", namespace="shop", replicas=1 if kind == "Deployment" else 3, cores=1, spec=spec)
@@ -36,6 +36,7 @@ def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None,
     claim = raw_claim(metadata={"namespace": "shop"}, spec={"accessModes": ["ReadWriteMany"]})
     with Shop() as shop:
         shop.server.put(claim, raw_volume(), merged(raw, {"kind": kind, "spec": more}))
+        shop.server.put(service("app" if served else "other", namespace="shop"))
         shop.run(20)
         objects = [one for plural in kinds.split() for one in shop.server.all(plural)]
     pods = [one for one in objects if one["kind"] == "Pod"]
@@ -59,6 +60,6 @@ def row(*options):
     return found
 
 
-def app(path="/plugins", *, volume="extra", more=(), **container):
+def app(path="/run", *, volume="extra", more=(), **container):
     main = WEB | {"volumeMounts": [{"name": volume, "mountPath": path}]} | container
     return {"containers": [main], "volumes": [{"name": volume, "emptyDir": {}}, *more]}

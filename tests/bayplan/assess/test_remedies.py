@@ -24,7 +24,6 @@ from tests.builders import NOW
 from tests.raw import raw_object
 
 SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 30))]
-SEE_CSV = "see each sign and its override with -o csv"
 
 
 @pytest.fixture(autouse=True)
@@ -49,14 +48,11 @@ def follow(step, app, policy):
         policy["eviction"]["surge"] = {"withoutProbe": True}
     elif step == "let the budgets allow at least one disruption":
         app.allowed = 1
-    elif step.startswith("ask their owners; if the data may be lost"):
-        app.annotations[SAFE_VOLUMES] = "work"
     elif step == "remove the annotations that are not needed":
         del app.annotations[NO_EVICT]
     else:
-        assert step == "list scratch paths in eviction.discardEmptyDirs.matching.add"
-        discarded = policy["eviction"].setdefault("discardEmptyDirs", {"matching": {"add": []}})
-        discarded["matching"]["add"].append({"paths": [app.mount]})
+        assert step == f"if the content may be lost, name the volumes in the annotation {SAFE_VOLUMES}"
+        app.annotations[SAFE_VOLUMES] = "work"
 
 
 def kept_apps(site, policy):
@@ -67,7 +63,6 @@ def kept_apps(site, policy):
 def test_following_a_remedy_frees_all_the_pods_that_it_is_printed_for(seed):
     site = draw_held_site(seed)
     before = assess(site, preset_of(seed))
-    rows = {row.ref.name: row for row in before.workloads}
 
     for hold in (hold for hold in before.mobility.holds if hold.remedy):
         policy = preset_of(seed)
@@ -75,7 +70,7 @@ def test_following_a_remedy_frees_all_the_pods_that_it_is_printed_for(seed):
         apps = [deepcopy(app) for app in site.apps if app.name in names]
         for app in apps:
             for step in hold.remedy.split(", and "):
-                follow(rows[app.name].why if step == SEE_CSV else step, app, policy)
+                follow(step, app, policy)
 
         assert not kept_apps(replace(site, apps=apps), policy), hold
 
@@ -90,7 +85,11 @@ def test_following_a_row_frees_its_workload(seed):
     for app in site.apps:
         row = rows[app.name]
         steps = row["change"].partition("To let it move: ")[2]
-        if not steps and re.search(r"(lost|anyway), annotate", row["why"]) and "also kept by" not in row["why"]:
+        if (
+            not steps
+            and re.search(r"(lost|anyway|image), (or )?annotate", row["why"])
+            and "also kept by" not in row["why"]
+        ):
             steps = row["why"].rpartition("; ")[2]
         for step in filter(None, steps.split(", and ")):
             follow(step, app, policy)
@@ -125,7 +124,7 @@ def test_the_counts_add_up_in_every_output(seed):
     assert all(hold["remedy"] in re.sub("<[^>]*>", "", page) for hold in found["holds"] if hold["remedy"])
 
 
-@pytest.mark.parametrize("image", ["redis:7", "celery"])
+@pytest.mark.parametrize("image", ["redis", "celery"])
 def test_no_annotation_is_advised_for_what_must_run_alone(image):
     assessment = assess(Site(NODES, [App("app", ["n1"], image=image, recreate=True)]))
 
@@ -140,25 +139,18 @@ def test_a_remedy_names_every_change_that_is_needed():
 
     (row,) = assessment.workloads
     assert all(annotation in row.change for annotation in (SAFE_VOLUMES, MOVE_FOR_LOAD))
-    assert "it is also kept by signs of work" in row.why
+    assert "it is also kept by being workers" in row.why
     assert assessment.mobility.holds[0].remedy.count(", and ") == 1
 
 
-@pytest.mark.parametrize("by_signs", [False, True])
-@pytest.mark.parametrize("mount", ["/data", "/var/lib/data"])
+@pytest.mark.parametrize("mount", ["/data", "/app/drafts"])
 @pytest.mark.parametrize("second_cause", [{}, {"image": "celery"}, {"annotations": {NO_EVICT: "true"}}])
-def test_no_path_in_the_policy_is_advised_for_data(by_signs, mount, second_cause):
-    policy = {"preset": "recommended-v2", "eviction": {"likeRollingUpdate": by_signs}}
-
-    assessment = assess(Site(NODES, [App("app", NODES, mount=mount, **second_cause)]), policy)
+def test_no_path_in_the_policy_is_advised_for_a_volume(mount, second_cause):
+    assessment = assess(Site(NODES, [App("app", NODES, mount=mount, **second_cause)]))
 
     (hold,) = assessment.mobility.holds
     assert "discardEmptyDirs" not in hold.remedy
-    if not by_signs:
-        assert "if the data may be lost" in hold.remedy
-    else:
-        assert SEE_CSV in hold.remedy
-        assert "if the content may be lost" in assessment.workloads[0].why
+    assert f"if the content may be lost, name the volumes in the annotation {SAFE_VOLUMES}" in hold.remedy
 
 
 def test_a_single_writer_without_a_probe_is_told_to_annotate():
@@ -208,7 +200,7 @@ def test_the_advice_for_a_node_that_stays_says_what_else_keeps_the_pod(tmp_path,
     monkeypatch.chdir(tmp_path)
     Path("saved.json").write_text(listed(Site(NODES, [App("app", NODES, image="celery", mount="/work")]).objects()))
 
-    assert f'{SAFE_VOLUMES}: "work"; it is also kept by signs of work' in run("assess", "saved.json")
+    assert f'{SAFE_VOLUMES}: "work"; it is also kept by being workers' in run("assess", "saved.json")
 
 
 @pytest.mark.slow

@@ -17,12 +17,10 @@ from tests.bayplan.assess.saved_workload import (
     REDIS,
     WRITES,
     mobility,
-    policy_with,
     run,
     save,
 )
 
-BY_SETTINGS = {"likeRollingUpdate": False}  # only discardEmptyDirs frees a volume
 READS = {"volumeMounts": [{"name": "data", "mountPath": "/data", "readOnly": True}]}
 
 
@@ -32,7 +30,7 @@ def _in_own_folder(tmp_path, monkeypatch):
 
 
 def explain(pod):
-    return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json", policy_with(BY_SETTINGS)).split())
+    return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json").split())
 
 
 @pytest.mark.slow
@@ -60,13 +58,13 @@ def test_every_command_holds_it_until_it_opts_in(given, rail, annotation):
 @pytest.mark.slow
 def test_every_command_holds_an_unmeasured_worker_until_it_opts_in():
     worker = {"containers": [MAIN | {"args": ["celery", "worker"]}]}
-    pod = save(worker)
+    pod = save(worker, replicas=2)
     (hold,) = mobility()["holds"]
     assert (hold["rail"], MOVE_FOR_LOAD in hold["remedy"]) == ("work-in-progress", True)
     assert f"annotate deployment app {MOVE_FOR_LOAD}=true" in run("assess", "saved.json", "-ocsv")
     assert '"celery" in its name, image or command suggests work in progress' in explain(pod)
 
-    pod = save(worker, opt_in=MOVE_FOR_LOAD)
+    pod = save(worker, replicas=2, opt_in=MOVE_FOR_LOAD)
     assert mobility()["holds"] == []
     assert "work in progress" not in explain(pod)
 
@@ -118,7 +116,7 @@ PROPOSALS = {
 def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
     save(**given)
 
-    found = mobility(policy_with(BY_SETTINGS))
+    found = mobility()
 
     assert [one["rail"] for one in found["holds"]] == ["local-storage"]
     assert [one["settings"] for one in found["releases"]] == proposed

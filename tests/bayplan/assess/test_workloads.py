@@ -29,7 +29,7 @@ from tests.bayplan.assess.saved_workload import (
 )
 from tests.raw import raw_pdb
 
-UNPROBED = {"name": "main", "image": "shop"}
+UNPROBED = {"name": "main", "image": "shop:1"}
 RECREATE = {"type": "Recreate"}
 
 
@@ -45,8 +45,9 @@ def mounting(path, *, container=MAIN, more=()):
 
 ROWS = {  # how it moves, what a drain does, part of the change, and why it is to be reviewed
     "a single replica": ({}, "surge", "gap", "its namespace in `enforce`", ""),
-    "three without a probe": ({"spec": {"containers": [UNPROBED]}, "replicas": 3}, "eviction", "no-gap", "", ""),
-    "one without a probe": ({"spec": {"containers": [UNPROBED]}}, "no", "gap", "a readiness probe", ""),
+    "three without a probe": ({"spec": {"containers": [UNPROBED]}, "replicas": 3}, "surge", "no-gap", "", ""),
+    "one without a probe": ({"spec": {"containers": [UNPROBED]}}, "surge", "gap", "in `enforce`", ""),
+    "a single worker": ({"served": False}, "no", "gap", "app bayplan.dev/surge=true", ""),
     "a pair with Recreate": ({"replicas": 2, "strategy": RECREATE}, "no", "no-gap", "run 3 or more replicas", ""),
     "scratch space": ({"spec": mounting("/work")}, "no", "gap", f'{SAFE_VOLUMES}: "work"', ""),
     "a cache": ({"spec": {"containers": [MAIN | REDIS]}}, "no", "gap", f"app {MOVE_FOR_LOAD}=true", "it runs redis"),
