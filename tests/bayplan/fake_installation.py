@@ -17,7 +17,7 @@ from sources.kube.surge.fence import REACH
 from sources.loopback import REMARKS_WITHHELD
 from tests.builders import NOW
 from tests.manifests import NAMESPACE, rendered
-from tests.raw import raw_lease, raw_node, raw_object, raw_pod, raw_workload
+from tests.raw import raw_lease, raw_node, raw_object, raw_pod, raw_server
 
 ACTING = {"enforce": ["*"]}
 PLANS = ACTING | {"plan": {"trigger": "periodic"}}
@@ -50,7 +50,7 @@ class FakeInstallation:
         lease = raw_lease("n1", namespace="kube-node-lease", renewTime=rfc3339(NOW))
         lease["metadata"]["managedFields"] = [{"time": rfc3339(NOW), "fieldsV1": {"f:spec": {"f:renewTime": {}}}}]
         self.objects += [self.pod, report | {"status": {"lastRun": self.run}}, raw_node(), lease]
-        self.objects += raw_workload(nodes=["n1"] * 3)
+        self.objects += raw_server(nodes=["n1"] * 3)
 
     def named(self, kind, name):
         """Return an object, to be changed in place."""

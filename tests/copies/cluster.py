@@ -46,6 +46,7 @@ from policies.values.resources import (
     Requirement,
     Resources,
 )
+from policies.values.services import Service
 from policies.values.surges import TEMPLATE_HASH, Cause, Detachment, Strategy, Surge, SurgePhase
 from policies.values.templates import PodTemplate
 from policies.values.volumes import (
@@ -109,6 +110,7 @@ CRASHING = PodHealth(
         PodCondition(type="Ready", status="False", cause="ContainersNotReady", since=OLD),
     ),
 )
+VERSION, OTHER_VERSION = "0123456789abcdef", "fedcba9876543210"
 WAITING = {"node": None, "phase": Phase.PENDING, "ready": False}
 WAITING |= dict.fromkeys(("bound_at", "started_at", "ready_since"))
 # Each workload shows off a few fields of its pods.
@@ -164,6 +166,12 @@ PODS = {
     "ported": {"constraints": Constraints(host_ports=(HostPort(53, "UDP", "192.0.2.1"),), node_features=(FEATURE,))},
     "preferring": {"constraints": Constraints(preferences=SOFT), "soft_spread": True},
     "fronted": {},
+    "floating": {"floating_tag": "latest"},
+    "hosted": {"host_network": True},
+    "versioned": {"version": VERSION},
+    "mixed": {"version": VERSION},
+    "near-by": {},
+    "unserved": {},
 }
 NODE_STORAGE = NodeStorage(node_terms=(IN_ZONE,), host_path=True, claims=("own",))
 WORKLOADS = {
@@ -204,6 +212,8 @@ def _workload(name, rng, *, kind="Deployment", **given):
     places = rng.choice(WORKERS[:3]), rng.choice(WORKERS[3:])
     pods = [make_pod(f"{name}-{at}", **{"node": node} | usual | given) for at, node in enumerate(places)]
     pods[1] = replace(pods[1], terminating=False, grace_ends_at=None)
+    if name == "mixed":
+        pods[1] = replace(pods[1], version=OTHER_VERSION)
     own = {"strategy": Strategy(generation=1)} if staged else {"update_revision": "second"}
     workload = Workload(ref=ref, uid=f"uid-{name}", wanted=2, **own | WORKLOADS.get(name, {}))
     one = RequestParts(containers=(ContainerRequests("main", pods[0].requests.without({"pods"})),))
@@ -225,6 +235,12 @@ def _job(rng):
     )
     workload = replace(workload, wanted=None, update_revision=None, annotations={marks.CHECKPOINTS: "true"})
     return workload, pods, replace(template, job=job)
+
+
+def _services(names):
+    for name in names:
+        if name != "unserved":
+            yield Service(namespace=SHOP, name=name, selector=(("app", name),), local=name == "near-by")
 
 
 def _storage():
@@ -295,6 +311,8 @@ def full_snapshot(seed):
             Pdb(namespace=SHOP, name="failing", selector=app("slow"), disruptions_allowed=None, failure="SyncFailed"),
         ),
         namespace_labels={SHOP: {"team": "shop"}},
+        namespace_annotations={SHOP: {marks.MOVE_FOR_LOAD: "true"}},
+        services={str(one): one for one in _services(one.ref.name for one, *_ in made)},
         enrolled=frozenset({SHOP}),
         groups={str(gang): gang},
         dra_resources=frozenset({"example.org/gpu"}),

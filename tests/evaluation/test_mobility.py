@@ -1,21 +1,21 @@
 """The share of application pods that may move."""
 
-import json
-
 import pytest
+import yaml
 from click.testing import CliRunner
 
 from evaluation.mobility import main
-from simulator.cluster import deployment
+from simulator.cluster import deployment, service
 from tests.bayplan.assess.saved_workload import CLAIM, save
 
 
-def rendered(name, path, **spec):
-    container = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}}}
+def rendered(name, path, *, replicas=1, served=True, **spec):
+    container = {"name": "main", "image": "shop:1", "readinessProbe": {"tcpSocket": {"port": 80}}}
     container["volumeMounts"] = [{"name": "extra", "mountPath": path}]
     pod = {"containers": [container], "volumes": [{"name": "extra", "emptyDir": {}}], **spec}
-    raw = deployment(name, namespace="any", replicas=1, cores=1, spec=pod)
-    return "---\n" + "".join(f"{key}: {value if key == 'kind' else json.dumps(value)}\n" for key, value in raw.items())
+    objects = [deployment(name, namespace="any", replicas=replicas, cores=1, spec=pod)]
+    objects += [service(name, namespace="any")] * served
+    return "".join(f"---\n{yaml.safe_dump(raw)}" for raw in objects)
 
 
 @pytest.fixture
@@ -28,11 +28,13 @@ def run(tmp_path):
     return with_chart
 
 
-def test_scratch_space_moves_and_data_stays(run):
-    printed = run(rendered("web", "/plugins") + rendered("store", "/data"))
+def test_a_server_moves_a_worker_only_while_idle_and_data_only_if_released(run):
+    workers = rendered("pdf", "/run", replicas=2, served=False)
 
-    assert "2 of 2 pods judged; may move: as shipped 1 (50%), without likeRollingUpdate 0 (0%)" in printed
-    assert "web: freed" in printed
+    printed = run(rendered("web", "/run") + rendered("store", "/data") + workers)
+
+    assert "4 of 4 pods judged; may move: idle 3 (75%), busy 1 (25%), with all annotations 4 (100%)" in printed
+    assert "pdf: moves only while idle" in printed
     assert "store: local-storage" in printed
 
 

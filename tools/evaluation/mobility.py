@@ -102,7 +102,9 @@ def judge(cluster: Cluster) -> Iterator[Verdict]:
 
 def _with_all_annotations(pod: Pod) -> Pod:
     empty_dirs = ",".join(volume.name for volume in pod.node_volumes if not volume.host_path)
-    return opted_in(opted_in(replace(pod, annotations={SAFE_VOLUMES: empty_dirs, **pod.annotations})), SURGE)
+    if empty_dirs:
+        pod = replace(pod, annotations={SAFE_VOLUMES: empty_dirs, **pod.annotations})
+    return opted_in(opted_in(pod), SURGE)
 
 
 def _verdicts(cluster: Cluster, *, cores: float) -> PodVerdicts:

@@ -28,7 +28,7 @@ def policy_with(eviction):
     return "--policy=changed.yaml"
 
 
-def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, served=True, **more):
+def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None, kinds=SAVED, **more):
     """Save a cluster with one workload, and return the name of one of its pods."""
     spec = {"containers": [MAIN], **(spec or {})}
     raw = deployment("app", namespace="shop", replicas=1 if kind == "Deployment" else 3, cores=1, spec=spec)
@@ -36,7 +36,7 @@ def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None,
     claim = raw_claim(metadata={"namespace": "shop"}, spec={"accessModes": ["ReadWriteMany"]})
     with Shop() as shop:
         shop.server.put(claim, raw_volume(), merged(raw, {"kind": kind, "spec": more}))
-        shop.server.put(service("app" if served else "other", namespace="shop"))
+        shop.server.put(service("app", namespace="shop"))
         shop.run(20)
         objects = [one for plural in kinds.split() for one in shop.server.all(plural)]
     pods = [one for one in objects if one["kind"] == "Pod"]

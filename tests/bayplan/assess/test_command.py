@@ -34,7 +34,7 @@ from tests.bayplan.assess.clusters import (
 from tests.bayplan.assess.objects import only_pod
 from tests.bayplan.assess.screen import assess
 from tests.builders import HOUR, NOW
-from tests.raw import raw_node, raw_object, raw_pdb, raw_workload
+from tests.raw import raw_node, raw_object, raw_pdb, raw_server, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
@@ -73,7 +73,7 @@ def test_saved_metrics_show_the_hot_node_its_cause_and_an_estimate(assess):
 
 
 def test_only_the_busy_replica_of_a_worker_stays(assess):
-    workers = raw_workload("worker", nodes=("n1", "n2", "n3"))
+    workers = raw_server("worker", nodes=("n1", "n2", "n3"))
 
     found = assess([*NODES, *workers, *pod_metrics(worker_0=1.5, worker_1=0.001, worker_2=0)], "-ojson")
 
@@ -86,7 +86,7 @@ def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
 
     assert "Whether nodes are overloaded is not known" in text
     assert "kept by local volumes, such as default/db-0\n" in text
-    assert "list scratch paths" not in text  # it would still be a single replica that cannot surge
+    assert "name the volumes" not in text  # it would still be a single replica that cannot surge
     assert "default/crash-0: CrashLoopBackOff, 9 restarts\n" in text
     assert "nodes: not in the files" in text
     assert "placement constraint" not in text
@@ -96,7 +96,8 @@ def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
     text = assess([only_pod("wiki", probe=True), only_pod("chat", probe=False)])
 
     assert "1 of 2 Ready pods may move" in text
-    assert "1 kept by no readiness probe and a sign of state, such as default/chat-0\n    see each sign" in text
+    assert "1 kept by being workers (they move only while idle), and by being single workers" in text
+    assert "services: not in the files, so each pod with a readiness probe is assumed to have one" in text
 
 
 def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):

@@ -16,7 +16,7 @@ from tests.bayplan.assess.objects import (
     prometheus,
     single_replica,
 )
-from tests.raw import raw_object, raw_workload
+from tests.raw import raw_object, raw_server
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
@@ -133,9 +133,7 @@ def test_drains_are_not_advised_beside_a_karpenter_that_would_buy_nodes_for_them
 
 def test_the_examples_are_namespaces_whose_pods_may_move(assess):
     def workload(namespace, **fields):
-        return raw_workload(
-            namespace, namespace=namespace, nodes=NAMES * 2, scheduler_name="default-scheduler", **fields
-        )
+        return raw_server(namespace, namespace=namespace, nodes=NAMES * 2, scheduler_name="default-scheduler", **fields)
 
     others = [*workload("shop"), *workload("db", local_storage=("data",)), *workload("gke-managed"), *workload("m")]
 

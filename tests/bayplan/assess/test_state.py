@@ -128,7 +128,8 @@ def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
     file.write_text(json.loads(run("assess", "saved.json", "-ojson"))["policy"])
 
     assert "{injected: true} frees 3 pods, and discards agent" in run("assess", "saved.json")
-    assert "eviction.discardEmptyDirs.injected is true" in explain(pod)
+    wide = run("explain", "pod", pod, "--snapshot", "saved.json", "-owide")
+    assert "eviction.discardEmptyDirs.injected is true" in wide
     assert mobility("--policy", str(file))["movable"] == 0
 
     file.write_text(file.read_text().replace("# injected", "injected"))

@@ -7,7 +7,7 @@ import pytest
 from tests.bayplan.assess.clusters import HEALTHY, NODES, TROUBLED, pod_metrics
 from tests.bayplan.assess.objects import TAINTED, only_pod
 from tests.bayplan.assess.screen import assess
-from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_workload
+from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_server, raw_workload
 
 __all__ = ["assess"]  # a fixture
 
@@ -63,7 +63,7 @@ def test_with_some_pods_missing_a_measured_node_is_overloaded_but_nobody_is_blam
 
 
 def test_it_says_when_there_is_nothing_to_gain(assess):
-    web = raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)
+    web = raw_server("web", nodes=("n1", "n2", "n3"), cpu=3000)
 
     found = assess([*NODES, *web, raw_pdb(), *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson")
 
@@ -108,7 +108,7 @@ def test_missing_pods_do_not_make_room_in_a_cluster_of_one_node(assess):
 
 
 def test_a_saving_says_what_it_leaves_out(assess):
-    cordoned = [*NODES, raw_node("n4", cordoned=True), *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)]
+    cordoned = [*NODES, raw_node("n4", cordoned=True), *raw_server("web", nodes=("n1", "n2", "n3"), cpu=3000)]
 
     assert "that leaves out 1 cordoned node." in assess(cordoned)
     assert "of the cores), but not with the descheduler alone" in assess(HEALTHY, "--layout=descheduler")

@@ -47,7 +47,6 @@ ROWS = {  # how it moves, what a drain does, part of the change, and why it is t
     "a single replica": ({}, "surge", "gap", "its namespace in `enforce`", ""),
     "three without a probe": ({"spec": {"containers": [UNPROBED]}, "replicas": 3}, "surge", "no-gap", "", ""),
     "one without a probe": ({"spec": {"containers": [UNPROBED]}}, "surge", "gap", "in `enforce`", ""),
-    "a single worker": ({"served": False}, "no", "gap", "app bayplan.dev/surge=true", ""),
     "a pair with Recreate": ({"replicas": 2, "strategy": RECREATE}, "no", "no-gap", "run 3 or more replicas", ""),
     "scratch space": ({"spec": mounting("/work")}, "no", "gap", f'{SAFE_VOLUMES}: "work"', ""),
     "a cache": ({"spec": {"containers": [MAIN | REDIS]}}, "no", "gap", f"app {MOVE_FOR_LOAD}=true", "it runs redis"),

@@ -17,7 +17,7 @@ from sources.snapshots.reading import read_snapshot
 from tests.bayplan.cluster.quick_start import LOADS, OWN, PROPOSAL, QUICK_START, answer, bayplan, standing
 from tests.builders import NOW
 from tests.policies.rules.worlds import make_record
-from tests.raw import raw_dump, raw_node, raw_object, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_server, raw_workload
 from tests.sources.http_fake import Reply
 from tests.stored import running
 
@@ -267,7 +267,7 @@ def test_consolidation_counts_saved_metrics(monkeypatch, used, emptied):
         | {"usage": {"cpu": used, "memory": "1Gi"}}
         for name in LOADS
     ]
-    objects = [*map(raw_node, LOADS), *raw_workload("web", nodes=[*LOADS]), *metrics]
+    objects = [*map(raw_node, LOADS), *raw_server("web", nodes=[*LOADS]), *metrics]
     Path("dump.json").write_text(json.dumps(raw_dump(objects)))
 
     found = answer("plan solve dump.json --consolidate --time-limit 1s")["consolidation"]

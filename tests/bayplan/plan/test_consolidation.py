@@ -16,8 +16,19 @@ from policies.values.pods import SCALE_DOWN_DISABLED
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
+from tests.bayplan.plan.opted_in import opted_in
 from tests.builders import NOW
-from tests.descheduler.consolidation.clusters import QUARTER_FULL, cluster_of, under_karpenter
+from tests.descheduler.consolidation import clusters
+from tests.descheduler.consolidation.clusters import QUARTER_FULL
+
+
+def cluster_of(*layout, **changes):
+    return opted_in(clusters.cluster_of(*layout, **changes))
+
+
+def under_karpenter(*pdbs, **daemon):
+    return opted_in(clusters.under_karpenter(*pdbs, **daemon))
+
 
 PINNED = cluster_of(pods={"web-0": {"local_storage": ("data",)}, "db-0": {"ready_since": NOW - 20}})
 THREE = cluster_of({"n1": "web", "n2": "web", "n3": "web"})

@@ -15,7 +15,7 @@ from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.cluster.quick_start import QUICK_START, answer, bayplan
 from tests.builders import NOW
 from tests.descheduler.consolidation.clusters import cluster_of
-from tests.raw import raw_dump, raw_node, raw_object, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_server
 from tests.sources.http_fake import Reply
 
 NODES = ("n1", "n2", "n3")
@@ -74,7 +74,7 @@ def dump(path, *objects):
 @pytest.mark.parametrize("metrics", [node_metrics, pod_metrics])
 @pytest.mark.parametrize(("cpu", "emptied"), [("100m", 1), ("3", 0)])
 def test_saved_metrics_count(agreed, path, metrics, cpu, emptied):
-    found = agreed(dump(path, *map(raw_node, NODES), *raw_workload(nodes=NODES), *metrics(cpu)))
+    found = agreed(dump(path, *map(raw_node, NODES), *raw_server(nodes=NODES), *metrics(cpu)))
 
     assert (found["basis"], len(found["nodes"])) == ("load", emptied)
 
@@ -109,7 +109,7 @@ def test_all_of_a_snapshot_counts(agreed, saved, basis, emptied):
 
 @pytest.mark.slow
 def test_without_a_policy_both_go_by_the_shipped_preset(agreed):
-    file = dump("dump.json", *map(raw_node, NODES), *raw_workload(nodes=NODES, namespace="monitoring"))
+    file = dump("dump.json", *map(raw_node, NODES), *raw_server(nodes=NODES, namespace="monitoring"))
 
     found = agreed(file)
 
@@ -127,7 +127,7 @@ def test_a_snapshot_whose_signals_failed_goes_by_requests(agreed, cluster):
 
 @pytest.mark.usefixtures("cluster")
 def test_nodes_that_are_only_inferred_cannot_go():
-    dump("pods.json", *raw_workload(nodes=NODES), *raw_workload("dns", namespace="kube-system"))
+    dump("pods.json", *raw_server(nodes=NODES), *raw_server("dns", namespace="kube-system"))
 
     assert "The input has no nodes" in bayplan("plan solve --consolidate pods.json").stdout
     assert answer("assess pods.json")["consolidation"] is None

@@ -13,6 +13,7 @@ from bayplan.cli import main
 from bayplan.exits import Exit
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
+from tests.bayplan.plan.opted_in import opted_in
 from tests.descheduler.plans.problem.paper import paper_cluster
 
 OBSERVES = "Bayplan only observes moves: enforce is empty."
@@ -33,7 +34,7 @@ def policy(tmp_path: Path) -> str:
 @pytest.fixture
 def snapshot(tmp_path: Path) -> str:
     path = tmp_path / "paper.json"
-    write_snapshot(Snapshot(cluster=paper_cluster()), path)
+    write_snapshot(Snapshot(cluster=opted_in(paper_cluster())), path)
     return str(path)
 
 

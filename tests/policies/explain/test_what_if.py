@@ -14,7 +14,7 @@ from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scope import Namespaces, Scope
 from policies.values.cluster import Taint, WorkloadRef
 from policies.values.evictions import RecordState, Refusal
-from policies.values.pods import NodeVolume
+from policies.values.pods import SAFE_VOLUMES, NodeVolume
 from tests.builders import NOW, make_node, make_pod
 from tests.policies.buoyancy.histories import make_grid
 from tests.policies.rules.worlds import Given, make_policy, make_record, make_slo, steady
@@ -94,9 +94,10 @@ def test_a_node_without_signals_is_not_taken_for_idle(load, proposed):
     assert judge_eviction(make_case(load=load), UID).proposed is proposed
 
 
-def test_the_mount_paths_that_would_release_a_volume_are_named():
-    case = make_case(local_storage=("work",), node_volumes=(NodeVolume(name="work", mounts=("/srv/{a}", "/work")),))
-    assert leaves(case)["eviction.discardEmptyDirs.matching lists /srv/{a}, /work"] == ()
+def test_a_volume_is_released_by_its_annotation_and_not_for_all_pods():
+    found = leaves(make_case(local_storage=("work",), node_volumes=(NodeVolume(name="work", mounts=("/work",)),)))
+    assert found[f'the pod is annotated {SAFE_VOLUMES}: "work"'] == ()
+    assert [change for change in found if "discardEmptyDirs" in change] == []
 
 
 def changed(case, **changes):

@@ -3,12 +3,12 @@
 from dataclasses import replace
 
 from sources.snapshots.reading import read_snapshot
-from tests.raw import raw_namespace, raw_node, raw_pdb, raw_workload
+from tests.raw import raw_namespace, raw_node, raw_pdb, raw_service, raw_workload
 
 NODES = [raw_node("n1"), raw_node("n2")]
 WORKLOAD = raw_workload("web", nodes=("n1", "n1", "n2"))
 PODS = [one for one in WORKLOAD if one["kind"] == "Pod"]
-OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web")]
+OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web"), raw_service("web")]
 LOGS = "==== START logs for container a of pod b/c ====\n{cut off\n==== END logs for container a of pod b/c ====\n"
 
 

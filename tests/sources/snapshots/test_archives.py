@@ -14,10 +14,10 @@ import yaml
 
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
-from tests.raw import raw_dump, raw_namespace, raw_pdb
+from tests.raw import raw_dump, raw_namespace, raw_pdb, raw_service
 from tests.sources.snapshots.kubectl_output import LOGS, NODES, PODS, WORKLOAD, listed, read, timeless, typed_lists
 
-CLUSTER = {"cluster.json": json.dumps(raw_dump([*NODES, *WORKLOAD])).encode()}
+CLUSTER = {"cluster.json": json.dumps(raw_dump([*NODES, *WORKLOAD, raw_service()])).encode()}
 BUDGETS = json.dumps(listed([raw_pdb("web")]), indent=4).encode()
 JSON_LOG = (json.dumps({"level": "info", "saw": PODS[0]}) + "\n").encode() * 9
 

@@ -92,7 +92,7 @@ def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
     (ref,) = set(snapshot.cluster.workload_of.values())
     workload = snapshot.cluster.workloads[ref]
     assert (workload.ref.kind, workload.ref.name, workload.wanted, workload.rollout) == ("Deployment", "web", 3, None)
-    assert [*snapshot.lacks] == ["nodes", "deployments, replicasets", "poddisruptionbudgets"]
+    assert [*snapshot.lacks] == ["nodes", "deployments, replicasets", "poddisruptionbudgets", "services"]
 
 
 @pytest.mark.parametrize(

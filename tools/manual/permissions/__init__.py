@@ -37,7 +37,8 @@ _COMMANDS: Final = """\
 The command acts with your own permissions, and names what it could not read.
 
 * `assess`, `status`, `explain` and `doctor` list what the descheduler lists, Services included, and read Bayplan's \
-ConfigMap, Leases and custom resources. To ask the extender, they need `get` and `create` on `pods/portforward` in Bayplan's namespace.
+ConfigMap, Leases and custom resources. To ask the extender, they need `get` and `create` on `pods/portforward` in \
+Bayplan's namespace.
 * `doctor` also reads CRDs and admission configurations, and creates `subjectaccessreviews`. Its dry runs need \
 `create` on pods, `pods/eviction` and Events. A check that lacks a permission is reported as `unchecked`.
 * To find and query Prometheus, `assess`, `doctor` and `explain` need `list` on Services and `get` on \
