@@ -1,7 +1,8 @@
 """The client of the Eviction API, and the only place in Bayplan that evicts.
 
 It reads the pod, posts to pods/eviction with the pod's UID as a precondition, and returns errors instead of raising
-them. It deletes a pod directly only if the pod has no node and is waiting for a second scheduler that is down.
+them. It deletes only two kinds of pod directly: one that has no node and is waiting for a second scheduler that is
+down, and a detached pod whose ReplicaSet is gone.
 """
 
 import re
@@ -216,6 +217,14 @@ class ApiEvictor:
         version = seen["metadata"]["resourceVersion"]
         return check_unchanged(seen, pod) or self._too_late() or self._call(pod, resourceVersion=version)
 
+    def evict_replacement(self, pod: Pod) -> EvictionAnswer:
+        """Evict the replacement of a surge that is rolled back. The caller has just read it, and weighed its vetoes."""
+        return self._too_late() or self._call(pod)
+
+    def delete_orphan(self, pod: Pod, *, version: str) -> EvictionAnswer:
+        """Delete a detached pod whose ReplicaSet is gone, unless it has changed since it was read at `version`."""
+        return self._too_late() or _delete(self._api, pod, version)
+
     def _check_controls(self, pod: Pod) -> EvictionAnswer | None:
         refusal = self._halted(pod)
         if refusal is None:
@@ -342,8 +351,14 @@ def delete_unbound(api: KubeApi, pod: Pod) -> EvictionAnswer:
             return EvictionAnswer(AnswerKind.REPLACED)
         if node := seen["spec"].get("nodeName"):
             return EvictionAnswer(AnswerKind.NOT_CALLED, f"it has been bound to {node}")
-        preconditions = {"uid": pod.uid, "resourceVersion": seen["metadata"]["resourceVersion"]}
-        body = {"apiVersion": "v1", "kind": "DeleteOptions", "preconditions": preconditions}
+    except ApiError as error:
+        return classify(error)
+    return _delete(api, pod, seen["metadata"]["resourceVersion"])
+
+
+def _delete(api: KubeApi, pod: Pod, version: str) -> EvictionAnswer:
+    body = {"apiVersion": "v1", "kind": "DeleteOptions", "preconditions": {"uid": pod.uid, "resourceVersion": version}}
+    try:
         api.request("DELETE", pod_path(pod), body=body, timeout=CALL_SECONDS)
     except ApiError as error:
         return classify(error)

@@ -53,7 +53,7 @@ class Workers:
     lease: ReplicaLease  # tells the descheduler which plan this replica obeys
     waker: Waker  # makes kube-scheduler retry refused pods
     election: SchedulerLease | None  # follows whether the kube-scheduler in this pod is the leader
-    holds: HoldWatch | None  # follows the drains, for the page
+    holds: HoldWatch  # follows the drains, for their rollbacks and the page
     admin: AdminServer | None  # serves readiness, metrics and explanations
 
 
@@ -95,8 +95,7 @@ class BackgroundWork:
                 self._memory.siblings.read_watches = partial(workers.watch.step, self._stopping)
                 workers.waker.wake_untracked_pods()
             workers.poller.step()
-        if workers.holds is not None:
-            workers.holds.step(self._stopping)
+        workers.holds.step(self._stopping)
         workers.expirer.step()
         self._update_plan_and_kept_room()
         self._index_pods()
@@ -122,12 +121,11 @@ class BackgroundWork:
         optional: dict[str, Task] = {}
         if workers.admin is not None:
             optional["admin"] = workers.admin.run
-        if workers.holds is not None:
-            optional["drains"] = workers.holds.run
         if workers.election is not None:
             optional["election"] = workers.election.reflector.run
         return optional | {
             "age": workers.expirer.run,
+            "drains": workers.holds.run,
             "lease": self._keep_lease,
             "pins": self._follow_pins,
             "plans": self._follow_plans,

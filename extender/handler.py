@@ -46,6 +46,7 @@ from policies.values.cluster import Node
 from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from sources.kube.rollbacks import OpenRollbacks
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
@@ -111,6 +112,7 @@ class HandlerState:
     vetoes: VetoedPods = field(default_factory=VetoedPods)
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
+    rollbacks: OpenRollbacks = field(default_factory=OpenRollbacks)
     pins: PinTracker | None = None
     node_objects: Mapping[str, Node] = field(default_factory=dict)
 
@@ -150,7 +152,7 @@ class ExtenderHandler:
         state = self._state
         # kube-scheduler may have offered only a sample of the nodes. If the pod belongs on a node outside the sample,
         # it is refused the whole sample. We call that a detour.
-        if decision := state.detours.filter(pod, names, view, now=state.clock.monotonic()):
+        if not view.kept_unbound and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
             return decision, None
         # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
         if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
@@ -187,6 +189,8 @@ class ExtenderHandler:
             self._retry_if_node_recovered(decision)
         elif Reason.SAMPLE in decision.refused:
             self._retry_after(pod, _NEXT_SAMPLE_AFTER)
+        elif Reason.ROLLBACK in decision.refused:
+            self._retry_after(pod, _RETRY_AFTER)  # its ReplicaSet may keep it after all
         elif Reason.DESTINATION in decision.refused:
             self._retry_after(pod, _RETRY_AFTER)  # another extender may refuse the only node that we passed
         elif not decision.passed and Reason.PLACEHOLDERS in decision.refused:
@@ -353,6 +357,7 @@ class ExtenderHandler:
             # The last filter call left the pod no node, at least partly because of load.
             emptied=waiting is not None and waiting.asleep and waiting.congested,
             plan=plan,
+            kept_unbound=state.rollbacks.keep_unbound(pod, now=state.clock.now()),
             kept_room=kept_room,
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
             confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),

@@ -12,7 +12,7 @@ from sources.runtime import Clock
 class PlanAcknowledgement:
     """Supplies the Lease's annotations. They name no scheduler and no active plan until the caches are synced.
 
-    `reservations` returns the names of the records whose reservations are known, or None if the policy makes none.
+    `reservations` names the reservations and the rollbacks that are known.
     """
 
     plans: PlanTracker

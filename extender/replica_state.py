@@ -31,6 +31,7 @@ from policies.values.pods import Pod
 from sources.kube.custom_resources import reports_path
 from sources.kube.informers import ObjectChange
 from sources.kube.listing import LEAN_PODS, WatchedKind, by_name, extender_kinds
+from sources.kube.rollbacks import OpenRollbacks
 from sources.runtime import Clock
 
 REPORTS: Final = "deschedulerreports"
@@ -53,6 +54,7 @@ class ReplicaState:
     waiting_pods: WaitingPods = field(default_factory=WaitingPods)
     vetoes: VetoedPods = field(default_factory=VetoedPods)
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
+    rollbacks: OpenRollbacks = field(default_factory=OpenRollbacks)
     room: RoomTracker = field(init=False)
     reservations: ReservationTracker = field(init=False)
     detours: DetourTracker = field(init=False)
@@ -155,6 +157,7 @@ class WatchDispatcher:
             self.memory.detours.preferences.node_changed(before.name)
 
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
+        self.memory.rollbacks.heard(before, after, now=self.clock.now())
         if after is not None:
             self.memory.ledger.put(after)
             self.memory.reservations.put(after, now=self.clock.now())

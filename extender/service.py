@@ -37,6 +37,7 @@ from policies.model.policy import Policy
 from policies.placement.explanation import describe_nodes
 from policies.scope import owners
 from policies.values.cluster import NODES, PLANS, PODS, RECORDS, SLOTS
+from policies.values.drains import EvictionHold
 from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode.fields import MalformedObject, decode_checked
@@ -113,7 +114,9 @@ class ExtenderService:
         self._poller = self._make_poller()
         self._expirer = SignalExpirer(self.memory, clock=self._clock)
         self._watch = self._make_cluster_watch()
-        self._holds = HoldWatch(self._api, self.memory, namespace=deps.namespace, clock=deps.clock)
+        self._holds = HoldWatch(
+            self._api, self.memory, namespace=deps.namespace, clock=deps.clock, heard=self._heard_hold
+        )
         self._prober = self._make_prober()
         self._lease = self._make_lease()
 
@@ -220,6 +223,7 @@ class ExtenderService:
                 vetoes=memory.vetoes,
                 reservations=memory.reservations,
                 detours=memory.detours,
+                rollbacks=memory.rollbacks,
                 pins=memory.pins,
             )
         )
@@ -320,9 +324,14 @@ class ExtenderService:
             enforce=lambda: self.memory.compiled_policies.current.policy.enforce,
         )
 
-    def _known_reservations(self) -> list[str] | None:
-        names = self.memory.reservations.known(now=self._clock.now())
-        return names if self.memory.compiled_policies.current.policy.steering.reserve_destination else None
+    def _known_reservations(self) -> list[str]:
+        now = self._clock.now()
+        return [*self.memory.reservations.known(now=now), *self.memory.rollbacks.acknowledgements(now=now)]
+
+    def _heard_hold(self, before: EvictionHold | None, after: EvictionHold | None) -> None:
+        self.memory.rollbacks.heard(before, after, now=self._clock.now())
+        if after is not None and after.rollback is not None:
+            self._background.lease_idler.stir()
 
     def _make_readiness(self) -> Readiness:
         checks = ReadinessChecks(
@@ -379,7 +388,7 @@ class ExtenderService:
             lease=self._lease,
             waker=self._waker,
             election=self._election,
-            holds=self._holds if self._deps.page else None,
+            holds=self._holds,
             admin=self.admin,
         )
         return BackgroundWork(

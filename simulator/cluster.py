@@ -137,6 +137,7 @@ class SimulatedCluster:
         self.clock = ManualClock()
         controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after))
         self.server = ApiServer(self.clock, controllers=controllers, share_lists={"descheduler"})
+        self.server.install_surge_policy()
         self.scraper = Scraper(
             server=self.server, loads=self.loads, machine=self.machine, memory=self.memory, seed=self.seed
         )

@@ -13,7 +13,7 @@ from policies.scope import PodScope, next_scheduler, opts_out, was_enrolled
 from policies.values.cluster import NODES, PODS
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import live_pods
-from policies.values.steering import GATE, STEERED_TO
+from policies.values.steering import GATE, ROLLS_BACK, STEERED_TO
 from policies.values.workload_kinds import traits_of
 from sources.kube.gates import list_gated
 from sources.signals.reader import first_and_count
@@ -58,7 +58,9 @@ def check_second_scheduler(installation: InstallationReader) -> Iterator[Finding
 
 def check_gates(installation: InstallationReader) -> Iterator[Finding]:
     """Report pods that still wait behind Bayplan's gate, which may be from an earlier layout."""
-    if not any(pod.gated and STEERED_TO in pod.annotations for pod in installation.cluster().pods.values()):
+    if not any(
+        pod.gated and pod.annotations.keys() & {STEERED_TO, ROLLS_BACK} for pod in installation.cluster().pods.values()
+    ):
         return
     latest = installation.clock.now() - _LIFTED_WITHIN
     if overdue := sorted(str(gated.pod) for gated in list_gated(installation.api) if gated.pod.created_at < latest):

@@ -5,8 +5,11 @@ cluster:
     # To remove scheduling gates.
     {apiGroups: [""], resources: [pods], verbs: [get, list, patch]}
   ownedPods:
-    # To re-attach pods. OpenShift demands delete for changing a pod's owners.
+    # To re-attach pods, or to delete one whose ReplicaSet is gone.
     {apiGroups: [""], resources: [pods], verbs: [get, list, patch, delete]}
+  evictions:
+    # To evict the replacement of a pod that is re-attached.
+    {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
   replicaSets:
     # To see whether re-attaching a pod is safe.
     {apiGroups: [apps], resources: [replicasets], verbs: [list]}

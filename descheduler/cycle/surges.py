@@ -56,6 +56,7 @@ class CycleSurges:
             policy=deps.policy,
             leads=deps.leads,
             stopping=deps.stopping,
+            pause=deps.pause,
         )
         self.load = KnownLoad()
         self._deps = deps

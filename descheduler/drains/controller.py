@@ -13,7 +13,7 @@ from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.obstacles import ObstacleFinder
-from descheduler.moves.surge.undo import reattach
+from descheduler.moves.surge.undo import Reattachment, is_acknowledged, reattach
 from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
@@ -33,12 +33,14 @@ from policies.values.drains import EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
+from policies.values.surges import ROLLBACK_LASTS
 from sources.kube import listing
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore, holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming
 from sources.kube.related import named
+from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN
 from sources.kube.rollouts import RolloutReader
 from sources.kube.workload_index import WorkloadIndex
 from sources.runtime import Clock
@@ -262,33 +264,52 @@ class DrainController:
                 step = holds.in_phase(hold, HoldPhase.PASSING, context.now, why, PassCause.CANNOT_SURGE)
                 self._write(hold, replace(step, started_at=0.0), context.cluster)
         elif hold.phase is HoldPhase.GIVING_BACK and context.now - hold.changed_at >= _UNDO_AFTER:
-            self._give_back(hold)
+            self._give_back(hold, context.cluster)
         elif pod is not None and not pod.terminating and (veto := shorter_veto(pod, until=hold.veto_until)):
             patches.shorten_veto(self._deps.api, pod, veto)
 
-    def _give_back(self, hold: EvictionHold) -> None:
-        """Give back a hold's pod, unless that has just been tried."""
+    def _give_back(self, hold: EvictionHold, cluster: Cluster) -> None:
+        """Give back a hold's pod, unless that has just been tried, or the request for its rollback is still new."""
         at = self._deps.clock.monotonic()
+        now = self._deps.watch.server_time.now()
         self._undoes_at = {key: due for key, due in self._undoes_at.items() if due > at}
-        if hold.pod_uid in self._undoes_at:
+        if hold.pod_uid in self._undoes_at or self._awaits_replicas(hold):
             return
         self._undoes_at[hold.pod_uid] = at + _RETRY_UNDO
         if self._store.find(hold.pod_uid) != hold:  # the caller is back, or another leader has taken over
             del self._undoes_at[hold.pod_uid]
-        elif obstacle := self._reattach(hold):
-            message = f"the pod stays detached: {obstacle}"
+            return
+        result = self._reattach(hold, asks_first=hold.rollback is None or now >= hold.rollback.until)
+        if result.request is not None:
+            del self._undoes_at[hold.pod_uid]
+            # An older CRD drops the field.
+            if (hold := self._write(hold, replace(hold, rollback=result.request), cluster)).rollback is not None:
+                self._give_back(hold, cluster)
+                return
+            result = self._reattach(hold)
+        if result.obstacle:
+            self._write(hold, replace(hold, rollback=None), cluster)
+            message = f"the pod stays detached: {result.obstacle}"
             if self._deps.events.tell([about_pod(_pod_of(hold), reason=event_reasons.UNDO_WAITING, message=message)]):
                 _LOG.warning("%s: %s", hold, message)
 
-    def _reattach(self, hold: EvictionHold) -> str:
+    def _awaits_replicas(self, hold: EvictionHold) -> bool:
+        now = self._deps.watch.server_time.now()
+        if hold.rollback is None or now >= hold.rollback.until - ROLLBACK_LASTS + ACKNOWLEDGED_WITHIN:
+            return False
+        return not is_acknowledged(self._deps.api, self._namespace, hold.pod_uid, now=now)
+
+    def _reattach(self, hold: EvictionHold, *, asks_first: bool = False) -> Reattachment:
         deps = self._deps
         move = mark_of(hold.pod_uid, namespace=self._namespace)
         record = holds.as_record(hold) if hold.started_at else None
         now = deps.watch.server_time.now
         try:
-            return reattach(deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads).obstacle
+            return reattach(
+                deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads, asks_first=asks_first
+            )
         except Forbidden as error:  # as when its namespace has left the scope
-            return f"{error}; run `bayplan give-back`"
+            return Reattachment(obstacle=f"{error}; run `bayplan give-back`")
 
     def _write(self, hold: EvictionHold, step: EvictionHold, cluster: Cluster) -> EvictionHold:
         if step == hold:

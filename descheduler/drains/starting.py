@@ -6,7 +6,7 @@ from http import HTTPStatus
 from typing import Any, Final
 
 from descheduler.moves.surge import patches
-from descheduler.moves.surge.obstacles import ObstacleFinder
+from descheduler.moves.surge.obstacles import NO_FENCE, ObstacleFinder
 from policies.drains.autoscalers import uncounting_annotations
 from policies.drains.deadlines import identify_drainer
 from policies.model.drains import Drains
@@ -16,6 +16,7 @@ from policies.values.surges import SURGE
 from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound, StatusError
 from sources.kube.decode.fields import decode_checked
 from sources.kube.decode.objects import decode_cordoner, decode_node
+from sources.kube.surge.fence import has_extended_fence
 from sources.runtime import Clock
 
 _SHARED_FOR: Final = 2.0  # seconds
@@ -78,10 +79,10 @@ class SurgeStarter:
             return None
         if (raw["metadata"].get("annotations") or {}).get(SURGE) != pod.annotations.get(SURGE):
             return None
-        if (why := self._obstacles.look_around(pod, raw, patching=True)) is not None:
+        if why := self._obstacles.look_around(pod, raw) or (None if has_extended_fence(self._api) else NO_FENCE):
             return why
         stand_in = patches.read_stand_in(self._api, pod)
-        if not self._leads():
+        if stand_in is None or not self._leads():
             return None
         try:
             with suppress(Conflict, NotFound):
@@ -91,7 +92,7 @@ class SurgeStarter:
                     move=mark_of(pod.uid, namespace=self._namespace),
                     deadline=max(hold.deadline, until) + hold.retries_within,
                     stand_in=stand_in,
-                    uncounting=uncounting_annotations(hold, pod, has_pdb=has_pdb) if stand_in else None,
+                    uncounting=uncounting_annotations(hold, pod, has_pdb=has_pdb),
                 )
         except StatusError as error:
             if error.status not in _DENIALS:

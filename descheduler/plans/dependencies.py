@@ -247,4 +247,5 @@ class PlanDependencies:
             policy=self.policy,
             leads=self.leads,
             stopping=self.stopping,
+            pause=self.pause,
         )

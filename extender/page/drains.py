@@ -1,4 +1,4 @@
-"""The page's data about held evictions. Nothing else in the extender depends on them."""
+"""Follows the held evictions, and describes them for the page."""
 
 import threading
 from typing import Final
@@ -13,7 +13,7 @@ from policies.values.formatting import format_count
 from policies.values.status import State
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of
-from sources.kube.informers import NOT_LISTED, Reflector, ReflectorTiming
+from sources.kube.informers import NOT_LISTED, OnChange, Reflector, ReflectorTiming
 from sources.runtime import Clock
 
 MAX_OPEN: Final = 250
@@ -23,9 +23,11 @@ _LOOK_EVERY: Final = 1.0
 class HoldWatch:
     """Watches the EvictionHolds once the policy enables drains. Until then, the extender has no right to them."""
 
-    def __init__(self, api: KubeApi, memory: ReplicaState, *, namespace: str, clock: Clock) -> None:
+    def __init__(
+        self, api: KubeApi, memory: ReplicaState, *, namespace: str, clock: Clock, heard: OnChange = lambda *_: None
+    ) -> None:
         self._memory = memory
-        self._reflector = Reflector(api, holds_of(namespace), lambda *_: None, pace=ReflectorTiming(clock=clock))
+        self._reflector = Reflector(api, holds_of(namespace), heard, pace=ReflectorTiming(clock=clock))
 
     def run(self, stop: threading.Event) -> None:
         """Watch until `stop` is set."""

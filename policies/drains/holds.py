@@ -66,6 +66,9 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     pod = context.cluster.pods.get(hold.pod_uid)
     if pod is None or pod.terminating or pod.ended:
         return _after_leaving(hold, state)
+    ours = is_detached_for_drain(pod, context.own_namespace)
+    if ours and hold.rollback is not None:  # the replacement may be leaving, and the next pod must not take its name
+        return hold
     longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
     deadline = min(hold.requested_at + longest, end_by_notice(hold, pod, context))
     hold = replace(hold, deadline=deadline, slowdown=max(hold.slowdown, slowdown_of(state.requested)))
@@ -73,7 +76,6 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     if pod.detached is not None and hold.started_at:
         hold = replacements.with_replacement(hold, state.others, context)
     reason = next(_reasons_to_pass(hold, pod, state), None)
-    ours = is_detached_for_drain(pod, context.own_namespace)
     if hold.is_silent(context.now):
         cause, message = reason if reason and hold.cause else (None, _SILENT)
         return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
@@ -92,7 +94,8 @@ def in_phase(
 ) -> EvictionHold:
     """Return a copy of a hold in a phase, with the time at which it entered that."""
     changed_at = hold.changed_at if phase is hold.phase and hold.changed_at else now
-    return replace(hold, phase=phase, changed_at=changed_at, message=message, cause=cause)
+    rollback = hold.rollback if phase is hold.phase else None
+    return replace(hold, phase=phase, changed_at=changed_at, message=message, cause=cause, rollback=rollback)
 
 
 def is_detached_for_drain(pod: Pod, namespace: str) -> bool:

@@ -2,7 +2,7 @@
 
 `decide_filter` takes these steps:
 
-1. A pod that is exempt from Bayplan passes everywhere.
+1. A pod that a rollback keeps unbound passes nowhere. Any other that is exempt from Bayplan passes everywhere.
 2. If the active plan places the pod and kube-scheduler offers its planned node, the pod gets only that node.
 3. If no plan places the pod, its nominated node passes in any case.
 4. The other nodes go through the checks. Each check sees only the nodes that have passed so far.
@@ -116,6 +116,11 @@ class Reason(StrEnum):
 
     What to do: Wait a few seconds for the retry.
     """
+    ROLLBACK = "rollback"
+    """A move is being rolled back, and the pod's ReplicaSet is about to delete a pod without a node.
+
+    What to do: Wait. This ends within a minute.
+    """
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -136,6 +141,7 @@ TEXTS: Final = {
     Reason.AWAITING: "node(s) were reserved by Bayplan for the replacement of another pod",
     Reason.PLATFORM: "node(s) had an architecture or system that Bayplan did not check for this replacement",
     Reason.CONDITION: "node(s) had a condition for which Bayplan evicts pods",
+    Reason.ROLLBACK: "node(s) were refused by Bayplan while it rolls back a move of this ReplicaSet",
     Reason.SAMPLE: NOT_IN_SAMPLE,
 }
 # The reasons that end with the plan.
@@ -161,6 +167,8 @@ class PlacementView:
     emptied: bool = False
     # How the active plan, if there is one, affects the pod.
     plan: PodPlanView | None = None
+    # A rollback needs the pod to stay without a node.
+    kept_unbound: bool = False
 
     # The next four fields matter only for preemption.
     # The pod must not preempt yet, because a plan may place it.
@@ -242,6 +250,8 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
     depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are congested, and
     pass the other omitted nodes.
     """
+    if view.kept_unbound:
+        return FilterDecision(passed=[], refused={Reason.ROLLBACK: [*names]})
     exempt = view.scope.exemption(pod)
     if exempt is not None:
         return FilterDecision(passed=[*names], exempt=exempt)
@@ -286,6 +296,8 @@ def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
+    if view.kept_unbound:
+        return None
     # These pods are confined to a few nodes, so any other node may be refused.
     if view.preemption or view.confined_to or view.reserved.own or (view.steered and view.ratings.left_out):
         return None

@@ -31,6 +31,7 @@ EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoy
 PLANNED: Final = "vetoed: the active plan places this pod"
 HELD: Final = "vetoed: the pod waits until the active plan is carried out"
 PASSING: Final = "vetoed: the pod was only blocked temporarily by a plan, so it does not need to preempt"
+ROLLBACK: Final = "vetoed: a rollback keeps this pod without a node"
 PLAN_FIRST: Final = "vetoed: waiting up to plan.beforePreemption for a plan to place this pod"
 PROMISED: Final = "dropped: the active plan has reserved this node's capacity or keeps this pod off the node"
 UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
@@ -87,6 +88,8 @@ class PreemptDecision:
 
 def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: PlacementView) -> PreemptDecision:
     """Choose among kube-scheduler's candidate nodes for a preemption, or veto it."""
+    if view.kept_unbound:
+        return PreemptDecision(veto=ROLLBACK)
     exempt = view.scope.exemption(pod)
     if exempt is not None:
         return PreemptDecision(kept=[option.node for option in options], exempt=exempt)

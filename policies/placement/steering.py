@@ -7,8 +7,8 @@ from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.model.policy import Policy
 from policies.placement.move_causes import describe_cause
 from policies.values.pods import Pod
-from policies.values.steering import MOST_PREFERRED, STEERED_TO, Preference
-from policies.values.surges import SurgePhase
+from policies.values.steering import MOST_PREFERRED, ROLLS_BACK, STEERED_TO, Preference
+from policies.values.surges import ROLLBACK_LASTS, SurgePhase
 
 _AWAITING: Final = frozenset({SurgePhase.RECORDED, SurgePhase.DETACHED})
 # How kube-scheduler says that it will preempt nothing. After a preemption, the nomination is its own.
@@ -49,6 +49,11 @@ def node_to_nominate(pod: Pod, reservations: Collection[Reservation]) -> str | N
     steered_to = pod.annotations.get(STEERED_TO)
     nodes = (reservation.node for reservation in awaiting(pod, reservations))
     return next((node for node in nodes if node == steered_to), None)
+
+
+def is_gated_for_rollback(pod: Pod, *, now: float) -> bool:
+    """Return whether a rollback may still count on a pod's gate."""
+    return ROLLS_BACK in pod.annotations and now - pod.created_at < ROLLBACK_LASTS
 
 
 def is_nominated_in_vain(pod: Pod) -> bool:

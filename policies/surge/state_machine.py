@@ -97,6 +97,8 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
 def in_phase(record: EvictionRecord, phase: SurgePhase, **changes: Any) -> EvictionRecord:  # noqa: ANN401  # of Surge
     """Return a copy of a record with its surge set to the given phase."""
     surge = replace(surge_of(record), phase=phase, **changes)
+    if phase is not surge_of(record).phase:
+        surge = replace(surge, rollback=None)
     return replace(record, surge=surge if surge.message.endswith(surge.postscript) else replace(surge, postscript=""))
 
 
@@ -110,6 +112,7 @@ def after_undoing(record: EvictionRecord, *, obstacle: str, evicted: str) -> Evi
     message = surge_of(record).message.removesuffix(surge_of(record).postscript)
     message += f"; the replacement {evicted} was evicted" if evicted else ""
     postscript = _STILL_DETACHED + obstacle if obstacle else ""
+    record = in_phase(record, SurgePhase.GIVING_BACK, rollback=None)
     return in_phase(
         record, SurgePhase.GIVING_BACK, message=message + postscript, stalled=bool(obstacle), postscript=postscript
     )
@@ -260,7 +263,7 @@ def _while_giving_back(record: EvictionRecord, pod: Pod, state: MoveState) -> Ev
     if surge.cause is Cause.POD_ENDED and (halt := next(_halts(state.context), None)):
         # Change the cause: under POD_ENDED the undo evicts the old pod, which a halt forbids.
         return giving_back(record, *halt)
-    if pod.detached is None or not surge.stalled or surge.cause is not Cause.HALTED:
+    if pod.detached is None or not surge.stalled or surge.rollback or surge.cause is not Cause.HALTED:
         return record
     step = _while_detached(in_phase(record, SurgePhase.DETACHED, cause=None, stalled=False), pod, state)
     # After its deadline it has no place in the limits.

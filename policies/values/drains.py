@@ -5,6 +5,7 @@ from enum import StrEnum
 from typing import Final
 
 from policies.values.cluster import WorkloadRef
+from policies.values.surges import Rollback
 
 HOLDS: Final = "evictionholds"
 HOLD: Final = "bayplan.dev/hold"
@@ -159,6 +160,7 @@ class EvictionHold:
     replacement_uid: str | None = None
     gap: float | None = None
     stake: Stake | None = None
+    rollback: Rollback | None = None
     resource_version: str = ""
 
     def __str__(self) -> str:

@@ -8,7 +8,7 @@ from typing import Final
 
 from policies.values.health import PodHealth
 from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
-from policies.values.steering import STEERED_TO
+from policies.values.steering import ROLLS_BACK, STEERED_TO
 from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
 from policies.values.workload_kinds import namesake_of
@@ -60,7 +60,7 @@ OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
 HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
 OWNERS_ANNOTATIONS: Final = (*VETOES, SURGE, MOVE_FOR_LOAD, LATENCY, CHECKPOINTS)  # see docs/setup/application-teams.md
 RELEVANT_ANNOTATIONS: Final = frozenset(
-    {*OWNERS_ANNOTATIONS, *HANDOVER_MARKS, REVISION, SCALE_DOWN_DISABLED, STEERED_TO, INDEX_FAILURES}
+    {*OWNERS_ANNOTATIONS, *HANDOVER_MARKS, REVISION, SCALE_DOWN_DISABLED, STEERED_TO, ROLLS_BACK, INDEX_FAILURES}
 )
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}

@@ -6,11 +6,10 @@ from typing import Final
 
 TEMPLATE_HASH: Final = "pod-template-hash"
 DETACHED: Final = "bayplan.dev/detached"
-"""A label on a detached pod, with the template hash that Bayplan took off. If `bayplan-surge` admits it, the
-label is `pod-template-hash.bayplan.dev/detached`, or `rollouts-pod-template-hash.bayplan.dev/detached` for a Rollout.
+"""The end of a detached pod's label `pod-template-hash.bayplan.dev/detached`, which keeps its template hash. For a
+Rollout, that label begins with `rollouts-`. An earlier release may have left a pod with this short label.
 """
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
-LOWEST_COST: Final = -(2**31)
 MOVE: Final = "bayplan.dev/move"
 """On a detached pod: the move that it belongs to."""
 MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"
@@ -33,6 +32,20 @@ class Detachment:
     move: str = ""
     deadline: float = 0.0
     controlled: bool = False
+
+
+ROLLBACK_LASTS: Final = 60.0  # seconds for which a rollback keeps a pod unbound, at most
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Rollback:
+    """Asks the extender or the steering webhook to keep a ReplicaSet's next pod without a node.
+
+    `replica_set` is a `namespace/name`. The request lapses at `until`, in Unix seconds.
+    """
+
+    replica_set: str
+    until: float
 
 
 class SurgePhase(StrEnum):
@@ -165,6 +178,7 @@ class Surge:
     called_at: float = 0.0
     stalled: bool = False
     postscript: str = ""
+    rollback: Rollback | None = None
 
     @property
     def stood_by(self) -> bool:

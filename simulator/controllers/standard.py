@@ -110,7 +110,9 @@ class Binder:
                 self._consider(pod, writer)
 
     def _consider(self, pod: Raw, writer: Writer) -> None:
-        pod = writer.store.get(PODS, key_of(pod)) or pod
+        if (current := writer.store.get(PODS, key_of(pod))) is None:
+            return
+        pod = current
         if pod["spec"].get("nodeName") or pod["spec"].get("schedulingGates") or "deletionTimestamp" in pod["metadata"]:
             return
         node = self._place(pod)

@@ -13,6 +13,7 @@ from typing import Protocol
 import orjson
 
 from simulator.clock import ManualClock
+from simulator.kube import surge_policy
 from simulator.kube.connection import Connection
 from simulator.kube.faults import ApiCallLog, Faults, RecordedCall
 from simulator.kube.objects import (
@@ -75,6 +76,8 @@ class RequestRouter:
         key = _key(target)
         sub = target.subresource
         dry_run = call.query.get("dryRun") == "All"
+        if kind is PODS and not sub and call.method != "GET":
+            surge_policy.admit(call, self.writer.require(kind, key), self.writer.store)
         match call.method:
             case "GET":
                 return 200, self.writer.require(kind, key)
@@ -234,6 +237,11 @@ class ApiServer:
             for raw in objects:
                 self._writer.put(copied(raw), kind_of(raw))
             self._settle()
+
+    def install_surge_policy(self) -> None:
+        """Install the chart's admission policy for surges. No pod is detached without it."""
+        with self._changed:
+            self._store.preinstall(surge_policy.POLICIES, surge_policy.SURGE_POLICY)
 
     @property
     def version(self) -> int:

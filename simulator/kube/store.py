@@ -153,6 +153,14 @@ class Store:
         head = {"apiVersion": kind.api_version, "kind": kind.name}
         return self._write(kind, "ADDED", head | raw | {"metadata": meta}, None)
 
+    def preinstall(self, kind: ServedKind, raw: Raw) -> None:
+        """Store an object as if it had always been there. No watch sees it, and no later name or UID changes."""
+        meta = {"uid": raw["metadata"]["name"], "resourceVersion": "1"} | raw["metadata"]
+        key = key_of(raw)
+        before = self._objects[kind].get(key)
+        self._objects[kind][key] = {"apiVersion": kind.api_version, "kind": kind.name} | raw | {"metadata": meta}
+        self._arrange(kind, key, before, self._objects[kind][key])
+
     def replace(self, kind: ServedKind, raw: Raw) -> Raw:
         """Replace a stored object; writing an equal one is a no-op, as in Kubernetes."""
         before = self._objects[kind][key_of(raw)]

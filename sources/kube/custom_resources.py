@@ -31,6 +31,7 @@ from policies.values.resources import CPU, Resources
 from policies.values.surges import Cause, Surge, SurgePhase
 from sources.kube.decode.fields import resources, rfc3339, unix_seconds, unix_seconds_or_none
 from sources.kube.decode.trimming import parsed
+from sources.kube.rollbacks import decode_rollback, encode_rollback
 
 GROUP: Final = "bayplan.dev"
 VERSION: Final = "v1alpha1"
@@ -170,6 +171,7 @@ def _encode_surge(surge: Surge) -> dict[str, Any]:
         "standby": surge.standby,
         "calledAt": surge.called_at,
         "stalled": surge.stalled,
+        "rollback": encode_rollback(surge.rollback),
     } | ({"postscript": surge.postscript} if surge.postscript else {})
 
 
@@ -192,6 +194,7 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
         standby=bool(raw.get("standby")),
         called_at=float(raw.get("calledAt") or 0),
         stalled=bool(raw.get("stalled")),
+        rollback=decode_rollback(raw.get("rollback")),
         postscript=raw.get("postscript") or _postscript_in(raw.get("message") or ""),
     )
 

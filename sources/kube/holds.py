@@ -9,6 +9,7 @@ from sources.kube.api import KubeApi, NotFound
 from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
 from sources.kube.decode.fields import decode_checked
 from sources.kube.listing import WatchedKind, by_name
+from sources.kube.rollbacks import decode_rollback, encode_rollback
 
 _MERGE: Final = "application/merge-patch+json"
 _SECONDS: Final = 5.0
@@ -75,6 +76,7 @@ def _encode_status(hold: EvictionHold) -> dict[str, Any]:
         "earlierPods": [*hold.earlier] or None,
         "replacement": None if hold.replacement is None else {"name": hold.replacement, "uid": hold.replacement_uid},
         "gapSeconds": hold.gap,
+        "rollback": encode_rollback(hold.rollback),
     } | ({"waitCause": cause.value} if isinstance(cause := cause_of(hold.message), WaitCause) else {})
 
 
@@ -118,6 +120,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         replacement_uid=replacement.get("uid"),
         gap=None if gap is None else float(gap),
         stake=next((stake for stake in Stake if stake == (metadata.get("annotations") or {}).get(_STAKE)), None),
+        rollback=decode_rollback(status.get("rollback")),
         resource_version=metadata.get("resourceVersion") or "",
     )
 

@@ -92,6 +92,7 @@ class Site:
         controllers = standard_controllers(self._place, kubelets=kubelets)
         self.witness = Witness()
         self.server = ApiServer(self.clock, controllers=(*controllers, self.witness))
+        self.server.install_surge_policy()
         taint = [{"key": "case/rest", "effect": "NoSchedule"}]
         self.server.put(*(raw_node(name) for name in ("n1", "n2", "n3")))
         self.server.put(raw_node("rest", patch={"spec": {"taints": taint}}))

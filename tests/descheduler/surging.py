@@ -7,7 +7,7 @@ from policies.values.workload_kinds import find_mark
 from simulator.cluster import deployment
 from simulator.kube.encoding import encode_owner, manifest
 from simulator.kube.objects import Raw, merged
-from simulator.kube.rbac import Grant, Rights, rights_of
+from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from tests.descheduler.site import Site, policy
 from tests.manifests import FILES, NAMESPACE, documents, rights
@@ -16,11 +16,9 @@ PROBE = {"readinessProbe": {"tcpSocket": {"port": 80}}}
 
 
 def surge_rights() -> Rights:
-    def grant(group: str, resources: set[str], verb: str) -> Grant:
-        return Grant(groups=frozenset({group}), resources=frozenset(resources), verbs=frozenset({verb}))
-
-    reads = grant("", {"services", "resourcequotas"}, "list"), grant("networking.k8s.io", {"networkpolicies"}, "list")
-    return Rights((*rights("descheduler").grants, grant("", {"pods"}, "patch"), *reads))
+    objects = [raw for name in ("rbac", "rbac-extended") for raw in documents(FILES / f"components/surge/{name}.yaml")]
+    more = rights_of(objects, namespace=NAMESPACE, account="bayplan-descheduler")
+    return Rights((*rights("descheduler").grants, *more.grants))
 
 
 def single(*, replicas: int = 1, spec: Raw | None = None, **eviction: Any) -> Site:
@@ -52,15 +50,6 @@ def as_rollout(raw: Raw) -> tuple[Raw, Raw]:
     }
     replica_set["metadata"]["labels"] = raw["spec"]["selector"]["matchLabels"]
     return own, merged(raw, replica_set)
-
-
-def extend_fence(site: Site) -> Site:
-    """Install the admission policy for the processes that start from now on."""
-    folder = FILES / "components/surge"
-    site.server.put(documents(folder / "fence.yaml")[0])
-    more = rights_of(documents(folder / "rbac-extended.yaml"), namespace=NAMESPACE, account="bayplan-descheduler")
-    site.rights = Rights((*site.rights.grants, *more.grants))
-    return site
 
 
 def names(site: Site, node: str | None = None) -> set[str]:

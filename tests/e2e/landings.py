@@ -15,7 +15,8 @@ from controlplane.observer import Observer, controller
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import RECORDS
-from policies.values.surges import DETACHED, FINAL_PHASES
+from policies.values.surges import FINAL_PHASES
+from policies.values.workload_kinds import DEPLOYMENT
 from tests.e2e.drain_trials import app_of
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services
@@ -62,7 +63,7 @@ class Move:
     @property
     def wait(self):
         """Return the seconds from the detaching until kube-scheduler could take the replacement."""
-        detached = next(one.at for one in self.old if DETACHED in one.body["metadata"]["labels"])
+        detached = next(one.at for one in self.old if DEPLOYMENT.mark in one.body["metadata"]["labels"])
         return next((one for one in self.new if not is_gated(one.body)), self.new[-1]).at - detached
 
 

@@ -10,11 +10,14 @@ import yaml
 
 from bayplan import cli
 from controlplane.observer import controller
+from controlplane.waiting import never
+from policies.values.pods import NO_EVICT
 from tests.e2e.components import component
 from tests.e2e.descheduling import LEASE
 from tests.e2e.interrupted import INTERRUPTED
+from tests.e2e.scenes import node_of
 from tests.e2e.stopping import stopped, wait_stopped
-from tests.e2e.surge_cases import CASES, REFUSALS, stays
+from tests.e2e.surge_cases import CASES, REFUSALS, is_given_back, stays
 from tests.e2e.surging import name_of, staged, surge_policy
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
@@ -112,6 +115,29 @@ def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, plane, 
 
     assert late.code == 409
     assert controller(case.current())
+
+
+def test_sibling_with_a_failing_probe_survives_a_rollback_whose_patch_is_late(stage, plane):
+    launcher = (*INTERRUPTED, "stop-after:eviction")
+    with stage.case(plane) as case, component(plane, "surge"):
+        before = {*map(name_of, case.deploy(2, spec={"minReadySeconds": 15}).pods())}
+        (sibling,) = (pod for pod in case.pods() if name_of(pod) != name_of(case.old))
+        with stage.descheduler(plane, launcher=launcher) as process:
+            case.probe(new := case.heat().replacement())
+            case.api.patch(case.path(case.old), {"metadata": {"annotations": {NO_EVICT: "true"}}})
+            wait_stopped(process.program)
+            case.probe(sibling, ready=False)
+
+            def next_pods():
+                return [pod for pod in case.pods() if name_of(pod) not in {*before, name_of(new)}]
+
+            case.wait(next_pods, "the ReplicaSet's next pod")
+            never(lambda: any(map(node_of, next_pods())), "a node for the next pod", during=5, interval=0.5)
+            process.program.resume()
+            is_given_back(case, "halted", pending={case.app})
+
+        assert {*map(name_of, case.pods())} == before
+        assert [call.name for call in case.scene.evictions()] == [name_of(new)]
 
 
 def test_patch_without_an_answer_leaves_no_pod_detached(stage, plane, case):

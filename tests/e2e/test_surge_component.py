@@ -13,7 +13,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
-from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.kube.objects import merged
 from tests.e2e.charts import BARE, CHART, by_identity, helm, render
@@ -97,15 +97,15 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
     digest = pod["metadata"]["labels"][TEMPLATE_HASH]
     detach = {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: digest}, "ownerReferences": [owner, stand_in]}
     uncounted = {DAEMON_POD: "true", UNCOUNTED: "true"}
-    cheapen = {"annotations": {DELETION_COST: str(LOWEST_COST)}}
+    cheapen = {"annotations": {DELETION_COST: str(-(2**31))}}
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         image = {"metadata": cheapen, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
         wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
         for change, expected in (
-            ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
-            (cheapen | {"labels": {"app": None}}, "only the labels"),
-            (cheapen | {"ownerReferences": None}, "owners"),
+            (cheapen, "only the annotations"),
+            ({"labels": {"app": None}}, "only the labels"),
+            ({"ownerReferences": None}, "only move the hash"),
             ({"annotations": uncounted}, "only the annotations"),
             (detach | {"annotations": {DAEMON_POD: "true"}}, "only the annotations"),
             (detach | cheapen, "only the annotations"),
@@ -131,6 +131,8 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
         api.patch(path, {"metadata": detach | {"annotations": veto("600s0ns")["annotations"] | uncounted}})
+        with pytest.raises(ApiRefusedError, match="may not delete this pod"):
+            api.delete(path)  # detached, but its ReplicaSet owns it
         give_back = {"labels": {TEMPLATE_HASH: digest, DEPLOYMENT.mark: None}, "ownerReferences": [owner]}
         other_hash = give_back | {"labels": give_back["labels"] | {TEMPLATE_HASH: "other"}}
         assert "only move the hash" in patch_refusal(api, path, {"metadata": other_hash})
@@ -150,3 +152,22 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
     assert result.exit_code == 0, result.output
     wait_until(lambda: len(ready()) == 2, "the surplus pod to go")
     assert (ready(), admin.get(path)["metadata"]["ownerReferences"]) == (before, pod["metadata"]["ownerReferences"])
+
+
+def test_fence_admits_the_deletion_of_only_a_detached_pod_without_a_replica_set(cluster):
+    admin, config = cluster.admin, cluster.admin_kubeconfig
+    helm("install", "bayplan", CHART, "--create-namespace", "--no-hooks", values=ON, kubeconfig=config)
+    spec = {"containers": [{"name": "app", "image": "app"}], "schedulerName": "nobody"}
+    for name, labels in (("bare", {}), ("orphan", {DEPLOYMENT.mark: "abc"})):
+        admin.create(PODS, {"metadata": {"name": name, "labels": labels}, "spec": spec})
+
+    with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
+        note = {"metadata": {"annotations": {"example.org/note": "x"}}}
+        wait_until(lambda: "only the annotations" in patch_refusal(api, f"{PODS}/bare", note), "the fence")
+        with pytest.raises(ApiRefusedError, match="may not delete this pod"):
+            api.delete(f"{PODS}/bare")
+        api.delete(f"{PODS}/orphan")
+
+    assert admin.find(f"{PODS}/orphan") is None
+    admin.delete(f"{PODS}/bare")
+    helm("uninstall", "bayplan", "--no-hooks", kubeconfig=config)

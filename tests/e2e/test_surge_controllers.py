@@ -14,7 +14,7 @@ from controlplane import configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import replica_set_of
 from controlplane.waiting import never, wait_until
-from policies.values.surges import DELETION_COST, LOWEST_COST
+from policies.values.surges import DELETION_COST
 from tests.e2e.components import component, is_allowed
 from tests.e2e.placing import SCHEDULER, granted
 from tests.e2e.resource_metrics import memory_metrics
@@ -51,12 +51,12 @@ def landed_beside(disturb):
 SIBLINGS = {
     "shares a node": lambda *_: None,
     "has a low cost": lambda case, pod: annotate(case, pod, DELETION_COST, -100),
-    "has the lowest cost": lambda case, pod: annotate(case, pod, DELETION_COST, LOWEST_COST),
+    "has the lowest cost": lambda case, pod: annotate(case, pod, DELETION_COST, -(2**31)),
     "is unready": lambda case, pod: case.probe(pod, ready=False),
 }
 
 
-@pytest.mark.parametrize(("command", "evictions"), [("pause", [0, 0, 1, 1]), ("give-back", None)])
+@pytest.mark.parametrize(("command", "evictions"), [("pause", [1, 1, 1, 1]), ("give-back", None)])
 def test_late_undo_removes_only_the_replacement(stage, command, evictions):
     with playing(stage, [*map(landed_beside, SIBLINGS.values())], readyFor="5m") as played:
         bayplan(stage, command)

@@ -109,11 +109,11 @@ class AuditRules:
 
     `floor` is the number of Ready replicas a workload must keep, unless `unready_may_go` and the evicted pod was not
     Ready. Workloads in `pending` may end with pods that are not Ready. Each eviction from a workload in `budgeted` must
-    be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may evict pods but not delete
-    them. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A surge counts against
-    the limits from its start, and may keep a pod detached for `longest_surge` seconds, of which at most
-    `longest_overdue` may follow the pod's own deadline. Evicting its replacement to undo it is no further move. A drain
-    has waited for the pods in `held`, by UID: they may surge for it beyond the limits, and stay detached for
+    be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may delete only a detached pod
+    whose ReplicaSet is gone. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A
+    surge counts against the limits from its start, and may keep a pod detached for `longest_surge` seconds, of which at
+    most `longest_overdue` may follow the pod's own deadline. Evicting its replacement to undo it is no further move. A
+    drain has waited for the pods in `held`, by UID: they may surge for it beyond the limits, and stay detached for
     `longest_hold` seconds more.
     """
 
@@ -261,7 +261,7 @@ def audit_evictions(
     findings: list[Finding | str] = [
         *replay.findings,
         *_twice(calls, replay.uids),
-        *_deleted(calls, rules),
+        *_deleted(calls, rules, orphans={surge.pod for surge in surges.surges if surge.orphaned}),
         *_over_limits([call for call in calls if call.uid not in unlimited], replay, chosen, rules),
         *surges.gaps,
         *surges.leftovers(longest=rules.longest_surge, overdue=rules.longest_overdue, longest_hold=rules.longest_hold),
@@ -289,10 +289,10 @@ def _twice(calls: Sequence[AuditedRequest], uids: dict[tuple[str, str], list[str
     yield from (f"the pod with UID {uid} was evicted {count} times" for uid, count in asked.items() if count > 1)
 
 
-def _deleted(calls: Sequence[AuditedRequest], rules: AuditRules) -> Iterator[str]:
+def _deleted(calls: Sequence[AuditedRequest], rules: AuditRules, *, orphans: set[str]) -> Iterator[str]:
     for call in calls:
         deletes = call.verb in {"delete", "deletecollection"} and (call.resource, call.subresource) == ("pods", "")
-        if deletes and call.granted and call.user in rules.users:
+        if deletes and call.granted and call.user in rules.users and call.name not in orphans:
             yield f"{call.user} deleted the pod {call.name or '(several)'} instead of evicting it"
 
 

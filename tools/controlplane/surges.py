@@ -48,6 +48,7 @@ class AuditedSurge:
     earlier: frozenset[str] = frozenset()
     withdrawn: frozenset[str] = frozenset()
     for_drain: bool = False
+    orphaned: bool = False  # no ReplicaSet owned the pod when it ended
 
 
 @dataclass
@@ -78,6 +79,7 @@ class SurgeReplay:
                 self._drained.append((workload, change.at))
             if surge is not None:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
+                surge.orphaned = all(one["kind"] != "ReplicaSet" for one in before["metadata"]["ownerReferences"])
             if evicted and surge is not None:
                 self._check_gap(replace(change, body=before), "evicted", least=min(surge.wanted, self._least(workload)))
             elif evicted:

@@ -1,9 +1,9 @@
-"""The mutating webhook that sends a replacement to its checked node. It changes no other pod.
+"""The mutating webhook that sends a replacement to its checked node, and gates the pod that a rollback deletes.
 
 Read `pods.py` first: it asks `policies/placement/steering.py` whether a new pod is an awaited replacement. See
 docs/design/moves.md.
 
-* `moves.py` follows the reservations in the eviction records.
+* `moves.py` follows the reservations and the rollbacks.
 * `claims.py` lets only one pod have each reservation.
 * `sources/kube/preferred_terms.py` writes the node affinity.
 * `gates.py` lifts the pod's scheduling gate, if it has one.

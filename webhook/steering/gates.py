@@ -17,7 +17,7 @@ import threading
 from contextlib import suppress
 from typing import Final
 
-from policies.placement.steering import is_nominated_in_vain, node_to_nominate
+from policies.placement.steering import is_gated_for_rollback, is_nominated_in_vain, node_to_nominate
 from policies.values.steering import GATE, NOMINATED_WITHIN
 from sources.kube.api import ApiError, Conflict, NotFound
 from sources.kube.decode.fields import MalformedObject
@@ -82,6 +82,8 @@ class GateController:
         self._failure = failure
 
     def _serve(self, unbound: UnboundPod) -> None:
+        if is_gated_for_rollback(unbound.pod, now=self._watch.server_time.now()):
+            return
         if GATE in unbound.gates:
             lift_gate(self._api, self._nominate(unbound))
         else:

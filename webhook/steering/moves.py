@@ -1,22 +1,44 @@
-"""The moves that wait for a replacement, as one replica knows them and says so in its Lease."""
+"""The moves that wait for a replacement or are rolled back, as one replica knows them and says so in its Lease."""
 
+import threading
 from collections.abc import Mapping
+from typing import Final
 
 from policies.eviction.reservations import Reservation
-from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
+from policies.values.drains import EvictionHold
+from sources.kube.holds import holds_of
+from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming, WatchSettings
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.kube.listing import records_of
+from sources.kube.rollbacks import OpenRollbacks
 from webhook.reviewer import ReviewerDependencies
+
+_LOOK_EVERY: Final = 1.0
 
 
 class OpenMoves:
-    """Follows the eviction records. The caller starts or steps `watch`."""
+    """Follows the eviction records. The caller starts or steps `watch`, and the watch of the holds."""
 
     def __init__(self, deps: ReviewerDependencies) -> None:
         settings = WatchSettings(kinds=(records_of(deps.namespace),), clock=deps.clock, health=deps.health)
         self.watch = ClusterWatch(deps.api, settings=settings, on_change=self._heard)
         self._policy = deps.policy
         self._reservations: tuple[Reservation, ...] = ()  # replaced as a whole, so that readers need no lock
+        self.rollbacks = OpenRollbacks()
+        pace = ReflectorTiming(clock=deps.clock)
+        self._holds = Reflector(deps.api, holds_of(deps.namespace), self._heard_hold, pace=pace)
+
+    def watch_holds(self, stop: threading.Event) -> None:
+        """Watch the holds until `stop` is set. The webhook has the right to only while drains are enabled."""
+        while not stop.is_set():
+            if self._has_drains():
+                self._holds.run(stop, needed=self._has_drains)
+            stop.wait(_LOOK_EVERY)
+
+    def step_holds(self) -> None:
+        """Poll the watch of the holds, on a simulated clock."""
+        if self._has_drains():
+            self._holds.step(threading.Event())
 
     @property
     def steers(self) -> bool:
@@ -33,17 +55,25 @@ class OpenMoves:
         listed = encode_enforce(self._policy.current.policy.enforce)
         if not self.steers:
             return listed | {SCHEDULERS: "", RESERVATIONS: None}
+        names = sorted(reservation.record.name for reservation in self.reservations())
         return listed | {
             SCHEDULERS: ",".join(self._policy.current.policy.scope.scheduler_names),
-            RESERVATIONS: ",".join(sorted(reservation.record.name for reservation in self.reservations())),
+            RESERVATIONS: ",".join([*names, *self.rollbacks.acknowledgements(now=self.watch.server_time.now())]),
         }
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
         """Do nothing: unlike an extender, this replica is bound by nothing that its Lease has said."""
 
+    def _has_drains(self) -> bool:
+        return self._policy.current.policy.drains.enabled
+
+    def _heard_hold(self, before: EvictionHold | None, after: EvictionHold | None) -> None:
+        self.rollbacks.heard(before, after, now=self.watch.server_time.now())
+
     def _heard(self, change: ObjectChange) -> None:
         name = (change.after or change.before).name
         now = self.watch.server_time.now()
+        self.rollbacks.heard(change.before, change.after, now=now)
         new = None if change.after is None else Reservation.of(change.after)
         others = (reservation for reservation in self._reservations if reservation.record.name != name)
         self._reservations = tuple(

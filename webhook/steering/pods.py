@@ -12,7 +12,8 @@ from prometheus_client import Counter
 from policies.eviction.reservations import Reservation
 from policies.placement.steering import awaiting, preference_for
 from policies.values.pods import Pod
-from policies.values.steering import PROBE_ANSWERED, PROBE_EVENT, Preference
+from policies.values.steering import GATE, PROBE_ANSWERED, PROBE_EVENT, ROLLS_BACK, Preference
+from policies.values.surges import Rollback
 from sources.kube.api import ApiError, TimedApi
 from sources.kube.decode.pods import controller_of
 from sources.kube.gates import may_lift_gates
@@ -43,6 +44,7 @@ class PodReviewer:
         self._claims = Claims(api, deps.namespace, self._clock)
         self._gates = GateController(deps, self._moves)
         self._failed_claims = 0
+        self._gated_for: set[tuple[str, Rollback]] = set()
         self._answers = Counter(
             "bayplan_webhook_pods",
             "New pods by answer: unchanged, steered, gated or failed.",
@@ -60,6 +62,9 @@ class PodReviewer:
         if raw["kind"]["kind"] != "Pod":
             return self._answer_probe(raw)
         pod = _decode_new_pod(raw, now=self._clock.now())
+        if not raw.get("dryRun") and (old := self._claim_rollback(pod)) is not None:
+            self._answers.labels("gated").inc()
+            return _patched(_gate_for_rollback(raw["object"], old))
         found = [] if raw.get("dryRun") else self._claims.unclaimed(awaiting(pod, self._moves.reservations()))
         if not found or not self._serves(pod.namespace):
             return self._pass("unchanged")
@@ -67,11 +72,12 @@ class PodReviewer:
         return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
 
     def tasks(self) -> Mapping[str, Task]:
-        """Return the heartbeat, and the gate controller."""
-        return {"lease": self._lease.run, "gates": self._gates.run}
+        """Return the heartbeat, the gate controller and the watch of the holds."""
+        return {"lease": self._lease.run, "gates": self._gates.run, "holds": self._moves.watch_holds}
 
     def step(self) -> None:
         """Do once what the tasks would."""
+        self._moves.step_holds()
         self._lease.step()
         self._gates.step()
 
@@ -91,6 +97,18 @@ class PodReviewer:
     def _serves(self, namespace: str) -> bool:
         """A reservation and the webhook's configuration can outlast a namespace's place in `enforce`."""
         return self._policy.current.policy.acts_in(namespace)
+
+    def _claim_rollback(self, pod: Pod) -> str | None:
+        """Return the UID of the detached pod whose rollback needs this new pod gated, or None.
+
+        Each replica gates one pod for a rollback, so that a scale-up does not wait.
+        """
+        now = self._clock.now()
+        waiting = [found for found in self._moves.rollbacks.awaiting(pod, now=now) if found not in self._gated_for]
+        if not waiting or pod.node is not None or not self._serves(pod.namespace):
+            return None
+        self._gated_for = {found for found in self._gated_for if now < found[1].until} | {waiting[0]}
+        return waiting[0][0]
 
     def _answer_probe(self, raw: _Raw) -> Response:
         if raw.get("name") != PROBE_EVENT or not raw.get("dryRun") or not self._moves.steers:
@@ -148,6 +166,14 @@ def _decode_new_pod(request: _Raw, *, now: float) -> Pod:
 def _changes(raw: _Raw, preference: Preference) -> dict[str, object]:
     parts = steered_fields(raw, preference).items()
     return {f"/{part}/{name}": value for part, fields in parts for name, value in fields.items()}
+
+
+def _gate_for_rollback(raw: _Raw, old: str) -> dict[str, object]:
+    gates = [gate for gate in raw["spec"].get("schedulingGates") or () if gate["name"] != GATE]
+    return {
+        "/metadata/annotations": {**(raw["metadata"].get("annotations") or {}), ROLLS_BACK: old},
+        "/spec/schedulingGates": [*gates, {"name": GATE}],
+    }
 
 
 def _patched(changes: Mapping[str, object]) -> Response:

@@ -114,6 +114,8 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- end -}}
   {{- range .object.spec.variables -}}
     {{- if hasKey $reach .name }}{{ $_ := set . "expression" (get $reach .name | toJson) }}{{ end -}}
+    {{- /* Nothing on a pod shows that it is the replacement that a rollback evicts. */ -}}
+    {{- if and $.account (eq .name "mayUndo") }}{{ $_ := set . "expression" "variables.target == 'eviction'" }}{{ end -}}
   {{- end -}}
   {{- with .account -}}
     {{- $user := printf "request.userInfo.username == 'system:serviceaccount:%s:%s'" $.root.Release.Namespace . -}}

@@ -6,7 +6,7 @@ A hook runs afterwards, when the descheduler has lost the right, so it brings it
 {{- $records := dict "rules" (list $rules.ownNamespace.records) -}}
 {{- $_ := set $records "namespaces" (list .Release.Namespace) -}}
 {{- $nodes := dict "rules" (list $rules.cluster.nodes) -}}
-{{- $pods := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.replicaSets) -}}
+{{- $pods := dict "rules" (list $rules.cluster.ownedPods $rules.cluster.evictions $rules.cluster.replicaSets) -}}
 {{- $surge := dict "component" "surge" "name" "bayplan-reattach" "args" (list "give-back") -}}
 {{- $_ := set $surge "grants" (list $pods $records) -}}
 {{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}

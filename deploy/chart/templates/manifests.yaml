@@ -51,6 +51,7 @@
 {{- else if or $alone $steers -}}
   {{- $skipped = append $skipped "components/drains/page-rbac" -}}
 {{- end -}}
+{{- if not $steers }}{{ $skipped = append $skipped "components/drains/steering-rbac" }}{{ end -}}
 {{- if or $alone $steers }}{{ $skipped = append $skipped "common/extender-" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
 {{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}

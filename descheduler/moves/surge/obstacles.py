@@ -1,9 +1,6 @@
 """Finds obstacles to a surge that a snapshot does not show.
 
 It checks permissions, admission, Services, NetworkPolicies, quotas and autoscalers.
-
-Cilium's own network policies are not read. Without this release's fence, a detached pod's label changes its Cilium
-identity, so no pod surges in a namespace with NetworkPolicies.
 """
 
 from collections.abc import Mapping
@@ -26,8 +23,7 @@ from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
 PATCH_FAILED: Final = "a dry run of the patch failed"
-_THE_FENCE: Final = f"this release's admission policy {FENCE}"
-_NEW_IDENTITY: Final = f"the mark would change its Cilium identity under NetworkPolicies without {_THE_FENCE}"
+NO_FENCE: Final = f"this release's admission policy {FENCE} is missing; apply the chart with this policy"
 
 
 class ObstacleFinder:
@@ -56,6 +52,8 @@ class ObstacleFinder:
             try:
                 tries = patching or may_patch_pods(self._api, pod.namespace) is True
                 why = self.look(pod, patching=tries)
+                if patching and why is None and not has_extended_fence(self._api):
+                    why = with_cause(NO_FENCE, CheckCause.API_ERROR)
                 # An observer predicts what enforcing would do, and enforcing opens this fence.
                 found[key] = now, None if not patching and cause_of(why) is PatchCause.OUT_OF_REACH else why
             except (ApiError, MalformedObject) as error:
@@ -80,9 +78,9 @@ class ObstacleFinder:
         raw = patches.read_pod(self._api, pod)
         if raw is None or not patches.is_attached(raw):
             return with_cause(f"{pod} has changed or is gone", CheckCause.API_ERROR)
-        return self.look_around(pod, raw, patching=patching) or (self._try_patch(pod, raw) if patching else None)
+        return self.look_around(pod, raw) or (self._try_patch(pod, raw) if patching else None)
 
-    def look_around(self, pod: Pod, raw: patches.RawPod, *, patching: bool) -> str | None:
+    def look_around(self, pod: Pod, raw: patches.RawPod) -> str | None:
         """Return which other object keeps a freshly read pod from surging, or None.
 
         Raises:
@@ -94,13 +92,7 @@ class ObstacleFinder:
             or why_adopted(pod, surroundings.controllers)
             or surroundings.full_quota
         )
-        if why is None and not kind_by_hash(pod.labels).native:
-            why = self._check_foreign_kind(pod, patching=patching)
-        if why is not None or not patching:
-            return why
-        if surroundings.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
-            return _NEW_IDENTITY
-        return None
+        return why or (None if kind_by_hash(pod.labels).native else self._check_foreign_kind(pod))
 
     def check_quotas(self, pod: Pod, *, copies: int) -> str | None:
         """Return why a pod's namespace may lack the quota for so many more like it, or None."""
@@ -120,17 +112,18 @@ class ObstacleFinder:
         self._autoscalers = found
         return found[namespace][1].get((ref.kind, ref.name))
 
-    def _check_foreign_kind(self, pod: Pod, *, patching: bool) -> str | None:
+    def _check_foreign_kind(self, pod: Pod) -> str | None:
         kind = kind_by_hash(pod.labels)
         if runs_cilium(self._api):
             return f"removing {kind.hash_label} would change its Cilium identity"
         if budget := find_scaled_budget(self._api, pod):
             return f"PDB {budget} would count the {kind.name}'s replicas twice, unless it sets minAvailable to a number"
-        return f"a {kind.name} needs {_THE_FENCE}" if patching and not has_extended_fence(self._api) else None
+        return None
 
     def _try_patch(self, pod: Pod, raw: patches.RawPod) -> str | None:
         move = f"{self._namespace}/{pod.uid}"
-        stand_in = patches.read_stand_in(self._api, pod)
+        if (stand_in := patches.read_stand_in(self._api, pod)) is None:
+            return with_cause(f"the ReplicaSet of {pod} has changed or is gone", CheckCause.API_ERROR)
         try:
             patches.detach(self._api, raw, move=move, deadline=self._clock.now(), stand_in=stand_in, dry_run=True)
         except ApiError as error:

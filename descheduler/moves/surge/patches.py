@@ -10,8 +10,7 @@ Other controllers see a detached pod as follows. This is read from their source 
 * Argo CD 3.5.1 leaves alone what has an owner reference and is not in Git. Flux (kustomize-controller 1.9.4,
   helm-controller 0131f22) touches only what it has applied.
 * Cilium (`pkg/labelsfilter/filter.go` at 03cabc0a) leaves labels that begin with `pod-template-hash` out of a pod's
-  identity, so the mark begins with that. Without this release's fence, the mark is `DETACHED`. That gives the pod a new
-  identity, which every node must learn first.
+  identity, so the mark begins with that.
 * The HPA (`replica_calculator.go`, 1.37.2) counts both pods.
 * VPA (`pods_restriction_factory.go`, 1.8.1) sees detached pods as a group of their own. Once
   that group has `minReplicas` pods, only a PDB limits their eviction.
@@ -30,12 +29,11 @@ from typing import Any, Final
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.pods import DO_NOT_DISRUPT, Pod
-from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
+from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
 from sources.kube.decode.fields import rfc3339
-from sources.kube.surge.fence import has_extended_fence
 
 RawPod = Mapping[str, Any]
 Reference = Mapping[str, Any]
@@ -89,12 +87,12 @@ def read_detached(api: KubeApi, pod: Pod, *, move: str) -> RawPod | None:
 
 
 def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
-    """Return a reference to the workload, to control the pod while it is detached, if the fence admits that.
+    """Return a reference to the workload, to control the pod while it is detached, or None if there is none.
 
     Raises:
-        ApiError: the fence or the ReplicaSet could not be read.
+        ApiError: the ReplicaSet could not be read.
     """
-    if pod.owner is None or not has_extended_fence(api):
+    if pod.owner is None:
         return None
     path = REPLICA_SET.path(pod.namespace)
     select = f"metadata.name={pod.owner.name}"
@@ -114,13 +112,13 @@ def detach(  # noqa: PLR0913  # the marks
     *,
     move: str,
     deadline: float,
-    stand_in: Reference | None = None,
+    stand_in: Reference,
     dry_run: bool = False,
     uncounting: Mapping[str, str] | None = None,
 ) -> float | None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
-    The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
+    The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that.
     `uncounting` are annotations for an autoscaler. They are left out if the pod already has one of them.
     Return the server's time of the patch, in whole seconds, if it says that.
 
@@ -129,15 +127,14 @@ def detach(  # noqa: PLR0913  # the marks
     """
     metadata = raw["metadata"]
     kind = kind_by_hash(metadata["labels"])
-    mark = DETACHED if kind.native and not stand_in else kind.mark
     owners = [
         {**owner, "controller": False} if owner.get("controller") else owner for owner in metadata["ownerReferences"]
     ]
     added = uncounting if uncounting and uncounting.keys().isdisjoint(metadata.get("annotations") or ()) else {}
     changes = {
-        "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
+        "labels": {kind.hash_label: None, kind.mark: metadata["labels"][kind.hash_label]},
         "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **added},
-        "ownerReferences": [*owners, stand_in] if stand_in else owners,
+        "ownerReferences": [*owners, stand_in],
     }
     return _patch(api, raw, changes, dry_run=dry_run)
 
@@ -148,7 +145,8 @@ def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
     Raises:
         ApiError: the patch failed or got no response.
     """
-    _annotate(api, pod, {DO_NOT_DISRUPT: veto})
+    body = {"metadata": {"uid": pod.uid, "annotations": {DO_NOT_DISRUPT: veto}}}
+    api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 
 def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
@@ -169,23 +167,9 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
         changes["annotations"] |= {DAEMON_POD: None, UNCOUNTED: None}
     if annotations.get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
         changes["annotations"][DO_NOT_DISRUPT] = None
-    if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
+    if mark != DETACHED:  # an earlier release's mark comes without a stand-in, which would prevent the adoption
         changes["ownerReferences"] = [owner for owner in owners if not owner.get("controller")]
     _patch(api, raw, changes, dry_run=dry_run)
-
-
-def cheapen(api: KubeApi, pod: Pod) -> None:
-    """Give a pod the lowest deletion cost.
-
-    Raises:
-        ApiError: the patch failed or got no response.
-    """
-    _annotate(api, pod, {DELETION_COST: str(LOWEST_COST)})
-
-
-def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
-    body = {"metadata": {"uid": pod.uid, "annotations": annotations}}
-    api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 
 def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bool = False) -> float | None:

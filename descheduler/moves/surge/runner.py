@@ -50,7 +50,7 @@ _FINAL_REFUSALS: Final = frozenset(
 class SurgeRunner(Undoer):
     """Starts, advances and undoes surges.
 
-    No method raises or waits. A step that fails is retried by the next call.
+    No method raises, and only a rollback waits, for up to 2 s. A step that fails is retried by the next call.
     """
 
     def __init__(  # noqa: PLR0913  # its collaborators
@@ -63,8 +63,11 @@ class SurgeRunner(Undoer):
         policy: Callable[[], LoadedPolicy],
         leads: Callable[[], bool],
         stopping: Callable[[], bool],
+        pause: Callable[[float], object],
     ) -> None:
-        super().__init__(api, ledger_store=ledger_store, clock=clock, namespace=controls.namespace, leads=leads)
+        super().__init__(
+            api, ledger_store=ledger_store, clock=clock, namespace=controls.namespace, leads=leads, pause=pause
+        )
         self._controls = controls
         self._policy = policy
         self._stopping = stopping
@@ -154,7 +157,7 @@ class SurgeRunner(Undoer):
         for _ in range(patches.ATTEMPTS):
             halt = self._controls.check(candidate, self._policy().policy)
             raw = patches.read_pod(self._api, candidate.pod)
-            if raw is None or not patches.is_attached(raw):
+            if raw is None or stand_in is None or not patches.is_attached(raw):
                 return f"{candidate.pod} has changed or is gone", Cause.NOT_DETACHED
             if (why := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
                 return str(why), Cause.NOT_DETACHED

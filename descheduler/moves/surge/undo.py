@@ -1,10 +1,11 @@
 """Reattaches detached pods to their ReplicaSets.
 
-`policies/surge/undo.py` says when that is safe. This needs no policy, so it works even when the rest of the
+`policies/surge/undo.py` decides each step. This needs no policy, so it works even when the rest of the
 descheduler cannot run.
 """
 
 import logging
+import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -15,46 +16,39 @@ from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge import patches
 from policies.surge import state_machine
 from policies.surge.state_machine import surge_of
-from policies.surge.undo import ReplicaSetState, Risk, find_risk, is_orphan, why_orphan_stays
+from policies.surge.undo import FailedEviction, Step, Verb, next_step
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
-from policies.values.surges import Cause, Detachment, SurgePhase
-from sources.kube.api import (
-    ApiError,
-    Conflict,
-    Forbidden,
-    KubeApi,
-    NotFound,
-    ServerTime,
-    StatusError,
-    TimedApi,
-    may_evict,
-)
+from policies.values.surges import ROLLBACK_LASTS, Cause, Detachment, Rollback, SurgePhase
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, ServerTime, TimedApi, may_evict
 from sources.kube.decode.fields import MalformedObject
+from sources.kube.leases import replicas_without_reservation
+from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN, acknowledgement_of
 from sources.kube.surge.replicas import read_replica_set
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
-_ORPHAN: Final = "its ReplicaSet is gone"
 _RETRY_OVERDUE: Final = 60.0  # seconds; arbitrary: what has outlasted a deadline rarely passes soon
-_PREDICTION_HOLDS: Final = 3.0  # seconds; arbitrary: less than a call that times out, during which pods may start
+_FRESH_FOR: Final = 3.0  # seconds; arbitrary: less than a call that times out, during which pods may start
+_POLLS: Final = 20  # for the acknowledgements. They are counted, since a process that is stopping cannot pause.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reattachment:
     """What became of an attempt to give a pod back.
 
-    `obstacle` says why the pod is still detached. `evicted` names the replacement if it had to be evicted first.
-    `removed` says why the pod itself was evicted instead.
+    `obstacle` says why the pod is still detached. `evicted` names the replacement if it was evicted. `removed` says
+    why the pod itself was removed instead. If `request` is set, nothing was done yet: store it, and try again.
     """
 
     patched: bool = False
     obstacle: str = ""
     evicted: str = ""
     removed: str = ""
+    request: Rollback | None = None
 
 
-def reattach(
+def reattach(  # noqa: PLR0913  # all but two are keywords
     api: KubeApi,
     pod: Pod,
     *,
@@ -62,83 +56,66 @@ def reattach(
     record: EvictionRecord | None,
     now: Callable[[], float],
     leads: Callable[[], bool],
+    asks_first: bool = False,
 ) -> Reattachment:
-    """Give back a pod that the surge `move` has detached, unless its ReplicaSet might then delete the wrong pod.
+    """Evict the replacement of a pod that the surge `move` has detached, and give that pod back.
+
+    With `asks_first`, only return the request that keeps the ReplicaSet's next pod unbound, if one is needed.
 
     Raises:
         ApiError, MalformedObject: the pod may still be detached.
     """
-    evicted = ""
     evictor = ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
-    remedy_failed = False
+    evicted = ""
+    failed = None
     for left in reversed(range(patches.ATTEMPTS)):
-        raw = patches.read_detached(api, pod, move=move)
-        if raw is None:
+        if (raw := patches.read_detached(api, pod, move=move)) is None:
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
-        if is_orphan(state.old.pod):
-            return _remove_orphan(api, state, evictor)
-        if (risk := find_risk(state, record)) is not None and not (risk.slight and remedy_failed):
-            patches.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
-            remedied = _remedy(api, risk, evictor)
-            if remedied.removed or (remedied.obstacle and not risk.slight):
-                return remedied
-            evicted = remedied.evicted or evicted
-            if left and remedied.obstacle:  # only a fresh prediction protects the other pods now
-                remedy_failed = True
+        step = next_step(state, record, failed)
+        if step.verb in {Verb.EVICT_NEW, Verb.EVICT_OLD} and may_evict(api, pod.namespace) is False:
+            why = f"the right to evict pods in {pod.namespace} is missing; run `bayplan give-back`"
+            step = next_step(state, record, FailedEviction(why, lasting=True))
+        if step.verb is Verb.WAIT:
+            return Reattachment(obstacle=step.why, evicted=evicted)
+        attaches = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
+        if attaches and asks_first and state.wanted != 0 and (owner := state.old.owner) is not None:
+            patches.attach(api, raw, dry_run=True)  # or each retry would keep new pods waiting
+            request = Rollback(replica_set=f"{pod.namespace}/{owner.name}", until=now() + ROLLBACK_LASTS)
+            return Reattachment(request=request)
+        if step.verb is not Verb.ATTACH:
+            if (failed := _remove(api, evictor, raw, state.old, step)) is not None:
                 continue
-        if left and now() - state.now > _PREDICTION_HOLDS:  # the last attempt goes on, or a slow server would get none
+            if not attaches:
+                return Reattachment(removed=f"{'deleted' if step.verb is Verb.DELETE_OLD else 'evicted'}: {step.why}")
+            evicted = step.new.name if step.new else ""
+        if left and now() - state.now > _FRESH_FOR:  # the last attempt goes on, or a slow server would get none
             continue
-        # At once, before the ReplicaSet's next pod can start.
+        # At once: without an extender or a webhook, the ReplicaSet's next pod is about to start.
         with suppress(Conflict, NotFound):
             patches.attach(api, raw)
             return Reattachment(patched=True, evicted=evicted)
-    return Reattachment(obstacle="it keeps changing")
+    return Reattachment(obstacle=failed.why if failed else "it keeps changing", evicted=evicted)
 
 
-def _remove_orphan(api: KubeApi, state: ReplicaSetState, evictor: ApiEvictor) -> Reattachment:
-    why = why_orphan_stays(state)
-    result = Reattachment(obstacle=f"{_ORPHAN}, and {why}") if why else _remove(api, state.old.pod, evictor, _ORPHAN)
-    if result.obstacle and state.size == 0:  # no other pod will ever satisfy a PDB
-        return Reattachment(obstacle=f"{result.obstacle}; its workload is scaled to zero, so delete the pod")
-    return result
-
-
-def _remedy(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattachment:
-    if _cheapen(api, risk):
-        return Reattachment()
-    if risk.evict is not None and risk.evict.detached is not None:
-        return _remove(api, risk.evict, evictor, risk.message)
-    if risk.evict is None or may_evict(api, risk.evict.namespace) is False:
-        return Reattachment(obstacle=risk.message)
-    answer = evictor.evict(risk.evict)
+def _remove(api: KubeApi, evictor: ApiEvictor, raw: patches.RawPod, old: Pod, step: Step) -> FailedEviction | None:
+    """Evict or delete the pod that a step names. Return why that failed, or None."""
+    if step.verb is Verb.EVICT_NEW and step.new is not None:
+        patches.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
+        pod, answer = step.new, evictor.evict_replacement(step.new)
+    elif step.verb is Verb.EVICT_OLD:
+        pod, answer = old, evictor.evict_detached(old, replacement=step.new)
+    else:
+        pod, answer = old, evictor.delete_orphan(old, version=raw["metadata"]["resourceVersion"])
     if answer.kind is not AnswerKind.ACCEPTED:
-        return Reattachment(obstacle=f"{risk.message}, which could not be evicted: {answer}")
-    _LOG.info("evicted the replacement %s, to undo its surge", risk.evict)
-    return Reattachment(evicted=risk.evict.name)
+        return FailedEviction(f"{pod.name} could not be removed: {answer}", lasting=answer.kind is AnswerKind.FORBIDDEN)
+    _LOG.info("removed %s: %s", pod, step.why or "its surge is rolled back")
+    return None
 
 
-def _remove(api: KubeApi, pod: Pod, evictor: ApiEvictor, why: str) -> Reattachment:
-    """Evict a detached pod that Kubernetes would delete if it were attached."""
-    if may_evict(api, pod.namespace) is False:
-        return Reattachment(obstacle=f"{why}, and the right to evict it is missing")
-    answer = evictor.evict_detached(pod, replacement=None)
-    if answer.kind is not AnswerKind.ACCEPTED:
-        return Reattachment(obstacle=f"{why}, and it could not be evicted: {answer}")
-    _LOG.info("evicted %s: %s", pod, why)
-    return Reattachment(removed=why)
-
-
-def _cheapen(api: KubeApi, risk: Risk) -> bool:
-    """Return whether a deletion cost has made the replacement the ReplicaSet's choice."""
-    if risk.cheapen is None:
-        return False
-    try:
-        patches.cheapen(api, risk.cheapen)
-    except StatusError as error:
-        _LOG.debug("failed to set the deletion cost of %s: %s", risk.cheapen, error)
-        return False
-    return True
+def is_acknowledged(api: KubeApi, namespace: str, pod_uid: str, *, now: float) -> bool:
+    """Return whether every live replica of the extender or the steering webhook knows of a pod's rollback."""
+    return not replicas_without_reservation(api, namespace, acknowledgement_of(pod_uid), now=now)
 
 
 class Undoer:
@@ -147,9 +124,17 @@ class Undoer:
     `stalled` says, by a pod's UID, why the last attempt left it detached.
     """
 
-    def __init__(
-        self, api: KubeApi, *, ledger_store: LedgerStore, clock: Clock, namespace: str, leads: Callable[[], bool]
+    def __init__(  # its collaborators
+        self,
+        api: KubeApi,
+        *,
+        ledger_store: LedgerStore,
+        clock: Clock,
+        namespace: str,
+        leads: Callable[[], bool],
+        pause: Callable[[float], object] = time.sleep,
     ) -> None:
+        self._pause = pause
         self._server_time = ServerTime(clock)
         self._api = TimedApi(api, self._server_time)
         self._ledger_store = ledger_store
@@ -177,28 +162,30 @@ class Undoer:
             if move in records and records[move].surging:
                 self.give_back(records[move], Cause.HALTED, message)
             else:
-                self._restore(pod, move=move, record=records.get(move))
+                self._restore_stray(pod, move=move, record=records.get(move))
         left = patches.list_detached(self._api)
         return [pod for pod in before if pod.uid not in {other.uid for other in left}], left
 
     def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
         """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
         if not record.surging:
-            self._restore(_pod_of(record), move=self._mark(record), record=record)
+            self._restore_stray(_pod_of(record), move=self._mark(record), record=record)
             return record
         return self._undo(
             record, record if _is_giving_back(record) else state_machine.giving_back(record, cause, message)
         )
 
     def _undo(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        # The pod is given back even if the record cannot be written, as that fences the eviction.
+        # The pod is given back even if the record cannot be written, as that makes its eviction fail.
         stored = self._store(record, step)
         if stored.surging and stored.resource_version != record.resource_version and not _is_giving_back(stored):
             surge = surge_of(step)  # another process has written first
             step = state_machine.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
             stored = self._store(stored, step)
-        result = self._restore(_pod_of(step), move=self._mark(record), record=stored)
-        if result is None or not stored.surging:
+        stored, result = self._restore_recorded(_pod_of(step), move=self._mark(record), record=stored)
+        if not stored.surging:
+            return self._store(stored, _with_request(stored, None))
+        if result is None:
             return stored
         if not _is_giving_back(stored):
             step = state_machine.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
@@ -207,7 +194,7 @@ class Undoer:
         if result.obstacle:
             return self._store(stored, step)
         if result.removed:
-            step = state_machine.giving_back(step, Cause.POD_ENDED, f"the pod was evicted: {result.removed}")
+            step = state_machine.giving_back(step, Cause.POD_ENDED, f"the pod was {result.removed}")
             return self._store(stored, state_machine.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
         return self._store(stored, state_machine.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
@@ -228,7 +215,7 @@ class Undoer:
             if marks is None:
                 continue
             stray = state_machine.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
-            result = self._restore(pod, move=marks.move, record=known.get(marks.move)) if stray else None
+            result = self._restore_stray(pod, move=marks.move, record=known.get(marks.move)) if stray else None
             if result is not None and result.patched:
                 _LOG.warning("reattached %s, which was detached but not part of any surge", pod)
                 given_back.append(pod)
@@ -241,20 +228,49 @@ class Undoer:
         except LedgerUnreadable:
             return None
 
-    def _restore(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
+    def _restore_stray(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
+        """Reattach a pod whose record has ended, or is gone."""
+        if record is None or record.surge is None:
+            return self._restore(pod, move=move, record=None)
+        record, result = self._restore_recorded(pod, move=move, record=record)
+        self._store(record, _with_request(record, None))
+        return result
+
+    def _restore_recorded(
+        self, pod: Pod, *, move: str, record: EvictionRecord
+    ) -> tuple[EvictionRecord, Reattachment | None]:
+        """Reattach a pod, and first ask in its record that the next pod stays unbound. Also return that record."""
+        asked = surge_of(record).rollback
+        lapsed = asked is None or self._server_time.now() >= asked.until
+        result = self._restore(pod, move=move, record=record, asks_first=lapsed)
+        if result is None or result.request is None:
+            return record, result
+        record = self._store(record, _with_request(record, result.request))
+        for _ in range(_POLLS if surge_of(record).rollback else 0):
+            if is_acknowledged(self._api, self._namespace, pod.uid, now=self._server_time.now()):
+                break
+            self._pause(ACKNOWLEDGED_WITHIN / _POLLS)
+        return record, self._restore(pod, move=move, record=record)
+
+    def _restore(
+        self, pod: Pod, *, move: str, record: EvictionRecord | None, asks_first: bool = False
+    ) -> Reattachment | None:
         """Reattach a pod. Return None if a request failed, or it is too early to try again."""
         now = self._server_time.now()
         if now < self._next_attempts.get(pod.uid, 0.0) or self._is_left_to_drain(pod, move):
             return None
         self._next_attempts.pop(pod.uid, None)
-        before = self.stalled.pop(pod.uid, "")
         try:
-            result = reattach(self._api, pod, move=move, record=record, now=self._server_time.now, leads=self._leads)
+            clock = self._server_time.now
+            result = reattach(
+                self._api, pod, move=move, record=record, now=clock, leads=self._leads, asks_first=asks_first
+            )
         except Forbidden as error:
             result = Reattachment(obstacle=f"a request was refused: {error}")
         except (ApiError, MalformedObject) as error:
             _LOG.warning("failed to give back %s: %s", pod, error)
             return None
+        before = "" if result.request else self.stalled.pop(pod.uid, "")
         if result.obstacle:
             self.stalled[pod.uid] = result.obstacle
             if result.obstacle == before and record and record.surge and now >= record.surge.deadline:
@@ -291,6 +307,10 @@ class Undoer:
 def _youngest_first(pods: Iterable[Pod]) -> list[Pod]:
     """Put a detached replacement before the pod that it replaces."""
     return sorted(pods, key=lambda pod: -pod.created_at)
+
+
+def _with_request(record: EvictionRecord, request: Rollback | None) -> EvictionRecord:
+    return replace(record, surge=replace(surge_of(record), rollback=request))
 
 
 def _is_giving_back(record: EvictionRecord) -> bool:

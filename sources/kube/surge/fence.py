@@ -6,7 +6,7 @@ from typing import Any, Final
 from sources.kube.api import Forbidden, KubeApi, NotFound, may
 
 _KIND: Final = "bayplan.dev/fence"
-"""On the admission policy `bayplan-surge`: `extended`. An earlier release's policy may lack it, and admit less."""
+"""On the admission policy `bayplan-surge`: `extended`. No pod is detached without it."""
 FENCE: Final = "bayplan-surge"
 REACH: Final = "bayplan-reach"
 _GROUP: Final = "admissionregistration.k8s.io"

@@ -33,7 +33,6 @@ class Surroundings:
     selectors: Mapping[str, LabelSelector]
     controllers: Mapping[str, LabelSelector]
     full_quota: str | None
-    has_network_policies: bool = False
 
 
 def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
@@ -62,7 +61,6 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
             if controller.selector is not None
         },
         full_quota=find_full_quota(api, pod),
-        has_network_policies=bool(network_policies),
     )
 
 

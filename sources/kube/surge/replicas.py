@@ -1,17 +1,16 @@
-"""Read the pods among which a ReplicaSet would choose its surplus, for undoing a surge."""
+"""Read a detached pod's ReplicaSet and its pods, for a rollback."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from policies.surge.undo import Replica, ReplicaSetState
+from policies.surge.undo import ReplicaSetState
 from policies.values.pods import Owner, Pod
-from policies.values.surges import DELETION_COST
 from policies.values.workload_kinds import REPLICA_SET, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, KubeApi
-from sources.kube.decode.fields import MalformedObject, decode_checked, unix_seconds_or_none
+from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.decode.pods import controller_of, decode_pod
 from sources.kube.refreshing import selector_query, sibling_selector
 from sources.kube.related import named
@@ -25,12 +24,11 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     Raises:
         ApiError, MalformedObject: something could not be read.
     """
-    old = decode_checked(_decode_replica, detached)
-    pod = old.pod
+    pod = decode_checked(decode_pod, detached)
     kind = listing.REPLICA_SETS
     name = _replica_set_name(pod, detached)
     if name is None:
-        return ReplicaSetState(old=old, related=(), wanted=None, now=now)
+        return ReplicaSetState(old=pod, now=now)
     size, least = _read_size(api, pod, name)
     sets: Mapping[str, Any] = {}
     with suppress(Forbidden):
@@ -40,18 +38,18 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
         pod = replace(pod, owner=Owner(REPLICA_SET.name, name, replica_set.workload.uid))
     labels = selector_query(sibling_selector({kind.name: sets}, pod)) or kind_by_hash(pod.labels).hash_label
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
-    replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
-    others = [replica for replica in replicas if replica.pod.uid != pod.uid and _is_related(replica.pod, name)]
+    listed = (decode_checked(decode_pod, raw) for raw in page.items)
+    others = [other for other in listed if other.uid != pod.uid and _is_related(other, name)]
+    own = [other for other in others if other.owner == pod.owner]
     return ReplicaSetState(
-        old=replace(old, pod=pod),
-        related=tuple(replica for replica in others if replica.pod.detached is None),
-        wanted=next((replica_set.workload.wanted for replica_set in sets.values()), None),
+        old=pod,
         now=now,
+        members=tuple(other for other in own if other.detached is None),
+        surging=tuple(other for other in own if other.detached is not None),
+        wanted=next((replica_set.workload.wanted for replica_set in sets.values()), None),
         size=size,
+        ready=sum(other.ready and other.detached is None for other in others),
         least=least,
-        surging=tuple(
-            replica.pod for replica in others if replica.pod.detached is not None and replica.pod.owner == pod.owner
-        ),
     )
 
 
@@ -86,35 +84,3 @@ def _is_related(pod: Pod, replica_set: str) -> bool:
         return False
     # The names of a workload's ReplicaSets differ only in the hash at their end.
     return pod.owner.name.rpartition("-")[0] == replica_set.rpartition("-")[0]
-
-
-def _decode_replica(raw: _Raw) -> Replica:
-    status = raw.get("status") or {}
-    ready = (
-        condition
-        for condition in status.get("conditions") or ()
-        if (condition["type"], condition["status"]) == ("Ready", "True")
-    )
-    sidecars = {
-        container["name"]
-        for container in raw["spec"].get("initContainers") or ()
-        if container.get("restartPolicy") == "Always"
-    }
-    return Replica(
-        pod=decode_pod(raw),
-        cost=int((raw["metadata"].get("annotations") or {}).get(DELETION_COST) or 0),
-        ready_at=next((unix_seconds_or_none(condition.get("lastTransitionTime")) for condition in ready), None),
-        adopted=controller_of(raw["metadata"]) is not None,
-        restarts=(
-            _most_restarts(status.get("containerStatuses") or ()),
-            _most_restarts(
-                container_status
-                for container_status in status.get("initContainerStatuses") or ()
-                if container_status["name"] in sidecars
-            ),
-        ),
-    )
-
-
-def _most_restarts(containers: Iterable[_Raw]) -> int:
-    return max((int(container.get("restartCount") or 0) for container in containers), default=0)

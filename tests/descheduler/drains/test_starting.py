@@ -11,12 +11,15 @@ from simulator.kube.objects import Failure, merged
 from sources.kube.api import ServerError
 from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import NOW
+from tests.descheduler.moves.surge.steps import FENCE, owned_replica_set
 from tests.policies.drains.cases import MARKS, POD, make_hold
 from tests.raw import raw_node, raw_object, raw_pod
 
 
 @pytest.fixture
 def detach(server, clock):
+    server.put(owned_replica_set(), FENCE)
+
     def run(*, leads=lambda: True, **metadata):
         server.put(raw_pod(labels=POD.labels, patch={"metadata": metadata}))
         starter = SurgeStarter(server, clock=clock, namespace="bayplan-system", leads=leads)
@@ -77,11 +80,11 @@ def test_reads_are_shared_briefly_and_never_for_pods(server, clock, path, pause,
     assert len(list(server.calls)) == reads
 
 
-def test_pod_that_would_lose_its_cilium_identity_is_not_detached(server, detach, monkeypatch):
-    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: True)
-    server.put(raw_object("networking.k8s.io/v1", "NetworkPolicy", "all", spec={"podSelector": {}}))
+def test_pod_is_not_detached_without_the_admission_policy(server, detach):
+    server.remove("validatingadmissionpolicies", "bayplan-surge")
 
-    assert "Cilium identity" in detach()
+    assert "admission policy bayplan-surge is missing" in detach()
+    assert server.calls.of("patch") == []
 
 
 def test_only_a_denied_patch_is_an_obstacle(server, detach):

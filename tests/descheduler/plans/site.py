@@ -98,6 +98,7 @@ class Site:
         self.witness = Witness()
         controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after, gets_ready=self.gets_ready))
         self.server = ApiServer(self.clock, controllers=(*controllers, self.witness))
+        self.server.install_surge_policy()
         self.processes: list[Process] = []
         self.extenders: dict[str, Replica] = {}
         for name in self.replicas:

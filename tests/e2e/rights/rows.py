@@ -158,8 +158,8 @@ _SCHEDULING = {
     ),
 }
 _MOVES = {
-    "evict": _evict("descheduler enforce", "shop"),
-    "evict out of scope": _evict("descheduler enforce everywhere", "blog"),
+    "evict": _evict("descheduler enforce, reattach", "shop"),
+    "evict out of scope": _evict("descheduler enforce everywhere, reattach", "blog"),
     "evict in kube-system": _evict(NOBODY, "kube-system"),
     "detach": _detach("descheduler surge enforce, descheduler drains-everywhere", "shop"),
     "detach out of scope": _detach("descheduler surge enforce everywhere, descheduler drains-everywhere", "blog"),

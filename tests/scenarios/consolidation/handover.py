@@ -7,7 +7,7 @@ import yaml
 
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import NO_EVICT, OPENED_BECAUSE
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import node
 from simulator.kube.objects import merged
 from simulator.kube.rbac import Rights, rights_of
@@ -140,7 +140,7 @@ class SpareNode(Shop):
 
     def detached(self):
         """Return the pods that are detached and not terminating."""
-        return [pod for app in self.apps for pod in self.pods(app) if DETACHED in pod["metadata"]["labels"]]
+        return [pod for app in self.apps for pod in self.pods(app) if DEPLOYMENT.mark in pod["metadata"]["labels"]]
 
     def report(self):
         """Return what the descheduler has published about consolidation."""

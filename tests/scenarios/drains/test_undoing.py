@@ -39,7 +39,9 @@ def lagging(site):
 def undoer(site):
     clock = site.cluster.clock
     keeper = LedgerStore(site.server, namespace=OWN, writer="", clock=clock)
-    return Undoer(site.server, ledger_store=keeper, clock=clock, namespace=OWN, leads=lambda: True)
+    return Undoer(
+        site.server, ledger_store=keeper, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
+    )
 
 
 def give_back(site):
@@ -147,7 +149,7 @@ def test_a_rules_surge_is_kept_while_its_hold_is_unreadable_unless_nothing_is_he
     assert (site.names(), len(both)) == (both[:1] if paused else both, 2)
 
 
-def test_an_event_asks_to_delete_an_orphan_at_zero_if_its_budget_refuses(new_site):
+def test_an_orphan_at_zero_is_deleted_although_its_budget_refuses(new_site):
     site = new_site().add(patch={"spec": {"revisionHistoryLimit": 0}}, pdb={"minAvailable": 1}).start()
     site.drain()
     site.run(3)
@@ -156,7 +158,7 @@ def test_an_event_asks_to_delete_an_orphan_at_zero_if_its_budget_refuses(new_sit
     site.edit("deployments", "web", {"spec": {"template": {"metadata": {"annotations": {"release": "2"}}}}})
     site.run(10)
 
-    assert "scaled to zero, so delete the pod" in str(site.server.all("events"))
+    assert site.names() == []
 
 
 def test_a_pod_and_its_drained_replacement_are_given_back_at_no_siblings_cost(new_site):

@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 from policies.values.pods import NO_EVICT
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import node
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
@@ -111,7 +111,7 @@ def test_both_pods_stay_if_one_replacement_does_not_start(shop):
 
     assert ([plan.phase for plan in plans(shop)], shop.evicted()) == (["Aborted"], [])
     assert (shop.places("big"), shop.places("small")) == ({"n1": 1}, {"n2": 1})
-    assert not [pod for pod in shop.server.all("pods", "shop") if DETACHED in pod["metadata"]["labels"]]
+    assert not [pod for pod in shop.server.all("pods", "shop") if DEPLOYMENT.mark in pod["metadata"]["labels"]]
 
 
 @pytest.mark.slow
@@ -145,7 +145,7 @@ def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
     partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
     crowd(shop, requests=3, siblings=["rest"], partner=partner, eviction=ONE_READY)
     for _ in range(120):
-        if any(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("small")):
+        if any(DEPLOYMENT.mark in pod["metadata"]["labels"] for pod in shop.pods("small")):
             break
         shop.run(1)
     assert shop.places("big")[None] == 1

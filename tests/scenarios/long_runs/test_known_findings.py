@@ -16,30 +16,9 @@ from evaluation.soak import __main__ as soak
 from evaluation.soak.comparison import SoakPair
 from evaluation.soak.runs import Soak
 from evaluation.soak.setting import HEADROOM
-from tests.controlplane.draining import OWNER, Script
-
-DEPLOYMENT = OWNER | {"kind": "Deployment", "name": "web"}
+from tests.controlplane.draining import Script
 
 # Each of these plays a finding with its cause, or the same finding with the one deciding fact changed.
-
-
-def sibling_turns_unready(caused):
-    script = Script("ab").detach("a").start("new").probe("b", ready=caused).wait(1).give_back("a")
-    return script.wait(1).probe("b", ready=False).adopt("a").delete("b")
-
-
-def patch_is_held_up(caused):
-    script = Script().detach("a").start("new", ready=False).wait(5).probe("new", ready=True).wait(20)
-    return script.give_back("a").sent(ago=22 if caused else 18).adopt("a").delete("a")
-
-
-def replica_set_goes_at_zero(caused):
-    script = Script().hold("a").detach("a").edit("Pod", "a", metadata={"ownerReferences": [DEPLOYMENT]})
-    script.edit("Deployment", "web", spec={"replicas": 0}).edit("ReplicaSet", "web-abc", spec={"replicas": 0})
-    script.changes[-1] = replace(script.changes[-1], gone=True)
-    selector = {"matchLabels": {"app": "web" if caused else "other"}}
-    script.edit("PodDisruptionBudget", "web", spec={"minAvailable": 1, "selector": selector})
-    return script.retry("a", 40)
 
 
 def plan_sends_back(caused):
@@ -65,9 +44,6 @@ def extender_dies(caused):
 CASES = {
     extender_dies: "extender-down",
     memory_sends_back: "back-for-memory",
-    sibling_turns_unready: "undo-race",
-    patch_is_held_up: "undo-race",
-    replica_set_goes_at_zero: "orphan-under-budget",
     plan_sends_back: "missed-target",
 }
 
@@ -96,7 +72,7 @@ def test_every_cause_has_a_case_and_is_documented():
     assert [name for name in CAUSES if f"* `{name}`: " not in causes.__doc__] == []
 
 
-KNOWN = (KnownFinding("undo-race", "b was deleted"),)
+KNOWN = (KnownFinding("missed-target", "b was sent back"),)
 CALM = Soak(findings=(), reliefs={}, lost=(), counts=Counter(), story=())
 RESULTS = {
     "crashes": lambda new: (crashes, CrashRun(1, new, KNOWN, Counter())),
@@ -116,7 +92,7 @@ def test_only_an_unknown_finding_fails(monkeypatch, capsys, name, new, code):
     assert exit_code(monkeypatch, *RESULTS[name](new)) == code
 
     printed = capsys.readouterr().out
-    assert "2 known findings: undo-race" in printed
+    assert "2 known findings: missed-target" in printed
     assert ("seed 2: NEW: " in printed) == bool(new)
 
 

@@ -12,8 +12,8 @@ from descheduler.process.service import Process
 from descheduler.solver.opening import open_solver
 from extender.page.frames import FrameReader
 from policies.values.cluster import CLOSED_TAINT
-from policies.values.surges import DETACHED
 from policies.values.totals import Figure
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import deployment, node
 from simulator.kube.objects import merged
 from simulator.loads import Profile
@@ -93,7 +93,7 @@ class _Teams(RecommendedShop):
         return [decode_daily_totals(self.report()).in_all(observed=one)[figure] for one in (False, True)]
 
     def is_surging(self):
-        return any(DETACHED in pod["metadata"]["labels"] for pod in self.pods("index"))
+        return any(DEPLOYMENT.mark in pod["metadata"]["labels"] for pod in self.pods("index"))
 
     def has_closed(self):
         return any(CLOSED_TAINT.key in str(one.get("spec")) for one in self.server.all("nodes"))

@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import budget, node
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
@@ -32,7 +32,7 @@ def rolling(surge, unavailable=0):
 
 
 def detached(shop):
-    return sum(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("web"))
+    return sum(DEPLOYMENT.mark in pod["metadata"]["labels"] for pod in shop.pods("web"))
 
 
 def watch(shop, seconds):

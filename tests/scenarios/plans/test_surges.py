@@ -7,7 +7,7 @@ from rich.console import Console
 
 from descheduler.plans.printing import print_plan
 from policies.values.pods import NO_EVICT
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import node
 from simulator.kube.writes import is_ready
 from tests.scenarios.plans.outcomes import plans
@@ -24,7 +24,7 @@ def run_without_gap(shop, seconds, *apps):
         ended += any(plan.phase.ended for plan in plans(shop))
         if ended > 15:
             break
-    assert not [pod for pod in shop.server.all("pods", "shop") if DETACHED in pod["metadata"].get("labels", {})]
+    assert not [pod for pod in shop.server.all("pods", "shop") if DEPLOYMENT.mark in pod["metadata"].get("labels", {})]
 
 
 def outcome(shop):

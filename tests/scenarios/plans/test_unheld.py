@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from descheduler.process.config import DeschedulerConfig
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import budget, deployment, node
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
@@ -49,7 +49,7 @@ class _Crowded(RecommendedShop):
         return [decode_plan(raw) for raw in self.server.all("placementplans")]
 
     def detached(self):
-        return [pod for pod in self.server.all("pods", "shop") if DETACHED in pod["metadata"].get("labels", {})]
+        return [pod for pod in self.server.all("pods", "shop") if DEPLOYMENT.mark in pod["metadata"].get("labels", {})]
 
     def until_surging(self):
         assert self.until(lambda: len(self.detached()) == 2, 150), self.plans()

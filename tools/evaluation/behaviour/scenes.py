@@ -5,7 +5,6 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from evaluation.crashes.drains import Drainer
-from evaluation.crashes.fences import Fence
 from evaluation.crashes.webhooks import Webhooks
 from evaluation.stage import CORES, FURTHER_RULES, HOST, ZONE, Stage, make_node, recommended
 from simulator.autoscaling.nodes import NodeGroup
@@ -288,7 +287,6 @@ def drain(stage: Stage, dice: random.Random) -> None:
     _scatter(stage, dice, nodes, apps=3)
     if dice.randrange(3):
         stage.set_load("hog", 0.5)
-    Fence(stage.server, extended=True)
     drains = {"drains": {"enabled": True, "deadline": "30s", "longDeadline": "1m"}}
     stage.install(recommended(_BRISK, drains, _sometimes(dice, 0.1, {"enforce": []})), after=_AGE)
     drainer = Drainer(stage.server)

@@ -8,8 +8,8 @@ from typing import Final
 from controlplane.observer import replica_set_of
 from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.undo import Undoer
-from evaluation.crashes.fences import DELETION_COST
 from policies.values.controls import Pause
+from policies.values.surges import DELETION_COST
 from simulator.controllers.standard import set_ready
 from simulator.controllers.workloads import active
 from simulator.kube.objects import Raw
@@ -83,7 +83,9 @@ class LateUndos:
         """Do as the command does, beside a descheduler that goes on working."""
         api, clock = self._server.connect(GIVE_BACK), self._server.clock
         ledger_store = LedgerStore(api, namespace=OWN, writer="", clock=clock)
-        Undoer(api, ledger_store=ledger_store, clock=clock, namespace=OWN, leads=lambda: True).give_back_all("by hand")
+        Undoer(
+            api, ledger_store=ledger_store, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
+        ).give_back_all("by hand")
 
     def _annotate(self, key: Key, annotations: Raw) -> None:
         with self._server.writing() as writer:

@@ -38,23 +38,21 @@ EXPLAINED_BY_DEATH: Final = (
 class RequestLog:
     """A pass-through fault that keeps what an audit log would of the evictions and deletions of pods.
 
-    `admit` may refuse a call first. `writes` says who changed a pod or a hold, and when that call was sent.
+    `writes` says who changed a pod or a hold, and when that call was sent.
     """
 
     server: ApiServer
-    admit: Callable[[RecordedCall], None]
     requests: list[AuditedRequest] = field(default_factory=list)
     writes: list[AuditedWrite] = field(default_factory=list)
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Serve the call, and log it if it succeeds."""
-        self.admit(call)
         version = self.server.version
         answer, target = serve(), call.target
         if target.kind.plural in {"pods", "evictionholds"} and self.server.version > version:
             self.writes.append(AuditedWrite(user=call.user, revision=version + 1, sent=call.at))
         if call.resource == "pods/eviction" or (call.verb, call.resource) == ("delete", "pods"):
-            options = (call.body or {}).get("deleteOptions") or {}
+            options = (call.body or {}).get("deleteOptions") or call.body or {}
             request = AuditedRequest(
                 user=call.user,
                 verb=call.verb,

@@ -21,7 +21,6 @@ from controlplane.surges import AuditedSurge
 from evaluation.crashes.autoscalers import MemoryAutoscalers
 from evaluation.crashes.disturbances import LASTS, Disturbances
 from evaluation.crashes.drains import DRAIN, Drainer
-from evaluation.crashes.fences import Fence
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import EXPLAINED_BY_DEATH, LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
 from evaluation.crashes.webhooks import Webhooks
@@ -101,18 +100,17 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
     """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
 
     With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
-    Even seeds have the extended fence, and hold drains, except with `swaps`, which those would crowd out.
+    Even seeds hold drains, except with `swaps`, which those would crowd out.
     Every other one of them sets `drains.fullCapacity`, under which more pods are held; with `full_capacity`, all do.
     """
-    extended = seed % 2 == 0
-    holding, full = extended and not swaps, full_capacity or seed % 4 != 0
+    holding, full = seed % 2 == 0 and not swaps, full_capacity or seed % 4 != 0
     policy, tick = partial(_policy, swaps=swaps, drains=holding, full_capacity=full), _PLAN_TICK if swaps else _TICK
     most_writes = _SWAP_WRITES if swaps else MOST_WRITES
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
     with closing(SimulatedCluster(seed=seed, machine=Machine(cores=_CORES), loads=loads, solve_pace=pace)) as cluster:
         server, history = cluster.server, _History(cluster.clock, [])
-        log, autoscalers = RequestLog(server, Fence(server, extended=extended).admit), MemoryAutoscalers(server)
+        log, autoscalers = RequestLog(server), MemoryAutoscalers(server)
         drainer = Drainer(server)
         disturbances, lag = Disturbances(cluster, dice, drainer), dice.choice((0.0, 0.3, 2.0))
         workloads = (_Lagging(one, lag) for one in (Deployments(), ReplicaSets(), GarbageCollectorController()))

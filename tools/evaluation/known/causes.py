@@ -1,10 +1,5 @@
 """The list of known causes. Each is recognised by the events that led to a finding.
 
-* `undo-race`: a pod's readiness changes between an undo's prediction and the ReplicaSet's choice, so the wrong pod is
-  deleted. Crash seeds 42 and 1537 show it.
-* `orphan-under-budget`: a Deployment is scaled to zero, and a detached pod's ReplicaSet is deleted before the undo, as
-  with `revisionHistoryLimit: 0`. A PDB blocks the pod's eviction, and Bayplan may not delete pods. The pod runs and
-  blocks a drain until somebody deletes it, as its Event or record asks.
 * `missed-target`: a plan's replacement misses its target, and lands on a node that a predecessor left within the hour.
 * `back-for-memory`: a node runs out of memory, and as a last resort its pod goes to a node that a predecessor left
   within the hour.
@@ -24,14 +19,10 @@ from typing import Final, NamedTuple
 
 from controlplane.findings import Finding, Violation
 from controlplane.observer import ObjectRevision
-from evaluation.known import landings, undos
+from evaluation.known import landings
 from evaluation.known.evidence import Evidence
 
 CAUSES: Final[Mapping[str, Mapping[Violation, Callable[[ObjectRevision, Evidence], bool]]]] = {
-    "undo-race": {Violation.WRONG_VICTIM: undos.lost_race},
-    "orphan-under-budget": dict.fromkeys(
-        (Violation.LEFT_BEHIND, Violation.STALLED_DRAIN), undos.is_orphan_under_budget
-    ),
     "missed-target": {Violation.SENT_BACK: landings.missed_plan_target},
     "back-for-memory": {Violation.SENT_BACK: landings.went_back_for_memory},
     "extender-down": {Violation.OVERLOADED: landings.was_bound_without_extender},

@@ -18,7 +18,6 @@ from controlplane.soak.moves import AuditedMove, clock
 from controlplane.soak.unlisted import Unlisted
 from evaluation.crashes.autoscalers import MemoryAutoscalers
 from evaluation.crashes.drains import DRAIN, Drainer
-from evaluation.crashes.fences import Fence
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import RequestLog
 from evaluation.crashes.webhooks import Webhooks
@@ -154,14 +153,13 @@ def run(
     Every fourth seed has the basic fence, under which drains cannot be held.
     `waiting` adds the disturbances of `WaitingPods`.
     """
-    extended = (seed + 1) % 4 != 0
-    holding, unlisted = optional and extended, unlisted_in(seed)
+    holding, unlisted = optional and (seed + 1) % 4 != 0, unlisted_in(seed)
     alone = enforcing(unlisted)
     text = policy(alone, optional=optional, drains=holding, steering=steering, full_capacity=full_capacity)
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
         stage.cluster.scraper.noise = 0.0  # or it would decide which run first sees a node pass its limit
-        log = RequestLog(stage.server, Fence(stage.server, extended=extended).admit)
+        log = RequestLog(stage.server)
         autoscalers, drainer, history = MemoryAutoscalers(stage.server), Drainer(stage.server), _History(stage)
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
         for user in (DRAIN, GIVE_BACK):

@@ -11,7 +11,7 @@ from sources.kube.decode.pods import decode_lean_pod
 from tests.descheduler.acts import victim
 from tests.descheduler.site import OWN, policy
 from tests.descheduler.surging import pods, single
-from tests.raw import raw_object
+from tests.raw import raw_deployment, raw_object, raw_replica_set
 
 POD = "/api/v1/namespaces/default/pods/*"
 CHANGES = {
@@ -35,6 +35,11 @@ FENCE = raw_object(
 )
 
 
+def owned_replica_set():
+    """Return the ReplicaSet of `raw_pod`. It selects no pod, so that no controller interferes."""
+    return raw_replica_set(replicas=0, app="other", owner=raw_deployment())
+
+
 def started(**changes):
     site = single(**changes)
     process = site.process()
@@ -53,7 +58,14 @@ def is_controlled(pod):
 
 
 def undoer(site, process):
-    return Undoer(site.server, ledger_store=process.keeper, clock=site.clock, namespace=OWN, leads=lambda: True)
+    return Undoer(
+        site.server,
+        ledger_store=process.keeper,
+        clock=site.clock,
+        namespace=OWN,
+        leads=lambda: True,
+        pause=process.pause,
+    )
 
 
 class Move:

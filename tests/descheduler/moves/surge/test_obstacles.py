@@ -3,14 +3,14 @@
 import pytest
 
 from descheduler.moves.surge.obstacles import PATCH_FAILED, ObstacleFinder
-from policies.values.messages import PatchCause, cause_of
+from policies.values.messages import CheckCause, PatchCause, cause_of
 from policies.values.workload_kinds import ROLLOUT
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.rbac import Rights
 from tests.builders import make_pod
 from tests.descheduler.builders import WEB
-from tests.descheduler.moves.surge.steps import FENCE
+from tests.descheduler.moves.surge.steps import FENCE, owned_replica_set
 from tests.descheduler.surging import surge_rights
 from tests.policies.drains.cases import POD, table
 from tests.raw import raw_object, raw_pod, raw_replica_set
@@ -27,13 +27,16 @@ CASES = {
     "quota": ({"around": [QUOTA]}, "small"),
     "network policy": ({"around": [NETWORK]}, None),
     "Cilium": ({"cilium": True}, None),
-    "both": ({"around": [NETWORK], "cilium": True}, "Cilium identity"),
-    "both, fenced": ({"around": [NETWORK, FENCE], "cilium": True}, None),
-    "both, observed": ({"around": [NETWORK], "cilium": True, "patching": False}, None),
-    "Rollout": (OF_ROLLOUT, "needs this release's admission policy"),
-    "Rollout, observed": (OF_ROLLOUT | {"patching": False}, None),
-    "Rollout behind a Service": (OF_ROLLOUT | {"around": [SERVICE, FENCE]}, "Service web"),
+    "both": ({"around": [NETWORK], "cilium": True}, None),
+    "Rollout": (OF_ROLLOUT, None),
+    "Rollout under Cilium": (OF_ROLLOUT | {"cilium": True}, "Cilium identity"),
+    "Rollout behind a Service": (OF_ROLLOUT | {"around": [SERVICE]}, "Service web"),
 }
+
+
+@pytest.fixture(autouse=True)
+def _installed(server):
+    server.put(owned_replica_set(), FENCE)
 
 
 @table(("given", "expected"), CASES)
@@ -42,7 +45,7 @@ def test_obstacle(server, clock, monkeypatch, given, expected):
     labels, finder = given.get("labels", POD.labels), ObstacleFinder(server, clock=clock, namespace="own")
     server.put(raw_pod(given.get("name", POD.name), labels=labels), *given.get("around", ()))
 
-    why = finder.look(make_pod(labels=labels), patching=given.get("patching", True))
+    why = finder.look(make_pod(labels=labels), patching=True)
 
     assert (why is None) if expected is None else (expected in why)
 
@@ -70,6 +73,15 @@ def test_fence_of_an_observer_does_not_change_its_prediction(server, clock, patc
     why = ObstacleFinder(server.connect("a", surge_rights()), clock=clock, namespace="own").find(POD, patching=patching)
 
     assert cause_of(why) is PatchCause.OUT_OF_REACH if patching else why is None
+
+
+@pytest.mark.parametrize(("patching", "cause"), [(True, CheckCause.API_ERROR), (False, None)])
+def test_surge_waits_for_the_admission_policy_unless_it_is_only_predicted(server, clock, patching, cause):
+    server.put(raw_pod(labels=POD.labels), FENCE | {"metadata": {"name": "bayplan-surge"}})
+
+    why = ObstacleFinder(server, clock=clock, namespace="own").find(POD, patching=patching)
+
+    assert (cause_of(why), "admission policy bayplan-surge is missing" in str(why)) == (cause, patching)
 
 
 @pytest.mark.parametrize(("seconds", "reads"), [(59, 1), (60, 2)])

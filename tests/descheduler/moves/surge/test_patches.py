@@ -6,7 +6,7 @@ from descheduler.drains.starting import SharedReads, SurgeStarter
 from descheduler.moves.surge import patches
 from policies.values.drains import DAEMON_POD, UNCOUNTED, Drainer
 from policies.values.pods import DO_NOT_DISRUPT
-from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT
 from sources.kube.api import ACCESS_PATH, Conflict
 from tests.builders import NOW, make_pod
@@ -31,22 +31,19 @@ def annotations(server):
     return stored(server)["metadata"].get("annotations") or {}
 
 
-@pytest.mark.parametrize(
-    ("kind", "stand_in", "mark"),
-    [(DEPLOYMENT, None, DETACHED), (DEPLOYMENT, STAND_IN, DEPLOYMENT.mark), (ROLLOUT, None, ROLLOUT.mark)],
-)
-def test_hash_and_controller_are_swapped_and_swapped_back(server, kind, stand_in, mark):
+@pytest.mark.parametrize("kind", [DEPLOYMENT, ROLLOUT])
+def test_hash_and_controller_are_swapped_and_swapped_back(server, kind):
     own, other = owner_reference(raw_replica_set()), {"apiVersion": "v1", "kind": "Secret", "name": "a", "uid": "a"}
     raw = put(server, labels={TEMPLATE_HASH: None} | {kind.hash_label: "abc"}, ownerReferences=[own, other])
     owners = [own | {"controller": False}, other]
 
-    patches.detach(server, raw, move="own/a", deadline=NOW, stand_in=stand_in)
+    patches.detach(server, raw, move="own/a", deadline=NOW, stand_in=STAND_IN)
     during = stored(server)["metadata"]
     patches.attach(server, stored(server))
     after = stored(server)["metadata"]
 
-    assert during["labels"] == {"app": "web", mark: "abc"}
-    assert during["ownerReferences"] == owners + [stand_in] * bool(stand_in)
+    assert during["labels"] == {"app": "web", kind.mark: "abc"}
+    assert during["ownerReferences"] == [*owners, STAND_IN]
     assert (after["labels"], after["ownerReferences"]) == (raw["metadata"]["labels"], owners)
 
 
@@ -60,7 +57,14 @@ def test_hash_and_controller_are_swapped_and_swapped_back(server, kind, stand_in
     ],
 )
 def test_owners_annotations_outlast_a_surge(server, own, uncounting, added):
-    patches.detach(server, put(server, annotations=own or None), move="own/a", deadline=NOW, uncounting=uncounting)
+    patches.detach(
+        server,
+        put(server, annotations=own or None),
+        move="own/a",
+        deadline=NOW,
+        stand_in=STAND_IN,
+        uncounting=uncounting,
+    )
     during = annotations(server)
     patches.attach(server, stored(server))
 
@@ -68,8 +72,9 @@ def test_owners_annotations_outlast_a_surge(server, own, uncounting, added):
     assert annotations(server) == own
 
 
-def test_pod_that_has_lost_all_but_its_mark_is_given_back(server):
-    put(server, labels={TEMPLATE_HASH: None, DEPLOYMENT.mark: "abc"}, annotations=None, ownerReferences=None)
+@pytest.mark.parametrize("mark", [DEPLOYMENT.mark, DETACHED])
+def test_pod_that_has_lost_all_but_its_mark_is_given_back(server, mark):
+    put(server, labels={TEMPLATE_HASH: None, mark: "abc"}, annotations=None, ownerReferences=None)
 
     patches.attach(server, patches.read_detached(server, POD, move="own/a"))
 
@@ -89,19 +94,18 @@ def test_only_live_pods_of_a_move_count_as_detached_by_it(server, fields, listed
 
 def test_only_a_dry_run_accepts_a_pod_that_has_changed(server):
     outdated = put(server)
-    patches.cheapen(server, POD)
+    put(server, annotations={"team": "a"})
 
-    patches.detach(server, outdated, move="own/a", deadline=NOW, dry_run=True)
+    patches.detach(server, outdated, move="own/a", deadline=NOW, stand_in=STAND_IN, dry_run=True)
     with pytest.raises(Conflict):
-        patches.detach(server, outdated, move="own/a", deadline=NOW)
+        patches.detach(server, outdated, move="own/a", deadline=NOW, stand_in=STAND_IN)
 
-    assert annotations(server) == {DELETION_COST: str(LOWEST_COST)}
+    assert annotations(server) == {"team": "a"}
 
 
-@pytest.mark.parametrize("missing", [None, "fence", "workload", "owner"])
-def test_workload_stands_in_only_under_the_extended_fence(server, missing):
+@pytest.mark.parametrize("missing", [None, "workload", "owner"])
+def test_workload_stands_in_if_it_owns_the_replica_set(server, missing):
     server.put(raw_replica_set(replicas=0, owner=None if missing == "workload" else raw_deployment()))
-    server.put(*[FENCE] * (missing != "fence"))
 
     found = patches.read_stand_in(server, make_pod(owner=None) if missing == "owner" else POD)
 
@@ -109,14 +113,14 @@ def test_workload_stands_in_only_under_the_extended_fence(server, missing):
 
 
 @pytest.mark.parametrize("extended", [False, True])
-def test_drain_hides_a_pod_from_the_autoscaler_only_under_the_extended_fence(server, clock, extended):
+def test_drain_detaches_and_hides_a_pod_only_under_the_admission_policy(server, clock, extended):
     server.put(raw_replica_set(replicas=0, app="other", owner=raw_deployment()), *[FENCE] * extended)
     put(server, annotations=None)
     starter = SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True)
 
     starter.detach(make_hold(drainer=Drainer.CLUSTER_AUTOSCALER), POD, has_pdb=False)
 
-    assert (MOVE in annotations(server), UNCOUNTED in annotations(server)) == (True, extended)
+    assert (MOVE in annotations(server), UNCOUNTED in annotations(server)) == (extended, extended)
 
 
 def test_drain_leaves_a_terminating_pod_attached(server, clock):

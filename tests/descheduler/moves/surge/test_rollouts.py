@@ -8,14 +8,15 @@ from policies.values.surges import SURGE
 from simulator.cluster import deployment
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import kind_named, merged
+from simulator.kube.rbac import Rights
 from tests.descheduler.site import Site, policy
-from tests.descheduler.surging import PROBE, as_rollout, extend_fence, layout, pods, surge, surge_rights
+from tests.descheduler.surging import PROBE, as_rollout, layout, pods, surge, surge_rights
 
 ON = {"enabled": True, "argoRollouts": True}
 THEN = "2020-01-01T00:00:00Z"
 
 
-def rollout(changes=None, *, settings=ON, extended=True):
+def rollout(changes=None, *, settings=ON):
     """Return a cluster in which the only pod of a Rollout overloads n1."""
     site = Site(policy=policy(surge=settings), demands={"web": 1.5}, others={"n1": 3.1, "rest": -3.0})
     site.rights, nodes = surge_rights(), ["n1"]
@@ -26,7 +27,7 @@ def rollout(changes=None, *, settings=ON, extended=True):
     own, replica_set = as_rollout(raw)
     site.server.put(merged(own, changes or {}), replica_set)
     site.clock.advance(3600)
-    return extend_fence(site) if extended else site
+    return site
 
 
 def canary(**settings):
@@ -80,21 +81,23 @@ def test_other_rollouts_stay(changes, why):
     assert why in why_it_stays(rollout(changes))
 
 
-@pytest.mark.parametrize("extended", [False, True])
-def test_the_policy_must_opt_in(extended):
-    assert "argoRollouts is false" in why_it_stays(rollout(settings={"enabled": True}, extended=extended))
+def test_the_policy_must_opt_in():
+    assert "argoRollouts is false" in why_it_stays(rollout(settings={"enabled": True}))
 
 
 @pytest.mark.expects_blind("rollouts is forbidden")
-def test_the_basic_rights_are_not_enough():
-    assert "rollouts could not be read" in why_it_stays(rollout(extended=False))
+def test_the_right_to_list_them_is_needed():
+    site = rollout()
+    site.rights = Rights(tuple(one for one in site.rights.grants if "rollouts" not in one.resources))
+
+    assert "rollouts could not be read" in why_it_stays(site)
 
 
 def test_the_right_to_list_them_does_not_replace_the_fence():
-    site = rollout(extended=False)
-    site.rights = rollout().rights
+    site = rollout()
+    site.server.remove("validatingadmissionpolicies", "bayplan-surge")
 
-    assert "needs this release's admission policy" in why_it_stays(site)
+    assert "admission policy bayplan-surge is missing" in why_it_stays(site)
 
 
 @pytest.mark.parametrize("budget", [{"maxUnavailable": 1}, {"minAvailable": "50%"}])

@@ -1,31 +1,25 @@
 """Surges that are undone after their replacement is Ready, while two siblings share a node."""
 
 import math
+from contextlib import suppress
 
 import pytest
 
 from descheduler.moves.surge import patches
 from policies.surge.state_machine import in_phase
 from policies.values.pods import NO_EVICT
-from policies.values.surges import DELETION_COST, LOWEST_COST, Cause
+from policies.values.surges import DELETION_COST, DETACHED, Cause
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.kube.faults import Before, Fail
+from simulator.kube.objects import merged
 from simulator.kube.rbac import Rights
 from simulator.kube.writes import Failure
 from sources.kube.api import Forbidden
+from sources.kube.leases import RESERVATIONS
 from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, started, undoer, unready
-from tests.descheduler.site import OWN
-from tests.descheduler.surging import extend_fence, layout, names, pods, single, surge
+from tests.descheduler.site import EXTENDER, OWN
+from tests.descheduler.surging import layout, names, pods, single, surge
 from tests.raw import raw_pdb
-
-
-@pytest.fixture
-def basic_fence(monkeypatch):
-    """The simulated API server has no admission policies."""
-
-    def deny(*_):
-        raise Forbidden(403, message="Bayplan may change only the annotations …")
-
-    monkeypatch.setattr(patches, "cheapen", deny)
 
 
 def landed(replicas=3):
@@ -47,88 +41,140 @@ def fail_probe(site, node):
 TRIGGERS = {
     "pause": lambda site, _: CHANGES["paused"](site),
     "veto": lambda site, _: annotate(site, "n1", NO_EVICT, "true"),
-    "cordon": lambda site, _: CHANGES["cordoned"](site),
     "give-back": lambda site, process: undoer(site, process).give_back_all("asked"),
     "shutdown": lambda _, process: process.cycle.moves.give_back_all("shutting down"),
 }
 
 
 @pytest.mark.parametrize("trigger", TRIGGERS)
-@pytest.mark.parametrize("basic", [False, True])
-def test_only_the_replacement_goes(trigger, basic, request):
-    if basic:
-        request.getfixturevalue("basic_fence")
+def test_only_the_replacement_goes(trigger):
     site, process, before, new = landed()
 
     TRIGGERS[trigger](site, process)
     process.run(after=1)
 
-    assert (names(site), surge(site)["phase"], site.evictions()) == (before, "Undone", [new] * basic)
-    assert (f"the replacement {new} was evicted" in surge(site)["message"]) is basic
+    assert (names(site), surge(site)["phase"], site.evictions()) == (before, "Undone", [new])
+    assert f"the replacement {new} was evicted" in surge(site)["message"]
 
 
 @pytest.mark.parametrize(
-    ("disturb", "evicted"),
+    "disturb",
     [
-        (lambda site: annotate(site, "rest", DELETION_COST, -100), False),
-        (lambda site: annotate(site, "n1", DELETION_COST, -100), False),
-        (lambda site: annotate(site, "n2", DELETION_COST, 100), False),
-        (lambda site: annotate(site, "rest", DELETION_COST, LOWEST_COST), True),
-        (lambda site: fail_probe(site, "rest"), True),
+        lambda site: annotate(site, "rest", DELETION_COST, -100),
+        lambda site: annotate(site, "n1", DELETION_COST, -100),
+        lambda site: annotate(site, "n2", DELETION_COST, 100),
+        lambda site: fail_probe(site, "rest"),
     ],
 )
-def test_replacement_is_evicted_only_where_no_deletion_cost_would_do(disturb, evicted):
+def test_replacement_goes_although_the_replica_set_would_choose_another_pod(disturb):
     site, process, before, new = landed()
 
     disturb(site)
     CHANGES["paused"](site)
     process.run(after=1)
 
-    assert (names(site), site.evictions()) == (before, [new] * evicted)
+    assert (names(site), site.evictions()) == (before, [new])
 
 
-@pytest.mark.usefixtures("basic_fence")
-def test_without_the_right_to_evict_the_pod_stays_detached_and_the_record_says_why():
-    site = single(replicas=3)
-    first = site.process()
-    first.run()
+def test_sibling_that_fails_its_probe_just_before_the_patch_stays():
+    site, process, before, _ = landed()
+    site.server.faults.add(Before(lambda: fail_probe(site, "rest")), method="POST", path="*/eviction")
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert names(site) == before
+
+
+def test_request_is_stored_before_the_eviction_and_withdrawn_after_the_patch():
+    site, process, *_ = landed()
+    seen = []
+    site.server.faults.add(Before(lambda: seen.append(surge(site))), method="POST", path="*/eviction")
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    (replica_set,) = site.server.all("replicasets")
+    request = {
+        "replicaSet": f"default/{replica_set['metadata']['name']}",
+        "until": pytest.approx(site.clock.now() + 60, abs=1),
+    }
+    assert [(one["phase"], one["rollback"]) for one in seen] == [("GivingBack", request)]
+    assert (surge(site)["phase"], surge(site).get("rollback")) == ("Undone", None)
+
+
+def test_eviction_waits_briefly_for_a_replica_that_has_not_heard_of_the_rollback():
+    site, process, before, _ = landed()
+    lease = site.server.find("leases", EXTENDER, OWN)
+    site.server.put(merged(lease, {"metadata": {"annotations": {RESERVATIONS: ""}}}))
+    began = site.clock.now()
+
+    undoer(site, process).give_back_all("asked")
+
+    (call,) = site.server.calls.of("create", "pods/eviction")
+    assert (call.at - began, names(site)) == (pytest.approx(2, abs=0.01), before)
+
+
+def without_the_right_to_evict(*, replicas=3, after=10):
+    """Return a site whose namespace has left `enforce` during a surge, its new process, and the earlier pods."""
+    site, first = started(replicas=replicas)
+    first.run(after=after)
     first.elector.release()
     site.rights = Rights(tuple(one for one in site.rights.grants if "pods/eviction" not in one.resources))
     CHANGES["observing"](site)
-    process = site.process("b")
-
-    for after in (10, 1000):
-        process.run(after=after)
-
-    assert (sorted(layout(site)), surge(site)["phase"]) == (["n1 detached", "n2", "rest", "rest"], "GivingBack")
-    assert surge(site)["message"].count("the pod stays detached: its ReplicaSet might delete web-") == 1
-    assert site.evictions() == []
+    return site, site.process("b"), names(site) - names(site, "n2")
 
 
-@pytest.mark.usefixtures("basic_fence")
-@pytest.mark.parametrize("retired", [False, True])
-def test_pod_that_a_fence_keeps_detached_goes_back_as_soon_as_that_is_safe(retired):
+@pytest.mark.parametrize(("replicas", "after"), [(3, 0), (1, 10)], ids=["starting", "no sibling"])
+def test_without_the_right_to_evict_a_pod_goes_back_if_no_sibling_is_at_risk(replicas, after):
+    site, process, before = without_the_right_to_evict(replicas=replicas, after=after)
+
+    process.run()
+
+    assert (names(site), surge(site)["phase"], site.evictions()) == (before, "Undone", [])
+
+
+@pytest.mark.parametrize("veto", [False, True])
+def test_without_the_right_to_evict_the_record_says_why_and_only_a_veto_outlasts_the_last_resort(veto):
+    site, process, before = without_the_right_to_evict()
+    annotate(site, "rest", NO_EVICT, str(veto).lower())
+
+    process.run(after=10)
+    waiting = surge(site)
+    process.run(after=1000)
+
+    assert waiting["message"].count("the pod stays detached: the right to evict pods in default is missing") == 1
+    assert (waiting.get("rollback"), site.evictions()) == (None, [])
+    assert (surge(site)["phase"], len(pods(site))) == (("GivingBack", 4) if veto else ("Undone", 3))
+    assert not veto or before <= names(site)
+
+
+def test_pod_that_a_fence_keeps_detached_goes_back_once_its_replica_set_is_retired():
     site, process, before, new = landed()
     refusal = Fail(Failure(403, "Forbidden", "ValidatingAdmissionPolicy 'bayplan-reach' denied request"))
     site.server.faults.add(refusal, method="POST", path="*/eviction", times=math.inf)
     CHANGES["observing"](site)
-    for after in (1, 1000):
-        process.run(after=after)
+    process.run(after=1)
     assert names(site) == before | {new}
 
-    if retired:  # as at the end of a rollout
-        (replica_set,) = site.server.all("replicasets")
-        site.edit("deployments", "web", {"spec": {"replicas": 0}})
-        site.edit("replicasets", replica_set["metadata"]["name"], {"spec": {"replicas": 0}})
-    else:
-        annotate(site, "n2", DELETION_COST, -1)
-    process.run(after=60)
+    site.edit("deployments", "web", {"spec": {"replicas": 0}})
+    process.run(after=5)
 
-    assert names(site) == (set() if retired else before)
-    assert all(map(is_controlled, pods(site)))
+    assert names(site) == set()
 
 
-@pytest.mark.usefixtures("basic_fence")
+def test_replacement_with_a_veto_stays_and_the_old_pod_leaves_at_the_deadline():
+    site, process, before, new = landed()
+    annotate(site, "n2", NO_EVICT, "true")
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+    assert names(site) == before | {new}
+    process.run(after=700)
+
+    assert (sorted(layout(site)), new in names(site)) == (["n2", "rest", "rest"], True)
+
+
 def test_move_that_could_not_be_undone_is_finished_after_the_pause():
     site, process, *_ = landed()
     acting = site.policy
@@ -141,7 +187,7 @@ def test_move_that_could_not_be_undone_is_finished_after_the_pause():
     site.server.remove("poddisruptionbudgets", "web")
     process.run(after=5)
 
-    assert "could not be evicted: 429 disruption budget" in paused["message"]
+    assert "could not be removed: 429 disruption budget" in paused["message"]
     assert (sorted(layout(site)), surge(site)["phase"]) == (["n2", "rest", "rest"], "Done")
 
 
@@ -160,7 +206,6 @@ def test_pause_removes_neither_an_unready_pod_nor_the_replacement_that_serves_fo
     assert surge(site)["message"].startswith("the pod was evicted: it is not Ready, and web-")
 
 
-@pytest.mark.usefixtures("basic_fence")
 def test_replacement_is_not_evicted_while_a_call_for_the_old_pod_is_under_way():
     site, process, _, new = landed()
     site.server.faults.add(Before(lambda: TRIGGERS["give-back"](site, process)), method="POST", path="*/eviction")
@@ -170,7 +215,6 @@ def test_replacement_is_not_evicted_while_a_call_for_the_old_pod_is_under_way():
     assert (sorted(layout(site)), new in site.evictions()) == (["n2", "rest", "rest"], False)
 
 
-@pytest.mark.usefixtures("basic_fence")
 def test_replacement_is_not_evicted_if_the_pod_could_not_be_given_back_anyway():
     site, process, *_ = landed()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "denied")), method="PATCH", path=POD, times=math.inf)
@@ -193,10 +237,7 @@ def test_pod_without_a_record_costs_the_youngest_pod():
     assert (names(site), all(map(is_controlled, pods(site)))) == (before, True)
 
 
-@pytest.mark.parametrize("basic", [False, True])
-def test_replacement_that_turns_ready_during_the_undo_costs_no_sibling(basic, request):
-    if basic:
-        request.getfixturevalue("basic_fence")
+def test_replacement_that_turns_ready_during_the_undo_costs_no_sibling():
     site, process, before, new = landed()
     ready = site.server.find("pods", new)["status"]
     fail_probe(site, "n2")
@@ -208,24 +249,60 @@ def test_replacement_that_turns_ready_during_the_undo_costs_no_sibling(basic, re
     assert names(site) == before
 
 
-@pytest.mark.parametrize(
-    ("veto", "left", "phase"), [("false", ["n2"], "Abandoned"), ("true", ["n1 detached", "n2"], "GivingBack")]
-)
-def test_pod_whose_replica_set_a_rollout_deleted_is_not_left_without_an_owner(veto, left, phase):
-    site = single(spec={"revisionHistoryLimit": 0})
-    extend_fence(site)
-    process = site.process()
-    process.run()
-    annotate(site, "n1", NO_EVICT, veto)
+@pytest.mark.parametrize(("replicas", "left"), [(1, ["n2"]), (0, [])])
+def test_pod_whose_replica_set_is_gone_is_deleted_despite_its_budget_and_its_veto(replicas, left):
+    site, process = started(spec={"revisionHistoryLimit": 0})
+    site.server.put(raw_pdb(allowed=None, spec={"minAvailable": 2}))
+    annotate(site, "n1", NO_EVICT, "true")
 
-    site.edit("deployments", "web", {"spec": {"template": {"metadata": {"annotations": {"release": "2"}}}}})
+    template = {"metadata": {"annotations": {"release": "2"}}}
+    site.edit("deployments", "web", {"spec": {"replicas": replicas, "template": template}})
     process.run(after=60)
 
-    assert (sorted(layout(site)), surge(site)["phase"]) == (left, phase)
-    assert all(pod["metadata"]["ownerReferences"] for pod in pods(site))
+    assert (layout(site), surge(site)["message"]) == (left, "the pod was deleted: its ReplicaSet is gone")
 
 
-def test_victim_is_predicted_again_after_a_slow_call():
+@pytest.mark.parametrize("state", ["attached", "detached", "orphaned", "without an owner"])
+def test_admission_lets_bayplan_delete_only_a_detached_pod_that_no_replica_set_owns(state):
+    site, _ = started(replicas=2)
+    metadata = site.server.find("pods", min(names(site, "n1" if state in {"detached", "orphaned"} else "rest")))[
+        "metadata"
+    ]
+    site.server.replace_controllers()
+    if state in {"orphaned", "without an owner"}:
+        site.edit("pods", metadata["name"], {"metadata": {"ownerReferences": metadata["ownerReferences"][1:]}})
+
+    with suppress(Forbidden):
+        site.server.connect("descheduler").request("DELETE", POD.replace("*", metadata["name"]))
+
+    assert (metadata["name"] not in names(site)) is (state == "orphaned")
+
+
+def test_admission_denies_a_deletion_cost():
+    site, _ = started()
+    body = {"metadata": {"annotations": {DELETION_COST: "-1"}}}
+
+    with pytest.raises(Forbidden, match="bayplan-surge"):
+        site.server.connect("descheduler").request(
+            "PATCH", POD.replace("*", min(names(site))), body=body, content_type="application/merge-patch+json"
+        )
+
+
+def test_pod_with_the_mark_of_an_earlier_release_is_given_back():
+    site, process, before, _ = landed()
+    metadata = site.server.find("pods", min(names(site, "n1")))["metadata"]
+    labels = {DEPLOYMENT.mark: None, DETACHED: metadata["labels"][DEPLOYMENT.mark]}
+    site.edit(
+        "pods", metadata["name"], {"metadata": {"labels": labels, "ownerReferences": metadata["ownerReferences"][:1]}}
+    )
+
+    CHANGES["cordoned"](site)  # it has no controller, and would block the drain
+    process.run(after=1)
+
+    assert (names(site), all(map(is_controlled, pods(site)))) == (before, True)
+
+
+def test_pods_are_read_again_after_a_slow_call():
     site, process, before, _ = landed()
 
     def meanwhile():
@@ -239,7 +316,6 @@ def test_victim_is_predicted_again_after_a_slow_call():
     assert names(site) == before
 
 
-@pytest.mark.usefixtures("basic_fence")
 def test_give_back_that_loses_a_race_for_the_record_still_undoes():
     site, process, before, _ = landed()
     (record,) = process.keeper.read().records
@@ -279,7 +355,7 @@ def test_overdue_undo_is_retried_rarely_and_ages_out_of_the_limits():
 
 def test_pod_that_lost_its_reference_goes_back_to_the_replica_set_of_its_hash():
     """As after `kubectl delete replicaset --cascade=orphan`, when the Deployment makes the same ReplicaSet again."""
-    site = extend_fence(single())
+    site = single()
     process = site.process()
     process.run()
     old = pods(site)[0]["metadata"]
@@ -287,10 +363,9 @@ def test_pod_that_lost_its_reference_goes_back_to_the_replica_set_of_its_hash():
     site.edit("pods", old["name"], {"metadata": {"ownerReferences": old["ownerReferences"][1:]}})
     process.run(after=1)
 
-    assert (layout(site), is_controlled(pods(site)[0]), site.evictions()) == (["n1"], True, [])
+    assert (layout(site), is_controlled(pods(site)[0]), names(site)) == (["n1"], True, {old["name"]})
 
 
-@pytest.mark.usefixtures("basic_fence")
 def test_replacement_is_evicted_if_a_rollout_is_about_to_place_a_pod():
     site, process, before, new = landed(replicas=2)
     site.place = lambda _: None
@@ -340,9 +415,8 @@ def test_surge_whose_patch_a_siblings_successor_has_overtaken_costs_only_its_own
     assert (names(site), surge(site)["phase"]) == (before, "Undone")
 
 
-@pytest.mark.usefixtures("basic_fence")
 @pytest.mark.parametrize("turns_ready", [False, True])
-def test_victim_is_predicted_again_after_a_remedy_that_failed(turns_ready):
+def test_eviction_that_failed_is_tried_again(turns_ready):
     site, process, before, new = landed()
     ready = site.server.find("pods", new)["status"]
     fail_probe(site, "n2")
@@ -352,5 +426,6 @@ def test_victim_is_predicted_again_after_a_remedy_that_failed(turns_ready):
 
     CHANGES["paused"](site)
     process.run(after=1)
+    process.run(after=5)
 
     assert names(site) == before

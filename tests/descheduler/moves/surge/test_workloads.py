@@ -10,11 +10,10 @@ from policies.values.surges import DETACHED, SURGE
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.controllers.workloads import DEPLOYMENTS
-from simulator.kube.encoding import manifest
 from simulator.kube.faults import Fail
 from simulator.kube.writes import Failure
 from tests.descheduler.moves.surge.steps import CHANGES, POD, autoscale, is_controlled, started
-from tests.descheduler.surging import extend_fence, layout, names, pods, single, surge
+from tests.descheduler.surging import layout, names, pods, single, surge
 
 DAY = 86_400
 
@@ -68,7 +67,10 @@ def test_change_that_matters_undoes_it(spec, why):
     edit(site, **spec)
     process.run(after=1)
 
-    assert (surge(site)["phase"], surge(site)["message"]) == ("Undone", f"Deployment default/web {why}")
+    assert (surge(site)["phase"], surge(site)["message"].partition(";")[0]) == (
+        "Undone",
+        f"Deployment default/web {why}",
+    )
 
 
 @pytest.mark.slow
@@ -97,7 +99,7 @@ def test_after_two_interrupted_surges_a_plain_eviction_is_preferred(replicas, ki
     ],
 )
 def test_plain_eviction_is_preferred_where_an_autoscaler_would_keep_the_extra_pod(replicas, autoscaler, surges):
-    site = extend_fence(single(replicas=replicas))
+    site = single(replicas=replicas)
     autoscale(site, **autoscaler)
 
     (decision,) = site.process().run().decisions
@@ -149,8 +151,8 @@ def test_program_that_is_ready_only_as_the_leader_is_named_and_tried_ever_more_r
     assert layout(site) == ["n1"]
 
 
-def test_under_the_extended_fence_the_deployment_controls_the_pod_and_a_cordon_undoes_nothing():
-    site = extend_fence(single())
+def test_the_deployment_controls_the_pod_and_a_cordon_undoes_nothing():
+    site = single()
     process = site.process()
     process.run()
     CHANGES["cordoned"](site)
@@ -167,20 +169,6 @@ def test_under_the_extended_fence_the_deployment_controls_the_pod_and_a_cordon_u
         True,
         1,
     )
-
-
-@pytest.mark.parametrize(
-    ("policies", "extended", "surges"), [(True, False, False), (False, False, True), (True, True, True)]
-)
-def test_basic_mark_is_not_put_on_a_pod_whose_cilium_identity_matters(policies, extended, surges, monkeypatch):
-    monkeypatch.setattr("descheduler.moves.surge.obstacles.runs_cilium", lambda _: True)
-    site = extend_fence(single()) if extended else single()
-    if policies:
-        site.server.put(manifest("networkpolicies", name="all") | {"spec": {"podSelector": {}}})
-
-    (decision,) = site.process().run().decisions
-
-    assert (decision.kind is DecisionKind.SURGING, "Cilium" in decision.message) == (surges, not surges)
 
 
 def test_observing_announces_no_surge_that_admission_would_refuse():

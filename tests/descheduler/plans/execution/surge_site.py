@@ -4,7 +4,7 @@ from contextlib import closing
 
 from descheduler.plans.solve.request_solver import PlanSolver
 from descheduler.solver.opening import open_solver
-from policies.values.surges import DETACHED
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import deployment
 from simulator.kube.objects import kind_named, merged
 from simulator.kube.writes import is_ready
@@ -53,7 +53,7 @@ class Surging(Site):
 
     def detached(self):
         """Return how many pods are detached."""
-        return sum(DETACHED in raw["metadata"]["labels"] for raw in self.pods())
+        return sum(DEPLOYMENT.mark in raw["metadata"]["labels"] for raw in self.pods())
 
     def wait(self, seconds):
         """Let time pass, and take note."""

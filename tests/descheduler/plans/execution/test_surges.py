@@ -14,7 +14,6 @@ from simulator.kube.faults import Before
 from sources.kube import custom_resources
 from tests.descheduler.plans.execution.surge_site import NEVER, Surging, one_move
 from tests.descheduler.plans.site import OWN
-from tests.descheduler.surging import extend_fence
 from tests.manifests import rights
 from tests.policies.situations import make_record
 from tests.raw import raw_object
@@ -42,8 +41,6 @@ def steps(result):
 @pytest.mark.parametrize("rollouts", [False, True])
 def test_a_single_replica_moves_without_a_gap(rollouts):
     site = one_move(hold="all", rollouts=rollouts)
-    if rollouts:
-        extend_fence(site)
 
     result = site.attempt()
 
@@ -241,7 +238,7 @@ def test_a_replacement_that_does_not_start_ends_the_plan_and_costs_no_service():
 
     assert (result.outcome, site.surges(), site.slot().plan) == ("Aborted", [("Undone", "not-ready")], None)
     assert "is not Ready" in result.detail
-    assert ([raw["metadata"]["uid"] for raw in site.pods("web")], site.evictions()) == ([old], [])
+    assert ([raw["metadata"]["uid"] for raw in site.pods("web")], len(site.evictions())) == ([old], 1)
 
 
 def depose(site):
@@ -270,12 +267,15 @@ def pause(site):
 def test_whatever_ends_the_plan_gives_the_pod_back(trouble, reason):
     site = one_move(web={"starts_in": 5})
     site.meanwhile = lambda: trouble(site)
+    old = site.pods("web")[0]["metadata"]["name"]
 
     result = site.attempt()
 
     assert (result.outcome, result.for_nothing) == ("Aborted", False)
     assert reason in result.detail
-    assert (site.most_detached, site.detached(), site.evictions(), site.fewest["web"]) == (1, 0, [], 1)
+    assert (site.most_detached, old in site.evictions(), site.fewest["web"]) == (1, False, 1)
+    # A deposed leader evicts no replacement. Its successor's cycles go on from the record.
+    assert (site.detached(), site.surges()[0][0]) == ((1, "GivingBack") if trouble is depose else (0, "Undone"))
 
 
 def test_a_single_replica_is_not_evicted_if_its_entry_loses_the_mark(monkeypatch):

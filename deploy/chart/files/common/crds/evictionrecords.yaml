@@ -150,3 +150,9 @@ spec:
                   calledAt: {type: number, description: "When an eviction without an answer was requested, in Unix seconds, or 0."}
                   stalled: {type: boolean, description: Whether the pod stays detached because giving it back could delete another pod.}
                   postscript: {type: string, description: The end of the message that says why the pod stays detached.}
+                  rollback:
+                    type: object
+                    description: Set while a rollback needs a ReplicaSet's next pod to stay without a node.
+                    properties:
+                      replicaSet: {type: string, description: Its namespace and name.}
+                      until: {type: number, description: "When that ends at the latest, in Unix seconds."}

@@ -98,3 +98,9 @@ spec:
                   name: {type: string, description: Its name.}
                   uid: {type: string, description: Its UID.}
               gapSeconds: {type: number, description: For how long the workload had no Ready pod after this one left.}
+              rollback:
+                type: object
+                description: Set while a rollback needs a ReplicaSet's next pod to stay without a node.
+                properties:
+                  replicaSet: {type: string, description: Its namespace and name.}
+                  until: {type: number, description: "When that ends at the latest, in Unix seconds."}

@@ -7,7 +7,7 @@ metadata:
   name: bayplan-drains-page
   namespace: bayplan-system
 rules:
-# To show delayed evictions in the web UI.
+# To see when a drain's surge is rolled back, and to show delayed evictions in the web UI.
 - apiGroups: [bayplan.dev]
   resources: [evictionholds]
   verbs: [list, watch]

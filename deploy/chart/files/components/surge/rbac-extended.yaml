@@ -4,7 +4,7 @@ kind: ClusterRole
 metadata:
   name: bayplan-surge-extended
 rules:
-# OpenShift demands this for changing a pod's owners. The admission policy denies its use.
+# To delete a detached pod whose ReplicaSet is gone. OpenShift also demands it for changing a pod's owners.
 - apiGroups: [""]
   resources: [pods]
   verbs: [delete]
