@@ -13,6 +13,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order, storage
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.surge import is_single_worker
+from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.remedies import (
     IF_TWO_MAY_RUN,
     LIFTED_BY_OPT_IN,
@@ -41,9 +42,10 @@ class Remedies:
         if goes_with_node(pod):
             return self._for_daemon(pod)
         found = [*self._finder.pins_of_move(pod)]
-        if not all(pin.lasting or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
+        # A busy worker may become idle, but its opt-in frees it at once.
+        pins = {pin.rail: pin for pin in found if pin.lasting or pin.rail == WORK_IN_PROGRESS}
+        if not all(pin.rail in pins or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
             return None
-        pins = {pin.rail: pin for pin in found if pin.lasting}
         drainable = not IGNORED_BY_DRAINS.isdisjoint(pins)
         grace = 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:

@@ -11,7 +11,7 @@ from policies.buoyancy.saturation import Anchors
 from policies.eviction.bystanders import check_relief
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.evicts_first import check_evicts_first
+from policies.eviction.rails.evicts_first import EVICTS_FIRST, check_evicts_first
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Reads, RefusalDuration, rails_for
 from policies.eviction.rails.pod import check_vetoes, is_evictable_kind
 from policies.eviction.rails.stateful import is_single
@@ -28,7 +28,7 @@ from policies.rules.analysis import (
 )
 from policies.rules.ended_load import without_ended_load
 from policies.rules.registry import RuleInput, rules_for, typical_candidate
-from policies.values.evictions import Candidate, Proposal, Refusal, Victim
+from policies.values.evictions import Candidate, ObstacleKind, Proposal, Refusal, Victim
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
@@ -180,7 +180,13 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     moot = None if candidate.pod.uid in context.proposed else JUST_MISPLACED  # no rule finds it misplaced
     rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
     protections = find_protections(candidate, context, rails, surge_first=True)
-    return (protection.refusal for protection in protections if protection.hold)
+    refusals = (protection.refusal for protection in protections if protection.hold)
+    return (refusal for refusal in refusals if not (unknown and _waits_for_siblings(refusal)))
+
+
+def _waits_for_siblings(refusal: Refusal) -> bool:
+    """Replicas that were not read look unavailable, which would seem to delay a surge."""
+    return refusal.rail == EVICTS_FIRST and refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY
 
 
 def _without_futile_advice(

@@ -317,7 +317,9 @@ class ClusterRecorder:
             ignored = ignored_resources(self.state.cluster, self._policies[0].scheduler)
             snapshot = mask(snapshot, salt=self._salt, ignored=ignored)
         members = ADAPTER.dump_python(document(snapshot), mode="json")
-        return {name: value for name, value in members.items() if value not in ([], {}, None)}
+        kept = {name: value for name, value in members.items() if value not in ([], {}, None)}
+        # Without this member, a file says that Services were not recorded, and not that there were none.
+        return kept | {"service_objects": members["service_objects"]}
 
     def _inventory(self) -> Inventory:
         cluster = self.state.cluster

@@ -10,6 +10,7 @@ from policies.model.loading import dump, load, load_preset
 from policies.model.presets import preset_names
 from policies.scope import workload_of
 from policies.values.cluster import Cluster
+from policies.values.services import selecting
 from simulator.clock import ManualClock
 from simulator.kube.encoding import encode_pod
 from simulator.kube.server import ApiServer, NonBlockingApi
@@ -127,6 +128,7 @@ def test_the_simulator_keeps_every_field():
         *("Cluster.dra_resources", "Cluster.namespace_labels"),  # it has names of its own as well
         "Pod.device_problem",  # only words: the pod is uncounted there too
         "Pod.state_sign",  # one that is not known becomes a sign, which decides the same
+        "Pod.version",  # another hash, which is equal for the same pods
         "Pod.work_sign",  # one that is not known becomes a web server's, which decides the same
         *("Workload.rollout", "Strategy.generation"),  # every rollout is shown as an unobserved generation
     }
@@ -163,6 +165,24 @@ def test_a_pod_whose_gates_were_lifted_is_still_known_as_untried(copy):
 
     assert copied.ungated_untried
     assert "secret" not in copied.unscheduled
+
+
+@pytest.mark.parametrize("copy", [saved, recorded, partial(mask, salt="salt")], ids=["saved", "recorded", "masked"])
+def test_what_makes_a_move_safe_is_kept(copy):
+    def facts(cluster):
+        pods = [*cluster.pods.values()]
+        served = [[service.local for service in selecting(pod, cluster.services)] for pod in pods]
+        alike = [[bool(pod.version) and pod.version == other.version for other in pods] for pod in pods]
+        annotations = [cluster.namespace_annotations.get(pod.namespace) for pod in pods]
+        return served, alike, annotations, [(pod.floating_tag, pod.host_network) for pod in pods]
+
+    assert facts(copy(full_snapshot(0)).cluster) == facts(full_snapshot(0).cluster)
+
+
+@pytest.mark.parametrize("copy", [saved, partial(mask, salt="salt")], ids=["saved", "masked"])
+@pytest.mark.parametrize("services", [None, {}])
+def test_services_that_were_not_saved_differ_from_none(copy, services):
+    assert copy(Snapshot(cluster=Cluster(now=NOW, services=services))).cluster.services == services
 
 
 @pytest.mark.parametrize("name", preset_names())

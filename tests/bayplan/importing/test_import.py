@@ -7,6 +7,7 @@ import yaml
 
 from bayplan.exits import Exit
 from policies.model.document import parse_yaml_document
+from policies.model.eviction import EmptyDirs
 from policies.model.loading import load
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.services import SimulatedDescheduler, policy_file
@@ -38,6 +39,14 @@ def wrapped(kind, **fields):
 @pytest.fixture(autouse=True)
 def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+
+
+@pytest.mark.parametrize("plugin", [{TAINTS: None}, {LOW: THRESHOLDS}], ids=["a repair", "for load"])
+def test_an_imported_policy_evicts_as_before_and_discards_no_volume_of_its_own(plugin):
+    _, policy, _ = imported(plain(profile(**plugin)))
+
+    assert not policy.eviction.only_safe_moves
+    assert policy.eviction.discard_empty_dirs == EmptyDirs()
 
 
 CONFIG_MAP = wrapped("ConfigMap", data={"policy.yaml": yaml.safe_dump(SIMPLE)})

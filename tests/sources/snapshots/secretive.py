@@ -3,6 +3,7 @@
 from policies.values.cluster import NodeCondition, Taint, WorkloadRef
 from policies.values.pods import Constraints, Group, HostPort, PodTerm, Toleration
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.services import Service
 from policies.values.volumes import Attachment, Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod, make_workload
@@ -51,6 +52,7 @@ def secretive() -> Snapshot:
     claim = Claim(namespace="secretns", name="secretclaim", volume="secretvolume", storage_class="secretclass")
     volume = Volume(name="secretvolume", driver="secretdriver", handle="secretaddress/secretvolume", node_terms=(term,))
     there = VolumeAttachment(name="secretvolume", node="secretnode-1", driver="secretdriver", volume="secretvolume")
+    service = Service(namespace="secretns", name="secretapp", selector=(("example.org/secretlabel", "secretapp"),))
     return Snapshot(
         cluster=make_cluster(
             [node],
@@ -68,6 +70,8 @@ def secretive() -> Snapshot:
             csi_drivers={"secretdriver": CsiDriver(name="secretdriver", needed=True)},
             volume_attachments={"secretvolume": there},
             namespace_labels={"secretns": {"secretlabel": "secretapp"}},
+            namespace_annotations={"secretns": {"bayplan.dev/move-for-load": "secretreason"}},
+            services={"secretns/secretapp": service},
             groups={"PodGroup secretns/secretgroup": Group(kind="PodGroup", namespace="secretns", name="secretgroup")},
             unreadable={"nodes": "secretreason"},
         ),

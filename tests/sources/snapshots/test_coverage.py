@@ -11,7 +11,7 @@ from bayplan.exits import Exit
 from policies.values.pods import Owner
 from simulator.kube.objects import merged
 from tests.builders import NOW
-from tests.raw import raw_claim, raw_namespace, raw_node, raw_object, raw_pod, raw_volume, raw_workload
+from tests.raw import raw_claim, raw_namespace, raw_node, raw_object, raw_pod, raw_server, raw_volume, raw_workload
 from tests.sources.snapshots.kubectl_output import listed, read
 
 KUBELET = {"status": {"nodeInfo": {"containerRuntimeVersion": "containerd://2.0.0", "kubeletVersion": "v1.33.0"}}}
@@ -119,7 +119,11 @@ def bayplan(tmp_path, monkeypatch):
     for module in ("plan.solve", "trials.commands"):
         monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", lambda *_: threading.Event())
     monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
-    (tmp_path / "part.json").write_text(get(*WEB, *CART[:3], *raw_workload("new", nodes=(None,))))
+    servers = [
+        *raw_server("web", nodes=("n1", "n2", "n3")),
+        *raw_server("cart", nodes=("n1", "n2", "n3"), namespace="shop")[:4],
+    ]
+    (tmp_path / "part.json").write_text(get(*servers, *raw_workload("new", nodes=(None,))))
     (tmp_path / "policy").write_text(
         "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended-v2\nplan: {consolidation: {mode: observe}}"
     )
