@@ -43,6 +43,7 @@ def site_of_the_fleet(url):
     for number in range(NODES):
         for one in population.stored_controllers(number, fleet.PODS_PER_NODE):
             site.server.put(one | {"status": one["status"] | {"observedGeneration": 1}})
+        site.server.put(population.service(number))
         site.server.put(population.node(number) | {"apiVersion": "v1", "kind": "Node"})
         site.server.put(*(world.running(pod) | {"apiVersion": "v1", "kind": "Pod"} for pod in fleet.pods_on(number)))
     return site

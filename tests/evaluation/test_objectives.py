@@ -7,7 +7,7 @@ import pytest
 
 from evaluation.objectives.playing import play
 from evaluation.objectives.runs import policy_of
-from evaluation.objectives.world import World, draw_world
+from evaluation.objectives.world import World, draw_world, with_workers
 from evaluation.recorded.clusters import ClusterKind
 from tests.evaluation.recorded_load import hot_node, waves
 
@@ -67,3 +67,22 @@ def test_only_an_objective_relieves_a_node_that_is_not_overloaded(arm, moves):
     figures = play(busy_node(2), policy_of(arm), declares=arm != "without", seed=0)
 
     assert (figures["replacements"], figures["missed"] < 33) == (moves, bool(moves))
+
+
+def test_a_third_of_the_workloads_become_workers_and_none_has_an_objective():
+    world = with_workers(draw_world(waves(), seed=2, hours=1, kind=ClusterKind(nodes=4)), seed=2)
+
+    assert len(world.workers) == round(world.history.workloads / 3)
+    assert not world.declared[[*world.workers]].any()
+
+
+@pytest.mark.slow
+def test_busy_workers_stay_on_an_overloaded_node():
+    world = replace(busy_node(2), history=hot_node(2))
+
+    servers, workers = (
+        play(replace(world, workers=frozenset(chosen)), policy_of("workers"), declares=False, seed=0)
+        for chosen in ((), range(4))
+    )
+
+    assert (servers["replacements"], workers["replacements"]) == (1, 0)

@@ -132,34 +132,20 @@ def test_no_hold_keeps_a_workload_waiting_for_its_node(free, boot_time, settings
     assert (result.findings, result.exceptions) == ((), ())
 
 
-def plan_excuses(*, recreate=True, replicas=2, dip=((50, 1), (60, 2)), rule="plan", seated=(0, 1)):
-    """Name the exceptions for a pod that Bayplan itself evicts after 50 s."""
-    alone = outcome(ready={"web": [(0, replicas)], "new": [(60, seated[0])]})
-    held = outcome(
-        ready={"web": [(0, replicas), *dip], "new": [(60, seated[1])]},
-        changes=[PodChange(50, "web", "web-0", "n1", "stopping")],
-        moved={"web-0": rule},
-    )
-    pair = Pair(scene=scene(workload=replace(WEB, nodes=("n1",) * replicas, recreate=recreate)), alone=alone, held=held)
-    return {name_exception(harm, pair) for harm in find_harms(pair)}
+@pytest.mark.parametrize(("worker", "kinds"), [(True, [HarmKind.RUNS_TWICE]), (False, [])])
+def test_a_second_copy_is_a_harm_only_to_a_single_worker(worker, kinds):
+    given = replace(scene(workload=replace(WEB, worker=worker)), whole_preset=True)
+    pair = Pair(scene=given, alone=outcome(ready={"web": [(0, 1)]}), held=outcome(ready={"web": [(0, 1), (10, 2)]}))
+
+    assert [one.kind for one in find_harms(pair)] == kinds
 
 
-PLAN_EXCUSES = {
-    "all the evidence": ({}, "room made without a surge"),
-    "it could surge": ({"recreate": False}, None),
-    "the only replica": ({"replicas": 1, "dip": ((50, 0), (60, 1))}, None),
-    "two at once": ({"replicas": 3, "dip": ((50, 1), (60, 3))}, None),
-    "it stays short": ({"dip": ((50, 1),)}, None),
-    "another moment": ({"dip": ((40, 1), (60, 2))}, None),
-    "another rule": ({"rule": "evenOut"}, None),
-    "in vain": ({"seated": (0, 0)}, None),
-    "needless": ({"seated": (1, 1)}, None),
-}
+@pytest.mark.slow
+@pytest.mark.parametrize(("worker", "most_ready"), [(True, 1), (False, 2)])
+def test_the_whole_preset_surges_a_single_replica_only_if_it_is_a_server(worker, most_ready):
+    held = play(replace(scene(KUBECTL, replace(WEB, worker=worker)), whole_preset=True), bayplan=True)
 
-
-@pytest.mark.parametrize(("case", "name"), PLAN_EXCUSES.values(), ids=PLAN_EXCUSES)
-def test_a_plan_may_only_take_one_spare_replica_that_cannot_surge(case, name):
-    assert plan_excuses(**case) == {name}
+    assert (max(count for _, count in held.ready["web"]), [*held.finished]) == (most_ready, [0])
 
 
 @pytest.mark.parametrize(("findings", "code"), [((), 0), (("web is down",), 1)])

@@ -60,10 +60,11 @@ def test_preset_empties_a_node_for_a_pod_of_eight_gpus():
 
 @pytest.mark.slow
 def test_runs_notice_a_gap(monkeypatch):
-    reckless = playing.policy_of("extender") + "plan: {eviction: {minReadyReplicas: 0}}"
+    allowed = "eviction: {onlySafeMoves: false}\nplan: {eviction: {minReadyReplicas: 0}}"
+    reckless = playing.policy_of("extender") + allowed
     monkeypatch.setattr(playing, "policy_of", lambda _: reckless)
 
-    found = playing.play(case(6, app(3, 0, probed=False), FIXED), layout="extender", churns=False, seed=1)
+    found = playing.play(case(6, app(3, 0, stateful=True), FIXED), layout="extender", churns=False, seed=1)
 
     assert (found["moves"], found["outright"]) == (1, 1)
     assert found["gap_seconds"] > 0

@@ -19,6 +19,7 @@ class HarmKind(Enum):
     UNFINISHED = auto()
     RESTLESS = auto()
     GAP_NOT_SAVED = auto()
+    RUNS_TWICE = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +56,9 @@ def find_harms(pair: Pair) -> Iterator[Harm]:
         yield Harm(HarmKind.UNFINISHED, text, actor=index)
     if not (pair.alone.rested and pair.held.rested):
         yield Harm(HarmKind.RESTLESS, "expected both runs to come to rest, with no pod detached")
+    for name in _single_workers(pair.scene):
+        if max(count for _, count in pair.held.ready[name]) > 1:
+            yield Harm(HarmKind.RUNS_TWICE, f"{name} has two Ready pods, expected a single worker to run alone", name)
     for name in _promised(pair.scene):
         if down := pair.downtimes(name)[1]:
             yield Harm(HarmKind.GAP_NOT_SAVED, f"{name} is down for {down:.0f} s, expected no gap", name)
@@ -105,4 +109,10 @@ def _promised(scene: Scene) -> list[str]:
     if room < sum(one.cores for one in scene.workloads for name in one.nodes if name in drained):
         return []
     latest = max(one.begins for one in scene.actors)  # that drain may take a replacement, which then starts anew
-    return [one.name for one in scene.workloads if not one.recreate and latest + one.start < deadline]
+    may_surge = (one for one in scene.workloads if not (one.recreate or one.name in _single_workers(scene)))
+    return [one.name for one in may_surge if latest + one.start < deadline]
+
+
+def _single_workers(scene: Scene) -> list[str]:
+    """Return the workloads that must not get a second copy. Only the whole preset has `onlySafeMoves`."""
+    return [one.name for one in scene.workloads if scene.whole_preset and one.worker and len(one.nodes) == 1]

@@ -1,4 +1,4 @@
-"""Names the harms that are the price of a hold or a plan. A fault that can be mended does not belong here."""
+"""Names the harms that are the price of a hold. A fault that can be fixed does not belong here."""
 
 import math
 from collections.abc import Callable
@@ -6,7 +6,7 @@ from typing import Final
 
 from evaluation.differential.comparison import Harm, HarmKind, Pair
 from evaluation.differential.outcomes import Outcome, Request
-from evaluation.differential.scenes import ANONYMOUS, NEWCOMER, Scene
+from evaluation.differential.scenes import ANONYMOUS, Scene
 
 # Seconds, as docs/reference/drains.md promises them. How long the other kinds of actor wait can be known.
 _DEADLINES: Final = {"kubectl": 300, ANONYMOUS: 90}
@@ -92,19 +92,6 @@ def _is_further(harm: Harm, pair: Pair) -> bool:
     return any(one.actor in reached and one.pod in freed for one in pair.alone.requests)
 
 
-def _is_room_made(harm: Harm, pair: Pair) -> bool:
-    """A plan seats a Pending pod by moving one replica that may not surge, while the others serve."""
-    if harm.kind is not HarmKind.FEWER_READY or NEWCOMER not in pair.held.ready:
-        return False
-    held, workload = pair.held, next(one for one in pair.scene.workloads if one.name == harm.workload)
-    stops = (one for one in held.changes if one.workload == workload.name and one.state == "stopping")
-    planned = _falls(harm, pair) <= {one.at for one in stops if held.moved.get(one.pod) == "plan"}
-    seated = held.ready[NEWCOMER][-1][1] > pair.alone.ready[NEWCOMER][-1][1]
-    by_one = held.fewest_ready(workload.name) == len(workload.nodes) - 1 > 0
-    recovered = held.ready[workload.name][-1][1] == len(workload.nodes)
-    return workload.recreate and planned and seated and by_one and recovered
-
-
 def _falls(harm: Harm, pair: Pair) -> set[float]:
     """Return when a workload fell to its fewest Ready pods, if the harm is about those."""
     if harm.kind not in {HarmKind.FEWER_READY, HarmKind.DOWN_LONGER}:
@@ -176,5 +163,4 @@ _EXCEPTIONS: Final[dict[str, Callable[[Harm, Pair], bool]]] = {
     "unseen return": _is_unseen_return,
     "room kept on request": _is_room_kept,
     "the drain gets further": _is_further,
-    "room made without a surge": _is_room_made,
 }

@@ -139,7 +139,7 @@ def _manifests(workload: Workload) -> list[Raw]:
     if workload.recreate:
         made["spec"]["strategy"] = {"type": "Recreate"}
     pdb = merged(budget(name, namespace=NAMESPACE), {"spec": {"maxUnavailable": None, **workload.pdb}})
-    objects = [service(name, namespace=NAMESPACE), made] if workload.served else [made]
+    objects = [made] if workload.worker else [service(name, namespace=NAMESPACE), made]
     return [*objects, pdb] if workload.pdb else objects
 
 

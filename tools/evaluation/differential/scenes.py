@@ -31,7 +31,7 @@ class Workload:
     apart: bool = False  # a required anti-affinity gives each pod its own node
     recreate: bool = False
     objective: bool = False  # for its latency
-    served: bool = True  # whether a Service selects its pods; without one, it is a worker
+    worker: bool = False  # no Service selects its pods
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -113,7 +113,7 @@ def draw_preset_scene(seed: int) -> Scene:
     return replace(
         scene,
         whole_preset=True,
-        workloads=(replace(first, objective=True, served=True), *others),
+        workloads=(replace(first, objective=True, worker=False), *others),
         actors=tuple(replace(one, returns_after=returns) if one.notice == math.inf else one for one in scene.actors),
     )
 
@@ -137,7 +137,7 @@ def _draw_workload(name: str, nodes: Sequence[str], pdbs: Sequence[Raw], dice: r
 def _with_workers(workloads: Sequence[Workload], seed: int) -> tuple[Workload, ...]:
     """Take the Service from about one workload in five."""
     dice = random.Random(f"workers {seed}")  # noqa: S311  # repeatable by design
-    return tuple(replace(one, served=dice.randrange(5) > 0) for one in workloads)
+    return tuple(replace(one, worker=not dice.randrange(5)) for one in workloads)
 
 
 def _draw_actor(node: str, workload: str, dice: random.Random) -> Actor:

@@ -45,6 +45,9 @@ class _LatentDemand(services.RecordedDemand):
     def annotations(self, workload: int) -> Mapping[str, str]:
         return {LATENCY: f"p99 <= {1000 * _OBJECTIVE:.0f}ms"} if self._exports[workload] else {}
 
+    def has_service(self, workload: int) -> bool:
+        return workload not in self._world.workers
+
     def react(self, change: StoreChange, writer: Writer) -> None:
         pod = change.now
         if change.kind is not PODS or not (app := (pod["metadata"].get("labels") or {}).get("app")):

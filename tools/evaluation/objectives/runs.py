@@ -10,7 +10,7 @@ from evaluation import pages
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import mean_interval
 from evaluation.objectives.playing import play
-from evaluation.objectives.world import draw_world
+from evaluation.objectives.world import draw_world, with_workers
 from evaluation.recorded.clusters import KINDS
 from evaluation.recorded.services import by_webhook, cpu_only
 from evaluation.recorded.strategies import preset
@@ -24,6 +24,7 @@ ARMS: Final = {
     "without": "Bayplan without objectives",
     "with": "Bayplan with objectives",
     "webhook": "the same, layout `webhook`",
+    "workers": "with objectives, a third are busy workers",
 }
 _BASELINES: Final = ("stock", "without")
 _SEEDS: Final = range(3)
@@ -50,6 +51,8 @@ def measure(run: ExperimentRun) -> Figures:
     arm, trace = str(run.settings["arm"]), load_trace(str(run.settings["trace"]))
     kind = replace(KINDS["16 nodes"], peak=float(run.settings.get("peak", _USUAL_PEAK)) / 100)
     world = draw_world(trace, seed=run.seed, hours=float(run.settings["hours"]), kind=kind)
+    if arm == "workers":
+        world = with_workers(world, seed=run.seed)
     return play(world, None if arm == "stock" else policy_of(arm), declares=arm not in _BASELINES, seed=run.seed)
 
 
@@ -69,6 +72,7 @@ _EXPERIMENTS: Final = (
     _experiment("objectives-baselines", *_BASELINES),
     _experiment("objectives-extender", "with"),
     _experiment("objectives-webhook", "webhook"),
+    _experiment("objectives-workers", "workers"),
 )
 _AT_LOWER_PEAKS: Final = {peak: _experiment(f"objectives-peak-{peak}", *_PEAK_ARMS, peak=peak) for peak in _LOWER_PEAKS}
 

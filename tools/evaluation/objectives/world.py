@@ -20,6 +20,7 @@ _KIND: Final = ClusterKind(nodes=16)
 _HOUR: Final = SLOTS_PER_DAY // 24
 _FIRST_HOURS: Final = (0, 6, 12)  # by seed, so that three runs of 12 hours cover the day
 _DECLARED: Final = 0.3
+_WORKERS: Final = 1 / 3
 _SPLIT: Final = 0.3  # share of workloads that become a single replica, a pair and the rest
 _STEPS: Final = 200  # of a node's demand, per whole node
 _DEMANDS: Final = np.arange(2 * _STEPS + 1) / _STEPS
@@ -62,6 +63,7 @@ class World:
         idle: slot x workload latency on an idle node.
         slowdowns: workload x demand factor by which a node's load slows it down.
         faults: slot x node factor by which a node is slow at any load.
+        workers: the workloads that no Service selects.
     """
 
     history: ClusterHistory
@@ -69,6 +71,7 @@ class World:
     idle: Floats
     slowdowns: Floats
     faults: Floats
+    workers: frozenset[int] = frozenset()
 
     def latency(self, workload: int, *, slot: int, node: int, demand: float) -> float:
         """Return a pod's latency on a node with this demand, which is a share of its CPU."""
@@ -95,6 +98,12 @@ def draw_world(trace: UsageTrace, *, seed: int, hours: float, kind: ClusterKind 
         slowdowns=slowdowns,
         faults=_SLOW_NODE.draw(random, slots=slots, count=kind.nodes),
     )
+
+
+def with_workers(world: World, *, seed: int) -> World:
+    """Make workers of a third of the workloads, all without an objective. Their CPU use stays as recorded."""
+    random, count = np.random.default_rng([seed, 3]), round(_WORKERS * world.history.workloads)
+    return replace(world, workers=frozenset(random.permutation(np.flatnonzero(~world.declared))[:count].tolist()))
 
 
 def _one_day(history: ClusterHistory, kind: ClusterKind) -> ClusterHistory:

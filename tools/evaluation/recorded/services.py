@@ -64,6 +64,10 @@ class RecordedDemand(DemandModel):
         """Return further annotations of a workload's pods."""
         return {}
 
+    def has_service(self, workload: int) -> bool:  # noqa: ARG002  # for subclasses
+        """Return whether a Service selects a workload's pods. Without one, they are workers."""
+        return True
+
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Take note of a change in the cluster."""
 
@@ -221,7 +225,8 @@ def _populate(cluster: SimulatedCluster, history: ClusterHistory, loads: Recorde
         )
         probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": START_UP}
         raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
-        cluster.server.put(service(f"w{workload}", namespace=_namespace(history, workload)))
+        if loads.has_service(workload):
+            cluster.server.put(service(f"w{workload}", namespace=_namespace(history, workload)))
         # With no pod unavailable, the rollout of a large pod would wait forever for room.
         cluster.server.put(merged(raw, {"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}}))
     for pod in cluster.server.all("pods"):

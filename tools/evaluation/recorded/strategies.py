@@ -35,7 +35,7 @@ LOAD_ALONE: Final[Raw] = {
 _BY_BUOYANCY: Final[Raw] = {
     "signals": {"resources": {"cpu": {"history": "off"}, "memory": "off"}},
     "rules": {"expectedOverload": "off", "memory": "off"},
-    "eviction": {"surge": {"enabled": False}, "restAfter": 0},
+    "eviction": {"onlySafeMoves": False, "surge": {"enabled": False}, "restAfter": 0},
     "steering": {"reserveDestination": False},
 }
 _ARMS: Final = {RECOMMENDED: LOAD_ALONE, BASELINE: merged(LOAD_ALONE, _BY_BUOYANCY)}
