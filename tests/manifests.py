@@ -73,6 +73,8 @@ def _rendered(layout: str, *components: str) -> list[Raw]:
     objects += [raw for name in components for raw in component(name)]
     if layout not in LAYOUTS and "page-deployment" not in components:
         objects = [raw for raw in objects if raw["metadata"]["name"] != "bayplan-drains-page"]
+    if layout != "webhook":
+        objects = [raw for raw in objects if raw["metadata"]["name"] != "bayplan-drains-steering"]
     if "descheduler-deployment" in components:
         objects = [raw for raw in objects if raw["kind"] != "CronJob"]
     return objects

@@ -159,7 +159,8 @@ def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord |
     exposed = [pod for pod in pods if _standing(pod) == lowest and pod is not new]
     overdue_by = _overdue_by(state, record)
     harmless = all(pod is state.old for pod in exposed) and (failed.lasting or overdue_by >= 0)
-    attaches = (harmless or overdue_by >= LAST_RESORT_AFTER) and not any(map(_has_veto, exposed))
+    vetoed = any(map(_has_veto, exposed)) or (new.ready and _has_veto(new) and not _has_veto(state.old))
+    attaches = (harmless or overdue_by >= LAST_RESORT_AFTER) and not vetoed
     return Step(Verb.ATTACH) if attaches else Step(Verb.WAIT, failed.why)
 
 

@@ -6,10 +6,17 @@ from pathlib import Path
 from policies.values import pods
 from policies.values.drains import HOLD
 from policies.values.enrolment import ENROLL
-from policies.values.steering import STEERED_TO
+from policies.values.steering import ROLLS_BACK, STEERED_TO
 
 PAGE = Path(__file__).parents[2] / "docs/setup/application-teams.md"
-SET_BY_OTHERS = {*pods.HANDOVER_MARKS, pods.REVISION, pods.SCALE_DOWN_DISABLED, pods.INDEX_FAILURES, STEERED_TO}
+SET_BY_OTHERS = {
+    *pods.HANDOVER_MARKS,
+    pods.REVISION,
+    pods.SCALE_DOWN_DISABLED,
+    pods.INDEX_FAILURES,
+    STEERED_TO,
+    ROLLS_BACK,
+}
 
 
 def test_every_annotation_that_decisions_read_is_listed():

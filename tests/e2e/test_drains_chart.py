@@ -32,6 +32,7 @@ def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values
     assert "CronJob" not in {key[0] for key in on}
     for_page = ("RoleBinding", NAMESPACE, "bayplan-drains-page")
     assert (for_page in off, for_page in on) == (False, values.get("layout") != "descheduler")
+    assert (("RoleBinding", NAMESPACE, "bayplan-drains-steering") in on) is (values.get("layout") == "webhook")
     assert ("ValidatingAdmissionPolicy", None, "bayplan-surge") in on
 
 

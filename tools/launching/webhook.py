@@ -109,7 +109,9 @@ def drains_installed(plane: ControlPlane) -> Iterator[None]:
 def steering_installed(plane: ControlPlane, *, gates: bool) -> Iterator[None]:
     """Within the block, the steering webhook has its shipped rights and fences."""
     for_gates = [FILES / f"components/steering-gates/{name}.yaml" for name in ("fence", "rbac") if gates]
-    with _applied(plane, STEERING.files("leases-fence", "flow-schema", *_RIGHTS) + for_gates):
+    with _applied(
+        plane, STEERING.files("leases-fence", "flow-schema", *_RIGHTS) + for_gates + DRAINS.files("steering-rbac")
+    ):
         yield
 
 

@@ -79,6 +79,7 @@ CASES = {
     "a budget, and an unbound pod": ({"failed": BUDGET, "members": (NEW, NEXT)}, "ATTACH"),
     "the last resort": ({"failed": BUDGET, "now": LATE}, "ATTACH"),
     "the last resort spares a veto": ({"failed": BUDGET, "now": LATE, "members": (vetoed(SIBLING), NEW)}, "WAIT"),
+    "the last resort spares a new veto": ({"failed": BUDGET, "now": LATE, "members": (SIBLING, vetoed(NEW))}, "WAIT"),
     "no right": ({"failed": NO_RIGHT}, "WAIT"),
     "no right, unready": ({"failed": NO_RIGHT, "members": (vetoed(SIBLING), unready(NEW))}, "ATTACH"),
     "no right, no sibling": ({"failed": NO_RIGHT, "members": (NEW,), "wanted": 1}, "ATTACH"),
