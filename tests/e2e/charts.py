@@ -18,8 +18,12 @@ from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec
 HELM = DEPLOY.parent / "build/helm/bin/helm"
 CHART = DEPLOY / "chart"
 RELEASE = "92ad70f0"  # 0.3.0
-# These accounts may list and watch Services, which is the only right that an upgrade from that release adds.
-READ_SERVICES = ("bayplan-descheduler", "bayplan-webhook")
+# What each service's account may list and watch since that release, as API group, resource and place. It gains no more.
+NEW_READS = {
+    "bayplan-descheduler": ("", "services", "cluster"),
+    "bayplan-webhook": ("", "services", "cluster"),
+    "bayplan-steering": ("bayplan.dev", "evictionholds", "own"),
+}
 # Reading the API server's OpenAPI documents takes Helm over a third of its time. Tests of whole installations keep it.
 UNVALIDATED = "--disable-openapi-validation"
 # The layout base without any component.

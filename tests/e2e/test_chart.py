@@ -32,6 +32,7 @@ from tests.e2e.charts import (
     render,
     render_bare,
     take_policy,
+    without_hooks,
 )
 from tests.e2e.descheduling import Descheduling
 from tests.e2e.scenes import Scene, node_of
@@ -50,10 +51,10 @@ METRICS_SERVER = {"signals": {"source": "metrics-server"}}
 
 
 def granted(objects, resource):
-    """Return the namespaces of the roles that name a resource or API group; None stands for a ClusterRole."""
+    """Return the namespaces of the lasting roles that name a resource or API group; None stands for a ClusterRole."""
     return {
         namespace
-        for (_, namespace, _), raw in objects.items()
+        for (_, namespace, _), raw in without_hooks(objects).items()
         for rule in raw.get("rules", ())
         if resource in rule["resources"] + rule["apiGroups"]
     }

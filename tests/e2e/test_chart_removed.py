@@ -11,7 +11,7 @@ from policies.model.loading import load
 from policies.model.removed import REMOVED_CHART_VALUES, REMOVED_PRESETS, REMOVED_SETTINGS, describe_removed_preset
 from tests.e2e.charts import (
     CHART,
-    READ_SERVICES,
+    NEW_READS,
     RELEASE,
     UNVALIDATED,
     by_identity,
@@ -123,10 +123,11 @@ class Release:
 
 
 def upgraded_rights(old):
-    """Return the rights that the release's objects grant, and the one that an upgrade adds."""
+    """Return the rights that the release's objects grant, and those that an upgrade adds."""
     rights = granted([*old.values()])
-    for account in rights.keys() & READ_SERVICES:
-        rights[account] |= {("services", verb, "cluster") for verb in ("list", "watch")}
+    for account in rights.keys() & NEW_READS:
+        _, resource, place = NEW_READS[account]
+        rights[account] |= {(resource, verb, place) for verb in ("list", "watch")}
     return rights
 
 
@@ -163,7 +164,7 @@ def test_release_of_the_guide_keeps_its_objects_and_rights(release, layout):
     old.pop(("MutatingWebhookConfiguration", None, "bayplan-steering"), None)  # which was empty
 
     for new in (release.plan(sets), release.upgrade("", "--reuse-values")):
-        assert new.keys() == old.keys()
+        assert {key for key in new if key[2] != "bayplan-drains-steering"} == old.keys()
         assert granted([*new.values()]) == upgraded_rights(old)
         assert installed_policy(new).policy == installed_policy(old).policy
 

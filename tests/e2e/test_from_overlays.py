@@ -15,7 +15,7 @@ from launching.cluster_objects import RECORDS
 from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
 from tests import upgrade_page
-from tests.e2e.charts import READ_SERVICES, RELEASE, by_identity, installed_policy
+from tests.e2e.charts import NEW_READS, RELEASE, by_identity, installed_policy
 from tests.e2e.components import is_allowed
 from tests.manifests import NAMESPACE, identity
 from tests.nodes import guide
@@ -79,7 +79,9 @@ def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plan
     assert all(is_inert(after[key]) for key in before.keys() - rendered.keys())
     wait_until(lambda: may_evict_in(plane) == {"shop"}, "the narrower right", seen=lambda: may_evict_in(plane))
     gained = {(key[0], *right) for key, now in rights_by_account(plane).items() for right in now - rights[key]}
-    assert gained <= {(account, "", "services", verb, "*") for account in READ_SERVICES for verb in ("list", "watch")}
+    assert gained <= {
+        (account, *read[:2], verb, "*") for account, read in NEW_READS.items() for verb in ("list", "watch")
+    }
 
 
 @pytest.mark.long_installation

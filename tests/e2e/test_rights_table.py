@@ -6,7 +6,7 @@ import yaml
 from controlplane.waiting import wait_until
 from extender.waiting.requeue import ANNOTATION
 from simulator.kube.objects import merged
-from tests.e2e.charts import CHART, READ_SERVICES, RELEASE, chart_of, helm
+from tests.e2e.charts import CHART, NEW_READS, RELEASE, chart_of, helm
 from tests.e2e.rights.rows import DEVICE_ROWS, OWN, ROWS, SHOP, Row
 from tests.e2e.rights.samples import ADMISSION, named
 from tests.e2e.rights.server import rights_server
@@ -88,7 +88,7 @@ def test_helm_grants_what_the_table_says_and_no_more_than_the_last_release(serve
 
     server.install(by_helm(f"preset=recommended-v2,layout=webhook,enforce={{}},{values}", released_chart))
     gained = {(account, row) for account, row in allowed if server.ask(account, TABLE[row])}
-    assert gained <= {(account, "list Services") for account in READ_SERVICES}
+    assert gained <= {(account, "list Services") for account, read in NEW_READS.items() if "services" in read}
 
 
 @pytest.mark.parametrize("name", BY_LIST)
