@@ -4,7 +4,6 @@ from controlplane.holds import DrainRequest, HoldRules, audit_holds, held_pods
 from controlplane.observer import AuditedRequest, ObjectRevision
 from controlplane.soak.audit import SoakRules, audit_soak
 from controlplane.soak.moves import PLAN, SINGLE, Limit
-from evaluation.known.evidence import AuditedWrite
 from simulator.kube.objects import merged
 
 RULES = HoldRules(deadline=45, long_deadline=90, longest_stall=30)
@@ -18,8 +17,7 @@ class Script:
 
     def __init__(self, pods="a"):
         self.at, self.objects = 0.0, {}
-        self.changes, self.requests, self.calls, self.writes, self.samples = [], [], [], [], []
-        self.extender_down = []
+        self.changes, self.requests, self.calls = [], [], []
         self.edit("Node", "n1", metadata={"namespace": ""}, status={"conditions": [READY]})
         size, owners = {"replicas": len(pods)}, [OWNER | {"kind": "Deployment", "name": "web"}]
         self.edit("Deployment", "web", spec=size)
@@ -38,11 +36,6 @@ class Script:
     def wait(self, seconds):
         """Let time pass."""
         self.at += seconds
-        return self
-
-    def sent(self, *, ago=0, by="leader"):
-        """Say that Bayplan made the last change, by a call that was sent so many seconds ago."""
-        self.writes.append(AuditedWrite(user=by, revision=len(self.changes), sent=self.at - ago))
         return self
 
     def start(self, name, *, ready=True, node="n2"):

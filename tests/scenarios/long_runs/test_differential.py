@@ -8,11 +8,10 @@ import pytest
 from evaluation.differential import __main__ as command
 from evaluation.differential.comparison import HarmKind, Pair, count_benefits, find_harms
 from evaluation.differential.exceptions import name_exception
-from evaluation.differential.judging import Judgement, judge, judge_seed
+from evaluation.differential.judging import ExcusedHarm, Judgement, judge, judge_seed
 from evaluation.differential.outcomes import CutShutdown, Outcome, PodChange, Request
 from evaluation.differential.runs import play
 from evaluation.differential.scenes import ANONYMOUS, Actor, Scene, Workload, draw_scene
-from evaluation.known.causes import KnownFinding
 from policies.drains import answers
 
 WEB = Workload(name="web", nodes=("n1",))
@@ -150,13 +149,13 @@ def test_the_whole_preset_surges_a_single_replica_only_if_it_is_a_server(worker,
 
 @pytest.mark.parametrize(("findings", "code"), [((), 0), (("web is down",), 1)])
 def test_command_counts_exceptions_and_fails_on_anything_else(monkeypatch, capsys, findings, code):
-    known = (KnownFinding("unseen notice", "web-0 loses 5 s"),)
-    result = Judgement(findings=findings, exceptions=known, counts=Counter(), timeline="what happened")
+    excused = (ExcusedHarm("unseen notice", "web-0 loses 5 s"),)
+    result = Judgement(findings=findings, exceptions=excused, counts=Counter(), timeline="what happened")
     monkeypatch.setattr(command, "play_seeds", lambda *_, **__: [(1, result, [])])
 
     assert command.main(["--timeline"]) == code
     printed = capsys.readouterr().out
-    assert "1 known findings: unseen notice" in printed
+    assert "1 exceptions: unseen notice" in printed
     assert "what happened" in printed
 
 

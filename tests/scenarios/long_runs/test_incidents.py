@@ -26,9 +26,7 @@ from tests.planted_incidents import crashing_cycles, play_with_crash_in_seed_2, 
 
 CRASH = "traceback: the cycle failed: RuntimeError: planted"
 GROWING = "no-history: not enough history"
-NO_FINDINGS = SimpleNamespace(
-    findings=(), known=(), exceptions=(), counts=Counter(), scene=SimpleNamespace(seed=23), story=()
-)
+NO_FINDINGS = SimpleNamespace(findings=(), exceptions=(), counts=Counter(), scene=SimpleNamespace(seed=1), story=())
 
 
 def causes_during(run):

@@ -1,4 +1,4 @@
-"""Kill the services at random writes during surges and drains. Exits with 1 if a finding has no known cause."""
+"""Kill the services at random writes during surges and drains. Exits with 1 on any finding."""
 
 import argparse
 import sys
@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from functools import partial
 
 from evaluation.crashes.runs import run
-from evaluation.known.tally import Tally
 from evaluation.seeds import play_seeds
+from evaluation.tally import Tally
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -22,7 +22,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     seeds, tally = range(given.seed, given.seed + given.runs), Tally()
     play = partial(run, swaps=given.swaps)
     for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
-        tally.add(seed, [*result.findings, *incidents], result.known, result.counts)
+        tally.add(seed, [*result.findings, *incidents], result.counts)
     return tally.finish()
 
 

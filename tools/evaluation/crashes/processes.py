@@ -11,7 +11,6 @@ from typing import Final
 
 from controlplane.incidents.kinds import Expectation, IncidentKind
 from controlplane.observer import AuditedRequest
-from evaluation.known.evidence import AuditedWrite
 from simulator.clock import CooperativeThreads, ManualClock
 from simulator.cluster import SimulatedCluster
 from simulator.kube.faults import RecordedCall, Serve
@@ -34,11 +33,19 @@ EXPLAINED_BY_DEATH: Final = (
 )
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AuditedWrite:
+    """Who made the write `revision`."""
+
+    user: str
+    revision: int
+
+
 @dataclass
 class RequestLog:
     """A pass-through fault that keeps what an audit log would of the evictions and deletions of pods.
 
-    `writes` says who changed a pod or a hold, and when that call was sent.
+    `writes` says who changed a pod or a hold.
     """
 
     server: ApiServer
@@ -50,7 +57,7 @@ class RequestLog:
         version = self.server.version
         answer, target = serve(), call.target
         if target.kind.plural in {"pods", "evictionholds"} and self.server.version > version:
-            self.writes.append(AuditedWrite(user=call.user, revision=version + 1, sent=call.at))
+            self.writes.append(AuditedWrite(user=call.user, revision=version + 1))
         if call.resource == "pods/eviction" or (call.verb, call.resource) == ("delete", "pods"):
             options = (call.body or {}).get("deleteOptions") or call.body or {}
             request = AuditedRequest(

@@ -24,8 +24,6 @@ from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import EXPLAINED_BY_DEATH, LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
 from evaluation.crashes.webhooks import Webhooks
-from evaluation.known.causes import KnownFinding, triage
-from evaluation.known.evidence import Evidence
 from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
 from simulator.cluster import SimulatedCluster, budget, deployment, node, service
@@ -63,11 +61,10 @@ _PDBS: Final = (None, None, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAva
 
 @dataclass(frozen=True, slots=True)
 class CrashRun:
-    """What the auditor found in a run, and counts of what happened in it. `findings` are those of no known cause."""
+    """What the auditor found in a run, and counts of what happened in it."""
 
     seed: int
     findings: tuple[str, ...]
-    known: tuple[KnownFinding, ...]
     counts: Counter[str]
 
 
@@ -143,13 +140,12 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
                 if overdue or not audit.findings:
                     break
     holds = audit_holds(history.changes, drainer.requests, replace(_HOLDS, full_capacity=full))
-    found = *audit.violations, *holds.findings, *unfinished
-    findings, known = triage(found, Evidence(history.changes, log.writes))
+    findings = tuple(one.text for one in (*audit.violations, *holds.findings, *unfinished))
     counts = Counter(map(_describe, audit.surges))
     counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
     counts += _count_moves(server) if swaps else Counter()
     counts += holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()
-    return CrashRun(seed, findings, known, counts + deschedulers.counts + disturbances.counts)
+    return CrashRun(seed, findings, counts + deschedulers.counts + disturbances.counts)
 
 
 def _describe(surge: AuditedSurge) -> str:

@@ -2,12 +2,13 @@
 
 import argparse
 import sys
+from collections import Counter
 from collections.abc import Sequence
 from functools import partial
 
 from evaluation.differential.judging import judge_seed
-from evaluation.known.tally import Tally
 from evaluation.seeds import play_seeds
+from evaluation.tally import Tally
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -25,7 +26,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         if given.timeline:
             print(result.timeline)
-        tally.add(seed, [*result.findings, *incidents], result.exceptions, result.counts)
+        for name, text in result.exceptions:
+            print(f"seed {seed}: exception ({name}): {text}")
+        exceptions = Counter(f"exceptions: {name}" for name, _ in result.exceptions)
+        tally.add(seed, [*result.findings, *incidents], result.counts + exceptions)
     return tally.finish()
 
 

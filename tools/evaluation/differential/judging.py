@@ -3,12 +3,19 @@
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, fields
+from typing import NamedTuple
 
 from evaluation.differential.comparison import Pair, count_benefits, find_harms
 from evaluation.differential.exceptions import name_exception
 from evaluation.differential.runs import play
 from evaluation.differential.scenes import Actor, Scene, Workload, draw_preset_scene, draw_scene
-from evaluation.known.causes import KnownFinding
+
+
+class ExcusedHarm(NamedTuple):
+    """A harm that nothing could have avoided, and the name of its exception."""
+
+    exception: str
+    text: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -16,7 +23,7 @@ class Judgement:
     """The harms that fail a scene, those that nothing could have avoided, and what happened."""
 
     findings: tuple[str, ...]
-    exceptions: tuple[KnownFinding, ...]
+    exceptions: tuple[ExcusedHarm, ...]
     counts: Counter[str]
     timeline: str
 
@@ -35,7 +42,7 @@ def judge(scene: Scene) -> Judgement:
     counts["holds"] = len({one.pod for one in pair.held.requests if one.answer == "held"})
     return Judgement(
         findings=tuple(text for name, text in harms if name is None),
-        exceptions=tuple(KnownFinding(name, text) for name, text in harms if name is not None),
+        exceptions=tuple(ExcusedHarm(name, text) for name, text in harms if name is not None),
         counts=counts,
         timeline="\n".join(_tell(pair)),
     )

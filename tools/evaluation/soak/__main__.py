@@ -1,7 +1,7 @@
 """Soak a disturbed cluster with every feature on, and with the preset alone.
 
 Even seeds leave a namespace out of the list enforce.
-Exits with 1 if a finding has no known cause. A missed goal is only printed.
+Exits with 1 on any finding. A missed goal is only printed.
 """
 
 import argparse
@@ -9,11 +9,11 @@ import sys
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from evaluation.known.tally import Tally
 from evaluation.seeds import play_seeds
 from evaluation.soak.comparison import SoakPair, run_pair, totals
 from evaluation.soak.runs import Soak, run
 from evaluation.soak.setting import STEERINGS
+from evaluation.tally import Tally
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -40,7 +40,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             lines += (f"note: {one}" for one in played.setbacks())
         for line in lines:
             print(f"seed {seed}: {line}")
-        tally.add(seed, [*played.findings, *incidents], played.known, played.counts)
+        tally.add(seed, [*played.findings, *incidents], played.counts)
     for total in totals(pairs) if pairs else ():
         print(f"goal {'met' if total.met else 'missed'}: {total.text}")
     return tally.finish()

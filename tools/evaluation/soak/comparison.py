@@ -10,7 +10,6 @@ from functools import partial
 from statistics import mean, median
 from typing import Final, NamedTuple
 
-from evaluation.known.causes import KnownFinding
 from evaluation.soak.runs import CYCLE, Soak, run
 
 _TOLERANCE: Final = CYCLE + 1.0  # the cycles of two runs drift apart by fractions of a second
@@ -25,13 +24,8 @@ class SoakPair(NamedTuple):
 
     @property
     def findings(self) -> tuple[str, ...]:
-        """What the auditor found in either run, of no known cause."""
+        """What the auditor found in either run."""
         return (*self.together.findings, *(f"alone: {one}" for one in self.alone.findings))
-
-    @property
-    def known(self) -> tuple[KnownFinding, ...]:
-        """The findings of either run whose causes are known."""
-        return (*self.together.known, *(one._replace(text=f"alone: {one.text}") for one in self.alone.known))
 
     @property
     def counts(self) -> Counter[str]:

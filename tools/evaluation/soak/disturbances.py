@@ -60,7 +60,6 @@ class Disturbances:
 
     def __init__(self, stage: Stage, apps: Sequence[str], drainer: Drainer) -> None:
         self.story: list[tuple[float, str]] = []
-        self.extender_down: list[tuple[float, float]] = []
         self.counts: Counter[str] = Counter()
         self.emergencies: list[Emergency] = []
         self._stage, self._apps, self._after = stage, apps, stage.clock.call_after
@@ -273,6 +272,4 @@ class Disturbances:
     def _kill_extender(self, dice: random.Random) -> None:
         self._tell("the extender is killed")
         self._stage.cluster.kill_extender()
-        now, lasts = self._stage.clock.now(), dice.uniform(1, 40)
-        self.extender_down.append((now, now + lasts))
-        self._later(lasts, self._stage.cluster.restart_extender)
+        self._later(dice.uniform(1, 40), self._stage.cluster.restart_extender)

@@ -21,8 +21,6 @@ from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import RequestLog
 from evaluation.crashes.webhooks import Webhooks
-from evaluation.known.causes import KnownFinding, triage
-from evaluation.known.evidence import Evidence
 from evaluation.soak.achievements import count_observed, count_plans, node_minutes
 from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
@@ -77,8 +75,7 @@ class Relief:
 class Soak:
     """What the auditor found in a run, and what happened in it.
 
-    `findings` are those of no known cause. `reliefs` is keyed by emergency. `lost` has the pods that the kubelet
-    evicted or the kernel killed for memory.
+    `reliefs` is keyed by emergency. `lost` has the pods that the kubelet evicted or the kernel killed for memory.
     """
 
     findings: tuple[str, ...]
@@ -86,7 +83,6 @@ class Soak:
     lost: tuple[str, ...]
     counts: Counter[str]
     story: tuple[str, ...]
-    known: tuple[KnownFinding, ...] = ()
 
 
 class _History:
@@ -189,16 +185,14 @@ def run(
     touched = outside.audit(history.changes, log.requests, drainer.requests)
     served = [one for one in drainer.requests if one.pod["metadata"]["namespace"] not in unlisted]
     holds = audit_holds(history.changes, served, replace(HOLDS, full_capacity=full_capacity))
-    evidence = Evidence(history.changes, log.writes, audit.moves, disturbances.extender_down)
     overloads = overloading(audit.moves, history.samples, HEADROOM)
-    findings, known = triage((*audit.violations, *overloads, *holds.findings, *touched), evidence)
+    findings = tuple(one.text for one in (*audit.violations, *overloads, *holds.findings, *touched))
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
     story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
     # Not until the run ends, since that depends on the policy.
     paid = node_minutes(history.changes, since=START + _AGE, until=START + _AGE + 60 * minutes)
     return Soak(
         findings=findings,
-        known=known,
         reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
         lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
         counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves)
