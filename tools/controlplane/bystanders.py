@@ -71,7 +71,7 @@ class BystanderReplay:
             account.allowed -= 1
         else:
             text = f"{name} was deleted when {' or '.join(account.moved)} was given back, expected the replacement"
-            self.findings.append(Finding(text, Violation.WRONG_VICTIM, seen))
+            self.findings.append(Finding(text, Violation.WRONG_VICTIM))
 
     def _is_at_rest(self, key: Key, account: _Account) -> bool:
         return not any(self._is_detached(key, name) for name in account.moved) and not self._surplus(key)

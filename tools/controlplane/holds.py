@@ -249,8 +249,7 @@ class HoldAudit:
     def _report(self, request: DrainRequest, kind: Violation, text: str) -> None:
         if (request.uid, kind) not in self._reported:
             self._reported.add((request.uid, kind))
-            seen = ObjectRevision(request.revision, "Pod", request.pod, gone=False, at=request.at)
-            self.findings.append(Finding(f"{request.pod['metadata']['name']} {text}", kind, seen))
+            self.findings.append(Finding(f"{request.pod['metadata']['name']} {text}", kind))
 
 
 def _owner_of(pod: Object) -> str:

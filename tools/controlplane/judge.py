@@ -14,7 +14,7 @@ from typing import Any, Self
 
 from controlplane.bystanders import BystanderReplay
 from controlplane.cluster import ControlPlane
-from controlplane.findings import Finding, Violation, left_behind
+from controlplane.findings import Finding, Violation
 from controlplane.objects import Object
 from controlplane.observer import (
     REPLICATED,
@@ -359,8 +359,7 @@ def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[Findi
         members = state.members((kind, body["metadata"]["namespace"], name))
         healthy = sum(is_healthy(pod) for pod in members)
         if len(members) != wanted:
-            only = members[0] if len(members) == 1 else None
-            yield left_behind(f"{kind} {name} has {len(members)} pods, expected {wanted}", only)
+            yield Finding(f"{kind} {name} has {len(members)} pods, expected {wanted}", Violation.LEFT_BEHIND)
         elif healthy != wanted and name not in rules.pending:
             yield Finding(f"{kind} {name} has {healthy} Ready pods, expected {wanted}", Violation.NOT_READY)
 

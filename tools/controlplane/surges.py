@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
-from controlplane.findings import Finding, Violation, left_behind
+from controlplane.findings import Finding, Violation
 from controlplane.objects import Object
 from controlplane.observer import (
     Key,
@@ -120,15 +120,13 @@ class SurgeReplay:
             limit = min(longest, surge.deadline - surge.began + overdue)
             limit += longest_hold if surge.uid in self.held else 0.0
             if not surge.end:
-                yield left_behind(
-                    f"{surge.pod} is still detached", self.state.find("Pod", surge.workload[1], surge.pod)
-                )
+                yield Finding(f"{surge.pod} is still detached", Violation.LEFT_BEHIND)
             elif surge.ended - surge.began > limit:
                 yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {limit:.0f} s"
         for (kind, _, name), pod in self.state.objects.items():
             keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
             if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
-                yield left_behind(f"{name} still has {', '.join(marks)}", pod)
+                yield Finding(f"{name} still has {', '.join(marks)}", Violation.LEFT_BEHIND)
 
     def _note_withdrawal(self, uid: str, workload: Key) -> None:
         for surge in self.surges:
@@ -153,7 +151,7 @@ class SurgeReplay:
         left = sum(is_healthy(one) for one in members if one["metadata"]["uid"] != pod["metadata"]["uid"])
         if left < least:
             text = f"{pod['metadata']['name']} was {verb} with {left} Ready pods left, expected {least}"
-            self.gaps.append(Finding(text, Violation.GAP, seen))
+            self.gaps.append(Finding(text, Violation.GAP))
 
     def _least(self, workload: Key) -> int:
         """Return the Ready pods that a Deployment must keep: all, or during a rollout what its strategy says."""

@@ -56,7 +56,7 @@ def overloading(moves: Sequence[AuditedMove], samples: Sequence[UseSample], rule
                     f"{move}: expected a known {resource} load of at most {limit:.1%} there, got {total:.1%} at "
                     f"{clock(landing.at)}; the pod has {own:.1%}, beside {listed or 'nothing'}; {_describe(move)}"
                 )
-                yield Finding(text, Violation.OVERLOADED, move.seen)
+                yield Finding(text, Violation.OVERLOADED)
 
 
 @dataclass(frozen=True, slots=True)

@@ -45,9 +45,9 @@ class AuditedMove:
     """An eviction by Bayplan, or a surge. `ended` is infinite while it lasts, and `done` says that the pod was evicted.
 
     `budget` is `SINGLE`, `PLAN` or `CONSOLIDATION`. `earlier` is the move of which this pod was the replacement.
-    `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`. `seen` has the pod
-    as it was when the move began, and `plan` the open plan that listed it. `departing` has the pods that were then
-    terminating or surging away; like `replacement`, they are given as `namespace/name`.
+    `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`. `plan` is the open
+    plan that listed the pod when the move began. `departing` has the pods that were then terminating or surging away;
+    like `replacement`, they are given as `namespace/name`.
     """
 
     pod: str
@@ -59,7 +59,6 @@ class AuditedMove:
     asked_by: str
     budget: str
     earlier: "AuditedMove | None"
-    seen: ObjectRevision
     plan: Object | None
     meant_for: str | None
     departing: frozenset[str]
@@ -143,7 +142,6 @@ class _Tracer:
             replicas=self.state.objects.get(workload, {}).get("spec", {}).get("replicas", 1),
             source=pod["spec"].get("nodeName", ""),
             began=seen.at,
-            seen=seen,
             rule=rule,
             asked_by=next((key.removeprefix(_FOR_RULE) for key in evidence if key.startswith(_FOR_RULE)), rule),
             budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if planned else SINGLE,
@@ -234,6 +232,6 @@ def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[Findin
         while earlier is not None and move.began - earlier.ended < within:
             if earlier.done and earlier.source == move.target:
                 text = f"{move}, " + ("where it was" if earlier is move else f"although {earlier}")
-                yield Finding(text, Violation.SENT_BACK, move.seen)
+                yield Finding(text, Violation.SENT_BACK)
                 break
             earlier = earlier.earlier

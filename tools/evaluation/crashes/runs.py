@@ -11,7 +11,7 @@ from typing import Final
 
 import yaml
 
-from controlplane.findings import Finding, left_behind
+from controlplane.findings import Finding, Violation
 from controlplane.holds import HOLD_KINDS, HoldRules, audit_holds, held_pods
 from controlplane.incidents.collecting import excusing
 from controlplane.judge import AuditRules, audit_evictions
@@ -171,12 +171,10 @@ def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: flo
 
 
 def _unfinished(server: ApiServer) -> Iterator[Finding]:
-    pods = {pod["metadata"]["uid"]: pod for pod in server.peek("pods")}
     for kind in ("EvictionRecord", "PlacementPlan", "EvictionHold"):
         for raw in server.peek(f"{kind.lower()}s"):
             if is_open(kind, raw):
-                pod = pods.get(raw["metadata"]["name"])  # a hold is named by its pod's UID
-                yield left_behind(f"{kind} {raw['metadata']['name']} is still open", pod)
+                yield Finding(f"{kind} {raw['metadata']['name']} is still open", Violation.LEFT_BEHIND)
 
 
 def _count_moves(server: ApiServer) -> Counter[str]:
