@@ -319,7 +319,7 @@ def _protected_pods(protected: ProtectedPods) -> Detail:
 def _losses(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
     if freed := sorted((row for row in rows if row.loses), key=lambda row: -row.movable):
         yield Section(
-            f'{format_count(len(freed), "workload")} would move as in a rolling update; {NO_EVICT}: "true" keeps one',
+            f'{format_count(len(freed), "workload")} would surge without a probe; {NO_EVICT}: "true" keeps one',
             [Detail(f"{row.ref.namespace}/{row.ref.name}", f" loses {row.loses}") for row in freed],
         )
 

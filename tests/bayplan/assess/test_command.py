@@ -197,8 +197,8 @@ def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
 @pytest.mark.parametrize(("web_cpu", "moves"), [(2000, 1), (3700, 0)])
 def test_a_pod_and_its_replacements_take_their_room_once(web_cpu, moves):
     web, search = (
-        raw_workload("web", nodes=("n1", "n2", "n3"), cpu=web_cpu),
-        raw_workload("search", nodes=["n1"] * 3, cpu=500),
+        raw_server("web", nodes=("n1", "n2", "n3"), cpu=web_cpu),
+        raw_server("search", nodes=["n1"] * 3, cpu=500),
     )
     veto = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from bayplan.explain.opt_ins import describe_opt_ins
+from bayplan.status import layout, printing
 from policies.consolidation.remedies import Remedies
 from policies.eviction.context import preview_context
 from policies.eviction.rails.order import under_plan
@@ -76,10 +77,19 @@ def test_assess_names_annotations_that_free_it_and_are_all_needed(app, needed):
 
 
 @kept
-def test_the_first_refusal_names_them_for_status_and_the_others_add_none(app, needed):
+def test_the_first_refusal_names_them_and_the_others_add_none(app, needed):
     messages = [refusal.message for refusal in judge_eviction(EvictionCase(context=context_of(app)), UID).refusals]
 
     assert named_in(messages[0]) == named_in(*messages) == needed
+
+
+@kept
+def test_status_has_room_for_them(app, needed):
+    refusal = judge_eviction(EvictionCase(context=context_of(app)), UID).refusals[0]
+    example = {"pod": "default/app-0", "message": refusal.message.replace("app", "a-name-of-usual-length-5f7c9d8b6c")}
+    blocked = printing._refusals([{"rail": refusal.rail, "lastCycle": 2, "example": example}], wide=False)
+
+    assert named_in(*layout.on_one_screen([], [*blocked])) == needed
 
 
 @kept

@@ -14,10 +14,12 @@ from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.sampling import check_sampling
 from policies.model.loading import load
+from policies.values.pods import MOVE_FOR_LOAD
+from policies.values.surges import SURGE
 from simulator.kube.objects import merged
 from tests.bayplan.fake_installation import ACTING, FRESH, NONE_ALLOWED, PLANS, FakeInstallation
 from tests.manifests import DEPLOY, FILES, NAMESPACE, component, documents, identity, rendered
-from tests.raw import raw_node, raw_pdb, raw_workload
+from tests.raw import raw_node, raw_pdb, raw_server, raw_workload
 
 RESERVING = {"plan": {"violations": True}, "rules": {"podAntiAffinity": {}}}
 EXPECTED = r".* signals.resources: empty.*|.* that the kube-scheduler needs:(\n.*)*"
@@ -147,6 +149,24 @@ def assert_one_round_mends(operator, *skip, alternative=False):
         operator.follow(finding.fix, alternative=alternative)
 
     assert operator.findings(*skip) == [], findings
+
+
+@pytest.mark.parametrize(("replicas", "recreate", "annotation"), [(1, False, SURGE), (3, True, MOVE_FOR_LOAD)])
+def test_the_annotation_that_frees_the_only_workload_is_the_whole_fix(replicas, recreate, annotation):
+    operator = Operator(**ACTING, eviction={"onlySafeMoves": True, "surge": {"enabled": True}})
+    operator.scale(0)
+    operator.delete("deployment", "web")
+    operator.delete("replicaset", "web-rs")
+    operator.objects += [raw for raw in raw_server(nodes=["n1"] * replicas) if raw["kind"] != "Service"]
+    workload = operator.named("Deployment", "web")
+    workload["spec"]["strategy"] = {"type": "Recreate" if recreate else "RollingUpdate"}
+    others = set(CHECKS) - {"eviction"}
+
+    (finding,) = operator.findings(*others)
+    workload["metadata"]["annotations"] = {annotation: "true"}
+
+    assert [annotation in line for line in finding.fix.splitlines()] == [True]
+    assert operator.findings(*others) == []
 
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"

@@ -8,7 +8,7 @@ from tests.raw import raw_namespace, raw_node, raw_pdb, raw_service, raw_workloa
 NODES = [raw_node("n1"), raw_node("n2")]
 WORKLOAD = raw_workload("web", nodes=("n1", "n1", "n2"))
 PODS = [one for one in WORKLOAD if one["kind"] == "Pod"]
-OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web"), raw_service("web")]
+OBJECTS = [*NODES, raw_namespace("default"), raw_service("web"), *WORKLOAD, raw_pdb("web")]
 LOGS = "==== START logs for container a of pod b/c ====\n{cut off\n==== END logs for container a of pod b/c ====\n"
 
 
