@@ -8,7 +8,9 @@ import pytest
 from policies.buoyancy.ranking import Ratings
 from policies.model.loading import load
 from policies.placement.explanation import describe_nodes
+from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.signals import Confidence, NodeStanding
+from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
 from tests.builders import make_node
 from tests.raw import raw_lease, raw_object, raw_pod
@@ -50,6 +52,11 @@ class Installation:
     def install(self, text):
         """Put a policy into Bayplan's ConfigMap."""
         self.server.put(raw_object("v1", "ConfigMap", "bayplan-policy", namespace=OWN, data={"policy.yaml": text}))
+
+    def opt_in(self, name):
+        """Let a Deployment move. The released cluster has no Services, so its pods count as workers."""
+        annotation = {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}
+        self.server.put(merged(self.server.find("deployments", name), annotation))
 
     def run_services(self, text, **report):
         """Install a policy, an extender that has measured `LOADS`, and the report of a cycle."""

@@ -190,6 +190,7 @@ def test_a_mistyped_preset_is_answered_with_the_presets():
 
 @pytest.mark.slow
 def test_explain_takes_the_rules_for_load_from_the_services(site):
+    site.opt_in("api")
     site.run_services(QUICK_START)
 
     proposed, other = (bayplan(f"explain pod default/{name}").stdout for name in ("api-0", "web-0"))
@@ -230,6 +231,7 @@ def test_explain_does_not_take_an_old_cycle_or_another_policys_for_the_present(s
 
 @pytest.mark.slow
 def test_assess_agrees_with_status_and_explain(site):
+    site.opt_in("api")
     site.server.put(*raw_workload("kept", nodes=("n2", "n3"), namespace="elsewhere"))
     site.run_services(QUICK_START.replace("scope: {", "scope: {namespaces: {include: [default]}, "))
 

@@ -12,6 +12,7 @@ import yaml
 
 from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.pods import check_evictable
 from bayplan.doctor.sampling import check_sampling
 from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD
@@ -154,19 +155,16 @@ def assert_one_round_mends(operator, *skip, alternative=False):
 @pytest.mark.parametrize(("replicas", "recreate", "annotation"), [(1, False, SURGE), (3, True, MOVE_FOR_LOAD)])
 def test_the_annotation_that_frees_the_only_workload_is_the_whole_fix(replicas, recreate, annotation):
     operator = Operator(**ACTING, eviction={"onlySafeMoves": True, "surge": {"enabled": True}})
-    operator.scale(0)
-    operator.delete("deployment", "web")
-    operator.delete("replicaset", "web-rs")
+    operator.objects[:] = [raw for raw in operator.objects if not raw["metadata"]["name"].startswith("web")]
     operator.objects += [raw for raw in raw_server(nodes=["n1"] * replicas) if raw["kind"] != "Service"]
     workload = operator.named("Deployment", "web")
     workload["spec"]["strategy"] = {"type": "Recreate" if recreate else "RollingUpdate"}
-    others = set(CHECKS) - {"eviction"}
 
-    (finding,) = operator.findings(*others)
+    (finding,) = check_evictable(InstallationReader(operator, NAMESPACE))
     workload["metadata"]["annotations"] = {annotation: "true"}
 
     assert [annotation in line for line in finding.fix.splitlines()] == [True]
-    assert operator.findings(*others) == []
+    assert [*check_evictable(InstallationReader(operator, NAMESPACE))] == []
 
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"

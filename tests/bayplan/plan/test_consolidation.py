@@ -12,7 +12,7 @@ from bayplan.cli import main
 from bayplan.exits import Exit
 from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.cluster import CLOSED_TAINT
-from policies.values.pods import SCALE_DOWN_DISABLED
+from policies.values.pods import SAFE_VOLUMES, SCALE_DOWN_DISABLED
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
@@ -99,7 +99,7 @@ def test_the_settings_that_lift_pins_are_named(run):
 
     assert "What to try eviction.surge" in run("plan solve --consolidate FILE", solo, policy=OBSERVE)
     assert "eviction.surge lets" not in run("plan solve --consolidate FILE", solo, policy="preset: recommended-v2")
-    assert "What to try eviction.discardEmptyDirs" in run("plan solve --consolidate FILE", PINNED)
+    assert f"What to try The pod annotation {SAFE_VOLUMES}" in run("plan solve --consolidate FILE", PINNED)
     assert "plan.consolidation.margin is 10%" in run("plan solve --consolidate FILE")
 
 

@@ -13,6 +13,7 @@ from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.cluster.quick_start import QUICK_START, answer, bayplan
+from tests.bayplan.plan.opted_in import opted_in
 from tests.builders import NOW
 from tests.descheduler.consolidation.clusters import cluster_of
 from tests.raw import raw_dump, raw_node, raw_object, raw_server
@@ -99,7 +100,7 @@ def test_saved_metrics_count(agreed, path, metrics, cpu, emptied):
     ids=["partly enrolled", "only use", "only scores", "history"],
 )
 def test_all_of_a_snapshot_counts(agreed, saved, basis, emptied):
-    write_snapshot(Snapshot(**{"cluster": THREE} | saved), Path("saved.json"))
+    write_snapshot(Snapshot(**saved | {"cluster": opted_in(saved.get("cluster", THREE))}), Path("saved.json"))
     Path("listed.yaml").write_text('preset: recommended-v2\nenforce: ["*"]')
 
     found = agreed("saved.json", "--policy listed.yaml")

@@ -157,7 +157,7 @@ assess snapshot-119573ae.json --output json:
     'overloaded[].resource': text, 'overloaded[].peak': number, 'overloaded[].causes': list, 'overloaded[].causes[].workload': text, 'overloaded[].causes[].use': number,
     'overloaded[].causes[].requests': number, misplaced: list, stuck: list, waiting: list, estimate.start: text, estimate.end: text, estimate.nodes: number, estimate.overloadWithout: number,
     estimate.overloadWith: number, estimate.moves: number, estimate.clusterFull: true or false, mobility.pods: number, mobility.movable: number, mobility.holds: list,
-    consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number, consolidation.bound.nodes: number,
+    consolidation.nodes: list, consolidation.moves: number, consolidation.saving: number, consolidation.bound.nodes: number,
     consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number, consolidation.free.memory: number,
     consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text,
     consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text, 'consolidation.pins[].pod': text, 'consolidation.pins[].rail': text,
