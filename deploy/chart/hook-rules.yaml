@@ -8,7 +8,7 @@ cluster:
     # To re-attach pods, or to delete one whose ReplicaSet is gone.
     {apiGroups: [""], resources: [pods], verbs: [get, list, patch, delete]}
   evictions:
-    # To evict the replacement of a pod that is re-attached.
+    # To evict the replacement of a pod that is re-attached. An admission policy limits this to the listed namespaces.
     {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
   replicaSets:
     # To see whether re-attaching a pod is safe.

@@ -250,7 +250,7 @@ def test_hooks_may_only_undo(cluster):
     cluster.kubectl("apply", "-f", "-", given=yaml.safe_dump_all(own))
 
     with acting_as(cluster, "reattach") as api, acting_as(cluster, "open-nodes") as opener:
-        expect(api, "shop", {"give back", "lift", "evict"})
+        expect(api, "shop", {"give back", "lift"})
         expect(api, "metrics", {"give back", "lift", "evict"})
         expect(api, "kube-system", {"give back", "lift"})
         wait_until(lambda: "a hook may only undo" in node_refusals(cluster, opener)[0], "the fence")

@@ -98,12 +98,14 @@ def test_rights_follow_the_list(server, name):
     check_table(server, by_helm(values), traits)
 
 
-@pytest.mark.parametrize("values", ["", f"{ALL},{ENFORCE}", BY_LIST["add-ons, scoped"][0]])
-def test_hooks_can_only_undo(server, values):
+@pytest.mark.parametrize(
+    ("values", "traits"), [("", ""), (f"{ALL},{ENFORCE}", "enforce everywhere"), BY_LIST["add-ons, scoped"]]
+)
+def test_hooks_can_only_undo(server, values, traits):
     # The fence of surges has one rule for the descheduler and its hook.
     rows = TABLE.keys() - {"rescue an enrolled pod"}
 
-    check_table(server, by_helm(values, hook="post-delete"), "", rows)
+    check_table(server, by_helm(values, hook="post-delete"), traits, rows)
 
 
 @pytest.fixture

@@ -106,15 +106,15 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $_ := set $reach "left" (include "bayplan.leftNamespaces" . | fromJsonArray) -}}
   {{- if .account -}}
-    {{- $left := concat $reach.left $reach.drained | uniq -}}
-    {{- $reach = dict "observing" true "windingDown" true "protected" $reach.protected "left" $left -}}
+    {{- $left := concat $reach.left $reach.drained (include "bayplan.movedNamespaces" . | fromJsonArray) | uniq -}}
+    {{- $reach = dict "observing" true "protected" $reach.protected "left" $left -}}
   {{- else if has "*" (concat $reach.enforced $reach.drained) -}}
     {{- $excluded := dig "scope" "namespaces" "exclude" list .policy | toStrings -}}
     {{- $_ := set $reach "protected" (concat $reach.protected $excluded | uniq | sortAlpha) -}}
   {{- end -}}
   {{- range .object.spec.variables -}}
     {{- if hasKey $reach .name }}{{ $_ := set . "expression" (get $reach .name | toJson) }}{{ end -}}
-    {{- /* Nothing on a pod shows that it is the replacement that a rollback evicts. */ -}}
+    {{- /* Nothing on a pod shows that it is a replacement, so a hook may evict wherever a move may be left. */ -}}
     {{- if and $.account (eq .name "mayUndo") }}{{ $_ := set . "expression" "variables.target == 'eviction'" }}{{ end -}}
   {{- end -}}
   {{- with .account -}}

@@ -24,10 +24,9 @@ spec:
       request.?subResource.orValue('') == 'status'
       || request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|steering)$')
   variables:
-  # The chart sets these six from the policy. `bayplan doctor` reads them.
+  # The chart sets these five from the policy. `bayplan doctor` reads them.
   - {name: observing, expression: "false"}
   - {name: protected, expression: "[]"}
-  - {name: windingDown, expression: "false"}  # it observes, but a move may be left from enforcing
   - {name: enforced, expression: '["*"]'}  # the policy's enforce
   - {name: drained, expression: "[]"}  # its drains.enforce
   - {name: left, expression: "[]"}  # namespaces that were on these lists, and may have a move left
@@ -73,7 +72,7 @@ spec:
       variables.places.exists(place, place in variables.enforced) || variables.servesDrain || variables.endsMove)
     message: Bayplan may only undo its own changes outside the list enforce
     reason: Forbidden
-  - expression: "!variables.observing || variables.undoes || variables.windingDown && variables.mayUndo || variables.endsMove"
+  - expression: "!variables.observing || variables.undoes || variables.endsMove"
     message: Bayplan is installed to observe, so it may only undo its own changes
     reason: Forbidden
 ---
