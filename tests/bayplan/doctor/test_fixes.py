@@ -160,11 +160,11 @@ def test_the_annotation_that_frees_the_only_workload_is_the_whole_fix(replicas, 
     workload = operator.named("Deployment", "web")
     workload["spec"]["strategy"] = {"type": "Recreate" if recreate else "RollingUpdate"}
 
-    (finding,) = check_evictable(InstallationReader(operator, NAMESPACE))
+    (finding,) = check_evictable(InstallationReader(operator, NAMESPACE, get_page=operator._page))
     workload["metadata"]["annotations"] = {annotation: "true"}
 
     assert [annotation in line for line in finding.fix.splitlines()] == [True]
-    assert [*check_evictable(InstallationReader(operator, NAMESPACE))] == []
+    assert [*check_evictable(InstallationReader(operator, NAMESPACE, get_page=operator._page))] == []
 
 
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"
