@@ -364,7 +364,7 @@ class LiveInputs:
 
     def _read_all_workloads(self) -> None:
         """A neighbour whose workload is known is judged in full. Without its Services, it would pass for a worker."""
-        kinds = [listing.PODS, *listing.CONTROLLERS.values()]
+        kinds: list[listing.WatchedKind[Any]] = [listing.PODS, *listing.CONTROLLERS.values()]
         if self.loaded.policy.eviction.only_safe_moves:
             kinds += [listing.SERVICES, listing.NAMESPACES]
         self._objects.read(map(ObjectQuery, kinds))

@@ -152,8 +152,10 @@ def assert_one_round_mends(operator, *skip, alternative=False):
     assert operator.findings(*skip) == [], findings
 
 
-@pytest.mark.parametrize(("replicas", "recreate", "annotation"), [(1, False, SURGE), (3, True, MOVE_FOR_LOAD)])
-def test_the_annotation_that_frees_the_only_workload_is_the_whole_fix(replicas, recreate, annotation):
+@pytest.mark.parametrize(
+    ("replicas", "recreate", "needed"), [(1, False, {SURGE, MOVE_FOR_LOAD}), (3, True, {MOVE_FOR_LOAD})]
+)
+def test_annotations_are_the_whole_fix_for_an_unmeasured_worker(replicas, recreate, needed):
     operator = Operator(**ACTING, eviction={"onlySafeMoves": True, "surge": {"enabled": True}})
     operator.objects[:] = [raw for raw in operator.objects if not raw["metadata"]["name"].startswith("web")]
     operator.objects += [raw for raw in raw_server(nodes=["n1"] * replicas) if raw["kind"] != "Service"]
@@ -161,9 +163,10 @@ def test_the_annotation_that_frees_the_only_workload_is_the_whole_fix(replicas, 
     workload["spec"]["strategy"] = {"type": "Recreate" if recreate else "RollingUpdate"}
 
     (finding,) = check_evictable(InstallationReader(operator, NAMESPACE, get_page=operator._page))
-    workload["metadata"]["annotations"] = {annotation: "true"}
+    workload["metadata"]["annotations"] = dict.fromkeys(needed, "true")
 
-    assert [annotation in line for line in finding.fix.splitlines()] == [True]
+    assert {key for key in (SURGE, MOVE_FOR_LOAD) if key in finding.fix} == needed
+    assert "more replicas" not in finding.fix
     assert [*check_evictable(InstallationReader(operator, NAMESPACE, get_page=operator._page))] == []
 
 
