@@ -165,7 +165,7 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     # In a burst, only kube-scheduler knows which nodes keep the spread.
     if not prefers_some_nodes and not spread.unseen:
         best_spread = _best_spread(spread, among=wanted)
-        by_cost = _scores_by_cost(cost, among=best_spread)
+        by_cost = _scores_by_cost(cost, among=best_spread, is_burst=spread.in_flight > 0)
         scores = _allow_for_pods_in_flight(by_cost, spread, among=best_spread)
     if rules_out_nodes and not spread.seeks_other_pods:
         piled = _piling_up(spread, among=wanted & ~needed)  # a busy node is allowed, but no pod is pushed there
@@ -213,17 +213,19 @@ def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
     return np.asarray(nodes & (spread.node_preference == spread.node_preference.compress(nodes).max()))
 
 
-def _scores_by_cost(cost: Floats, *, among: Flags) -> Scores:
+def _scores_by_cost(cost: Floats, *, among: Flags, is_burst: bool) -> Scores:
     """Let the cost choose among the nodes that spread the workload best.
 
     All other nodes score like the worst of those. So kube-scheduler's choice changes only to one of the best.
+    In a burst, the costs lack the pods in flight. Even a small cost then loses a point to a calm node.
     """
     # With thousands of nodes, indexes are several times quicker than a mask.
     choices = among.nonzero()[0]
     choice_costs = cost.take(choices)
     lowest_cost = choice_costs.min()
     choice_scores = np.full(len(choices), HIGHEST_SCORE, np.int8)
-    for step in _COST_STEPS:
+    first_step, *later_steps = _COST_STEPS
+    for step in (0.0 if is_burst and lowest_cost == 0 else first_step, *later_steps):
         choice_scores -= (choice_costs > lowest_cost + step).view(np.int8)
     scores = np.full(len(cost), choice_scores.min(), np.int8)
     scores[choices] = choice_scores

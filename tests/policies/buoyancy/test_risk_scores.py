@@ -140,6 +140,11 @@ def test_a_burst_of_other_workloads_is_not_sent_to_a_few_leading_nodes(in_flight
     assert scores([0, 0, 1.0], in_flight=in_flight) == expected
 
 
+@pytest.mark.parametrize(("in_flight", "expected"), [(0, [4, 4, 4]), (1, [4, 4, 3])])
+def test_node_that_is_barely_near_its_limit_trails_only_while_pods_are_in_flight(in_flight, expected):
+    assert scores([0, 0, 0.005], in_flight=in_flight) == expected
+
+
 def test_cost_does_not_choose_among_the_nodes_that_spread_worse():
     assert scores([0, 1.0, 0], siblings=[1, 0, 0], zones="aab") == [4, 4, 4]
 
