@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import yaml
 
-from policies.values.pods import NO_EVICT
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT
+from policies.values.surges import SURGE
 from simulator.cluster import node
 from simulator.kube.objects import merged
 from simulator.loads import Machine
@@ -13,10 +14,11 @@ from sources.kube.custom_resources import decode_record
 from tests.scenarios.shop import Shop
 
 PINNED = {NO_EVICT: "true"}
+EVICTED_FIRST = {MOVE_FOR_LOAD: "true", SURGE: "false"}
 
 
 def pod_spec(*, grace=30, probe=True, **resources):
-    """Return the spec of a pod that surges if it has a probe."""
+    """Return the spec of a pod with one container."""
     probed = {"readinessProbe": {"tcpSocket": {"port": 80}}} if probe else {}
     main = {"name": "main", "resources": {"requests": {"cpu": "100m"}} | resources} | probed
     return {"terminationGracePeriodSeconds": grace, "containers": [main]}

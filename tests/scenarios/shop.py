@@ -26,10 +26,11 @@ class Shop:
     def __exit__(self, *_):
         self.cluster.close()
 
-    def deploy(self, app, *nodes, uses, requests=0.1, **more):
-        """Start a Deployment's pods on these nodes; None leaves one to the scheduler. It gets a Service."""
+    def deploy(self, app, *nodes, uses, requests=0.1, serves=True, **more):
+        """Start a Deployment's pods on these nodes; None leaves one to the scheduler."""
         self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
-        self.server.put(service(app, namespace="shop"))
+        if serves:
+            self.server.put(service(app, namespace="shop"))
         self.server.put(deployment(app, namespace="shop", replicas=len(nodes), cores=requests, **more))
         for pod, name in zip(self.pods(app), nodes, strict=True):
             if name:

@@ -12,7 +12,7 @@ from policies.scope import PodScope
 from policies.values.evictions import RecordState
 from policies.values.pods import LATENCY
 from policies.values.surges import SurgePhase
-from simulator.cluster import deployment
+from simulator.cluster import deployment, service
 from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.services import SimulatedDescheduler, policy_file
@@ -34,6 +34,7 @@ class _Teams(RecommendedShop):
     def add(self, name, *nodes, uses, **more):
         namespace, app = name.split("/")
         self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
+        self.server.put(service(app, namespace=namespace))
         self.server.put(deployment(app, namespace=namespace, replicas=len(nodes), cores=0.1, spec=pod_spec(), **more))
         for pod, node in zip(self.pods(app), nodes, strict=True):
             if node:

@@ -7,7 +7,7 @@ import yaml
 
 from policies.values.controls import Pause
 from policies.values.workload_kinds import find_mark
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.drains import SimulatedDrain
 from simulator.kube.objects import kind_named, merged
 from simulator.kube.rbac import rights_of
@@ -52,10 +52,10 @@ class DrainSite:
         self.policy.current = policy_file(yaml.safe_dump(merged(POLICY, changes))).current
 
     def add(self, name="web", *, pod=None, patch=None, pdb=None, **settings):
-        """Add a Deployment with a readiness probe. `settings` are those of `deployment`."""
+        """Add a Deployment with a readiness probe and a Service. `settings` are those of `deployment`."""
         raw = deployment(name, spec=pod, **{"namespace": "default", "replicas": 1, "cores": 0.1} | settings)
         raw["spec"]["template"]["spec"]["containers"][0] |= PROBE
-        self.server.put(merged(raw, patch or {}))
+        self.server.put(merged(raw, patch or {}), service(name, namespace=raw["metadata"]["namespace"]))
         self.apps.append(name)
         if pdb:
             self.protect(name, raw["metadata"]["namespace"], **pdb)

@@ -16,7 +16,7 @@ from policies.model.rules.catalog import RULE_TYPES
 from policies.values.cluster import Taint, is_closed
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Toleration
-from simulator.cluster import SimulatedCluster, deployment
+from simulator.cluster import SimulatedCluster, deployment, service
 from simulator.kube.encoding import encode_node, encode_pod
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
@@ -162,17 +162,19 @@ def simulate(rng, *, extender, busy=0.55, more=None):
     for app, pod in apps.items():
         spec = encode_pod(replace(pod, node=None, scheduler_name="default-scheduler"), now=NOW)["spec"]
         places = [one.node for one in pods if one.labels["app"] == app]
+        server.put(service(app, namespace="default"))
         server.put(deployment(app, namespace="default", replicas=len(places), cores=0, spec=spec))
         created = (one for one in server.all("pods", "default") if one["metadata"]["labels"]["app"] == app)
         for one, node in zip([*created], places, strict=True):
             server.bind(one["metadata"]["name"], node, "default")
     policy = yaml.safe_load(files("policies").joinpath("presets/recommended-v2.yaml").read_text())
     policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
+    rules, surges = all_rules(rng), rng.random() < 0.5
     changes = {
         "enforce": ["*"],
         "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
-        "rules": all_rules(rng),
-        "eviction": IMPATIENT | {"surge": {"enabled": rng.random() < 0.5, "withoutProbe": True}},
+        "rules": rules,
+        "eviction": IMPATIENT | {"onlySafeMoves": surges, "surge": {"enabled": surges, "withoutProbe": True}},
         "buoyancy": {"descheduleAfter": "1m"},
         "steering": {"avoidSource": "1m"},
         "plan": {"trigger": "off"},

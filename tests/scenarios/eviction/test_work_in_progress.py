@@ -8,7 +8,7 @@ import pytest
 
 from bayplan.explain.inputs import LiveInputs
 from policies.values.pods import LATENCY, MOVE_FOR_LOAD
-from policies.values.surges import SurgePhase
+from policies.values.surges import SURGE, SurgePhase
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel
 from simulator.prometheus import SimulatedPrometheus
@@ -23,11 +23,12 @@ from tests.scenarios.settings import SOFT_SLO
 pytestmark = pytest.mark.slow
 RAIL = "work-in-progress"
 IDLE, BUSY = 0.01, 2.5
+TWICE = {SURGE: "true"}  # a single worker needs this for its second copy
 
 
 def opt_in(shop, app):
     deployment = shop.server.find("deployments", app, "shop")
-    shop.server.put(merged(deployment, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
+    shop.server.put(merged(deployment, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"} | TWICE}}))
 
 
 def pod_names(shop, app):
@@ -103,7 +104,7 @@ def test_a_relief_plan_leaves_a_busy_worker_until_it_opts_in(worker_nodes):
 
 def fragment(shop, *, worker_uses, **policy):
     """Start a worker on n1, whose move to n2 would make room for a pod of 6 cores."""
-    shop.deploy("worker", "n1", uses=worker_uses, spec=pod_spec(requests={"cpu": "3"}))
+    shop.deploy("worker", "n1", uses=worker_uses, spec=pod_spec(requests={"cpu": "3"}), annotations=TWICE)
     shop.deploy("large", "n2", uses=0.1, requests=4, annotations=PINNED)
     shop.enforce(**policy)
     shop.wait(30)
@@ -143,7 +144,7 @@ def test_a_plan_is_undone_if_the_worker_takes_a_task_while_its_replacement_start
 @pytest.mark.parametrize("takes_task", [False, True])
 def test_a_single_move_ends_only_if_the_worker_is_still_idle(takes_task):
     with RecommendedShop(nodes=2) as shop:
-        shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec())
+        shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec(), annotations=TWICE)
         shop.edit("n1", spec={"taints": [{"key": "old", "effect": "PreferNoSchedule"}]})
         original = pod_names(shop, "worker")
         shop.enforce(rules={"preferNoSchedule": {}})
@@ -155,13 +156,32 @@ def test_a_single_move_ends_only_if_the_worker_is_still_idle(takes_task):
         assert (pod_names(shop, "worker") == original) == takes_task
 
 
-def test_a_busy_worker_still_leaves_a_node_whose_taint_it_does_not_tolerate():
+@pytest.mark.parametrize("only_safe_moves", [True, False])
+def test_a_busy_worker_stays_on_a_node_whose_taint_it_does_not_tolerate(only_safe_moves):
     with RecommendedShop(nodes=2) as shop:
-        shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec())
+        shop.deploy("worker", "n1", uses=BUSY, spec=pod_spec(), annotations=TWICE)
+        shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+        shop.enforce(eviction={"onlySafeMoves": only_safe_moves})
+
+        assert shop.until(lambda: RAIL in shop.refusals or shop.evicted(), 900)
+        assert shop.places("worker") == {"n1" if only_safe_moves else "n2": 1}
+
+
+def test_a_namespace_lets_only_its_workers_with_several_replicas_surge():
+    with RecommendedShop() as shop:
+        for app, nodes in {"invoice-pdf": ("n1", "n2"), "invoicer": ("n1",)}.items():
+            shop.deploy(app, *nodes, uses=1, spec=pod_spec(probe=False), serves=False)
         shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
         shop.enforce()
+        shop.wait(240)
+        assert (shop.records(), "no Service selects it" in shop.refusals[RAIL]) == ([], True)
 
-        assert shop.until(lambda: shop.places("worker") == {"n2": 1}, 900)
+        namespace = shop.server.find("namespaces", "shop")
+        shop.server.put(merged(namespace, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
+        shop.wait(240)
+
+        moves = [(record.workload.name, record.surge.phase) for record in shop.records()]
+        assert moves == [("invoice-pdf", SurgePhase.DONE)]
 
 
 @pytest.mark.parametrize("busy_node", ["n1", "n2"])
@@ -197,8 +217,8 @@ def keep_busy(shop, busy_pod):
 def test_every_source_tells_an_idle_worker_from_a_busy_one(monkeypatch, tmp_path, source, kind):
     setup = Setup(source, "control-plane-host", kind, "none", "overload")
     with Installation(setup, monkeypatch, tmp_path) as shop:
-        shop.deploy("runner", "n3", uses=BUSY, spec=pod_spec(requests={"cpu": "3"}))
-        shop.deploy("worker", "n4", uses=IDLE, spec=pod_spec(requests={"cpu": "4"}))
+        shop.deploy("runner", "n3", uses=BUSY, spec=pod_spec(requests={"cpu": "3"}), annotations=TWICE)
+        shop.deploy("worker", "n4", uses=IDLE, spec=pod_spec(requests={"cpu": "4"}), annotations=TWICE)
         for node in ("n1", "n2"):
             shop.deploy(f"large-{node}", node, uses=0.1, requests=3, annotations=PINNED)
         shop.cluster.run(3)

@@ -10,7 +10,7 @@ from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
 from sources.prometheus.responses import QueryRefused
 from tests.scenarios.drains.views import Desk
-from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
 RELIEF = {"plan": {"relief": True}, "rules": {"expectedOverload": {"swaps": False}}}
@@ -86,7 +86,7 @@ def test_samples_are_asked_for_only_before_a_move_which_their_failure_does_not_s
 def test_an_eviction_that_had_to_wait_is_called_off():
     with RecommendedShop() as shop:
         shop.deploy("batch", "n1", uses=5.8, annotations=PINNED)
-        shop.deploy("web", "n1", "n2", "n3", uses=3, spec=pod_spec(probe=False))
+        shop.deploy("web", "n1", "n2", "n3", uses=3, spec=pod_spec(), annotations=EVICTED_FIRST)
         shop.enforce()
         shop.cluster.throttle(45, path="*/eviction")
         shop.wait(9)

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+import yaml
 
 from policies.model.loading import load
 from policies.values.pods import LATENCY
@@ -219,7 +220,8 @@ def test_a_node_that_fills_with_memory_is_relieved_in_time():
 @pytest.mark.expects_blind("was not measured throughout")  # the recording begins without a past
 def test_a_recording_is_replayed_with_its_history_and_windows(tmp_path):
     metrics = Metrics(**{"web-0": 2, "job": 2})
-    metrics.resolution, policy = 30, load(str(SOURCE | {"enforce": ["*"]}), file="-").policy
+    evicting = {"enforce": ["*"], "eviction": {"onlySafeMoves": False}}  # pods without a template cannot surge
+    metrics.resolution, policy = 30, load(yaml.safe_dump(SOURCE | evicting), file="-").policy
     metrics.others = ("n2", "n3")
     recorder = recordings.recorder(tmp_path / "recording", samplers=[MetricsServerSampler(policy, metrics)])
 

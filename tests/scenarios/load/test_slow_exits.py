@@ -6,14 +6,15 @@ from bayplan.status.moves import describe_moves
 from descheduler.ledger import store
 from policies.eviction.benefit import verdict_of
 from policies.values.pods import MOVE_FOR_LOAD
+from policies.values.surges import SURGE
 from simulator.kube.objects import kind_named
 from simulator.kube.writes import PODS, DeleteOptions
 from simulator.memory import MemoryProfile
-from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
 HOURS = 4 * 3600
-WILLING = {MOVE_FOR_LOAD: "true"}  # a long grace period is a sign of work in progress
+WILLING = {MOVE_FOR_LOAD: "true", SURGE: "true"}  # a long grace period is a sign of work in progress
 
 
 @pytest.fixture
@@ -23,9 +24,10 @@ def shop():
         yield shop
 
 
-def move_worker(shop, *, grace=HOURS, probe=True, web_grace=30):
+def move_worker(shop, *, grace=HOURS, surges=True, web_grace=30):
     """Move `worker` off n1, which is at 105%. `web` is too young at first, and could move a minute later."""
-    shop.deploy("worker", "n1", "n2", "n3", uses=2.4, annotations=WILLING, spec=pod_spec(grace=grace, probe=probe))
+    annotations = WILLING if surges else EVICTED_FIRST
+    shop.deploy("worker", "n1", "n2", "n3", uses=2.4, annotations=annotations, spec=pod_spec(grace=grace))
     shop.wait(90)
     shop.deploy("web", "n1", uses=2, annotations=WILLING, spec=pod_spec(grace=web_grace))
     shop.enforce(after=240)
@@ -38,9 +40,9 @@ def end_worker(shop):
         writer.delete(PODS, ("shop", shop.records()[0].pod), DeleteOptions(grace=0))
 
 
-@pytest.mark.parametrize("probe", [True, False], ids=["surge", "eviction"])
-def test_a_node_is_relieved_although_its_moved_pod_runs_on(shop, probe):
-    move_worker(shop, probe=probe)
+@pytest.mark.parametrize("surges", [True, False], ids=["surge", "eviction"])
+def test_a_node_is_relieved_although_its_moved_pod_runs_on(shop, surges):
+    move_worker(shop, surges=surges)
 
     shop.wait(300)
 
@@ -60,9 +62,9 @@ def test_slow_pods_do_not_follow_each_other_and_a_move_is_judged_once_its_pod_ha
     assert "may run for another" in shop.refusals["still-terminating"]
 
 
-@pytest.mark.parametrize("probe", [True, False], ids=["surge", "eviction"])
-def test_a_later_overload_is_seen_after_a_quick_exit_and_a_restart(shop, probe):
-    move_worker(shop, probe=probe)
+@pytest.mark.parametrize("surges", [True, False], ids=["surge", "eviction"])
+def test_a_later_overload_is_seen_after_a_quick_exit_and_a_restart(shop, surges):
+    move_worker(shop, surges=surges)
     end_worker(shop)
     shop.wait(90)
     shop.uses("base", 6.5)

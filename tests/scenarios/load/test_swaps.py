@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from policies.values.pods import NO_EVICT
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import node
 from simulator.kube.objects import merged
@@ -14,7 +14,7 @@ from tests.scenarios.shop import Shop
 
 SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}
 PINNED = {NO_EVICT: "true"}
-ONE_READY = {"minReadyReplicas": 1}
+ONE_READY = {"minReadyReplicas": 1, "onlySafeMoves": False}  # so one pod may be evicted to make room for the other
 
 
 def crowd(shop, *, requests=1, siblings=(), partner=None, **changes):
@@ -101,6 +101,17 @@ def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(s
     (plan,) = plans(shop)
     assert (plan.phase, [step.verb for step in plan.entries]) == ("Completed", ["move", "surge"])
     assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 2})
+
+
+@pytest.mark.slow
+def test_as_shipped_two_full_nodes_do_not_swap_even_with_an_opt_in(shop):
+    crowd(shop, requests=3, siblings=["rest"], eviction={"minReadyReplicas": 1})
+    for raw in shop.server.all("deployments"):
+        shop.server.put(merged(raw, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
+
+    shop.run(60)
+
+    assert (plans(shop), shop.evicted()) == ([], [])
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ from extender.page.frames import FrameReader
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.totals import Figure
 from policies.values.workload_kinds import DEPLOYMENT
-from simulator.cluster import deployment, node
+from simulator.cluster import deployment, node, service
 from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.prometheus import simulated_reader
@@ -47,6 +47,7 @@ class _Teams(RecommendedShop):
         spec = pod_spec(grace=2, requests={"cpu": str(cpu)})
         spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = starts_in
         self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
+        self.server.put(service(app, namespace=namespace))
         self.server.put(deployment(app, namespace=namespace, replicas=1, cores=cpu, spec=spec, **more))
         if on:
             self.server.bind(self.pods(app)[0]["metadata"]["name"], on, namespace)

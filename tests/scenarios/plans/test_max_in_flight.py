@@ -9,15 +9,16 @@ from simulator.kube.writes import is_ready
 from simulator.services import OWN
 from sources.kube.custom_resources import decode_plan, decode_slot
 from tests.scenarios.plans.outcomes import said
-from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
 ALL_FIVE_STAY_READY = {"minAvailable": 5, "selector": {"matchLabels": {"app": "web"}}}
 
 
-def crowd(shop, *, strategy=None, limit=None, **spec):
+def crowd(shop, *, strategy=None, limit=None, surges=True):
     """Run four replicas on n1. Three must leave for the pod `large`, each to a node of its own."""
-    shop.deploy("web", *["n1"] * 4, uses=0.2, spec=pod_spec(requests={"cpu": "1500m"}, **spec))
+    annotations = {} if surges else EVICTED_FIRST
+    shop.deploy("web", *["n1"] * 4, uses=0.2, spec=pod_spec(requests={"cpu": "1500m"}), annotations=annotations)
     shop.deploy("stays", "n2", "n3", "n4", uses=0.2, requests=6, annotations=PINNED)
     if strategy:
         shop.server.put(merged(shop.server.find("deployments", "web", "shop"), {"spec": {"strategy": strategy}}))
@@ -63,14 +64,14 @@ def test_surges_go_in_waves_of_max_surge(surge, within):
 @pytest.mark.parametrize("unavailable", [0, 2])
 def test_outright_evictions_go_in_waves_of_max_unavailable(unavailable):
     with RecommendedShop(nodes=4) as shop:
-        crowd(shop, strategy=rolling(1, unavailable), probe=False)
+        crowd(shop, strategy=rolling(1, unavailable), surges=False)
 
         assert watch(shop, 200) == (True, 4, 4 - max(1, unavailable)), reasons(shop)
 
 
 def test_recreate_stays_at_one_pod():
     with RecommendedShop(nodes=4) as shop:
-        crowd(shop, strategy={"type": "Recreate"})
+        crowd(shop, strategy={"type": "Recreate"}, surges=False)
 
         assert watch(shop, 40) == (False, 4, 4)
 
@@ -88,12 +89,12 @@ def test_a_wave_is_undone_without_losing_an_old_pod():
 
 
 def test_a_budget_that_allows_one_disruption_lets_three_pods_surge_together_or_be_evicted_in_turn():
-    for probe in (True, False):
+    for surges in (True, False):
         with RecommendedShop(nodes=4) as shop:
             shop.server.put(budget("web", namespace="shop", unavailable=1))
-            crowd(shop, strategy=rolling(3, 3), probe=probe)
+            crowd(shop, strategy=rolling(3, 3), surges=surges)
 
-            assert watch(shop, 100) == ((True, 7, 4) if probe else (True, 4, 3)), reasons(shop)
+            assert watch(shop, 100) == ((True, 7, 4) if surges else (True, 4, 3)), reasons(shop)
 
 
 @pytest.mark.parametrize(("other", "moved"), [({}, "quick"), (PINNED, "slow")])
@@ -171,7 +172,7 @@ def test_a_tightened_limit_binds_a_plan_and_is_named(limit):
 
 def fill(shop):
     """A third pod of `large` fits only if a pod of `web` is evicted."""
-    shop.deploy("web", "n1", "n2", uses=0.2, spec=pod_spec(probe=False, requests={"cpu": "3"}))
+    shop.deploy("web", "n1", "n2", uses=0.2, spec=pod_spec(requests={"cpu": "3"}), annotations=EVICTED_FIRST)
     shop.deploy("large", "n3", "n4", uses=0.2, spec=pod_spec(requests={"cpu": "6"}))
     shop.enforce()
     shop.wait(30)

@@ -14,7 +14,7 @@ from simulator.loads import Profile
 from simulator.memory import MemoryGrowth
 from simulator.prometheus import SimulatedPrometheus, SourceUnreachable
 from tests.scenarios.plans.outcomes import plans
-from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
+from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 
 GIB = 2**30
 ARCH = "kubernetes.io/arch"
@@ -271,8 +271,8 @@ def test_a_plain_eviction_waits_until_the_memory_of_its_target_is_free():
             shop.edit(name, metadata={"labels": dict.fromkeys(apps.split(), "yes")})
 
         def deploy(app, *nodes, cores):
-            spec = pod_spec(probe=False, grace=60, requests={"cpu": cores}) | {"nodeSelector": {app: "yes"}}
-            shop.deploy(app, *nodes, uses=0.1, spec=spec)
+            spec = pod_spec(grace=60, requests={"cpu": cores}) | {"nodeSelector": {app: "yes"}}
+            shop.deploy(app, *nodes, uses=0.1, spec=spec, annotations=EVICTED_FIRST)
 
         for app, name in (("api", "n1"), ("guest", "n2")):
             deploy(app, name, "n4", cores="3")

@@ -104,7 +104,7 @@ def test_planned_pod_is_nominated_to_its_node():
     with Shop(nodes=1) as shop:
         shop.deploy("web", "n1", uses=0.1, requests=2)
         plan = {"trigger": "stable-queue", "eviction": {"minReadyReplicas": 0, "minPodAge": "0s"}}
-        eviction = {"maxUnusableNodes": "100%", "surge": {"enabled": False}}
+        eviction = {"maxUnusableNodes": "100%", "surge": {"enabled": False}, "onlySafeMoves": False}
         shop.run(5)
         shop.cluster.install(
             POLICY + yaml.safe_dump({"signals": {"source": "none"}, "plan": plan, "eviction": eviction})

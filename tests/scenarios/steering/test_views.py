@@ -33,6 +33,7 @@ def connect(monkeypatch, site, **changes):
     api.server = site.server
     api.server.put(service_pod("descheduler"), service_pod("steering"))
     api.answers |= {"/version": {}, "cronjobs": listed(), "metrics.k8s.io": NotFound(404)}
+    api.answers["/services/"] = api.answers.pop("services")
     api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
     monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
     monkeypatch.setattr("bayplan.status.reading.has_leader", lambda *_: True)

@@ -1,4 +1,4 @@
-"""`recommended-v2` as shipped moves a single replica that has an emptyDir and no probe."""
+"""`recommended-v2` as shipped moves a single replica that has scratch space and no probe."""
 
 import pytest
 
@@ -24,7 +24,7 @@ def assert_two_minutes_of_overlap(shop):
 
 def test_it_leaves_an_overloaded_node():
     with RecommendedShop(nodes=2) as shop:
-        overload(shop, "/plugins")
+        overload(shop, "/run")
 
         assert_two_minutes_of_overlap(shop)
 
@@ -41,10 +41,12 @@ def test_a_plan_outlasts_the_longer_wait():
         assert shop.until(lambda: shop.places("large") == {"n1": 1}, 90)
 
 
-@pytest.mark.parametrize(("enabled", "path"), [(False, "/plugins"), (True, "/data")])
-def test_it_stays_without_the_setting_or_with_a_sign(enabled, path):
+@pytest.mark.parametrize(
+    ("enabled", "path", "rail"), [(False, "/run", "ready-floor"), (True, "/drafts", "local-storage")]
+)
+def test_it_stays_without_the_setting_or_with_another_empty_dir(enabled, path, rail):
     with RecommendedShop(nodes=2) as shop:
         overload(shop, path, eviction={"likeRollingUpdate": enabled})
 
-        assert shop.until(lambda: "local-storage" in shop.refusals, 600)
+        assert shop.until(lambda: rail in shop.refusals, 600)
         assert shop.records() == []

@@ -8,6 +8,7 @@ from simulator.kube.objects import merged
 from tests.scenarios.consolidation.handover import PINNED
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.recommended import EVICTED_FIRST
 from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
@@ -34,9 +35,9 @@ def test_two_leaders_never_stop_the_cluster_and_delay_a_plain_repair_by_an_hour_
         shop.server.put(merged(shop.server.find("nodes", node), {"spec": {"taints": taints}}))
 
     with Shop(nodes=4) as shop:
-        for name in ("backup", "dns"):
+        for name in ("cart", "dns"):
             shop.deploy(name, "n1", uses=0.1)
-        shop.deploy("web", "n2", "n3", "n4", uses=0.1, annotations={"bayplan.dev/surge": "false"})
+        shop.deploy("web", "n2", "n3", "n4", uses=0.1, annotations=EVICTED_FIRST)
         wait(shop, 330)
         kubelets = Kubelets(start_after=2, gets_ready=lambda pod: pod["metadata"]["labels"]["app"] == "web")
         shop.server.replace_controllers(*standard_controllers(kubelets=kubelets), shop.cluster.kube_scheduler)
