@@ -8,6 +8,7 @@ from controlplane.exporter import NodeUse, PodLocation, PodUse
 from controlplane.objects import starts_after
 from controlplane.observer import is_healthy
 from controlplane.waiting import wait_until
+from tests.e2e.components import component
 from tests.e2e.scenes import node_of
 
 REPLICAS = 12
@@ -39,7 +40,7 @@ def test_a_returned_node_gets_its_share_without_a_gap(scene, placing, pod_observ
     for pod in scene.server("web", REPLICAS, shape):
         placing.figures.pod(PodLocation(scene.namespace, pod["metadata"]["name"], node_of(pod)), PodUse(cpu=0.05))
 
-    with placing.services.descheduler(policy) as service:
+    with component(scene.plane, "surge"), placing.services.descheduler(policy) as service:
         scene.api.patch(f"/api/v1/nodes/{nodes[1]}", {"spec": {"unschedulable": False}})
         wait_until(lambda: len(scene.evicted()) >= 4, "four moves", timeout=90, interval=1, seen=service.program.tail)
         pods = scene.wait_ready("web", REPLICAS)

@@ -9,6 +9,7 @@ from controlplane.objects import PodShape
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from policies.values.pods import LATENCY, NO_EVICT
+from tests.e2e.components import component
 from tests.e2e.hosting.backdating import API_SERVER_FLAGS, back_date
 from tests.e2e.scenes import node_of
 
@@ -95,7 +96,7 @@ def test_the_neighbour_of_a_slow_service_moves_despite_another_bad_annotation(sc
         scene.api.patch(path, {"metadata": {"annotations": {LATENCY: line}}})
     wait_until(lambda: prometheus.query(f'{{namespace="{scene.namespace}",le="+Inf"}}'), "the histogram to be scraped")
 
-    with services.descheduler(policy(scene, prometheus)) as service:
+    with component(scene.plane, "surge"), services.descheduler(policy(scene, prometheus)) as service:
         wait_until(lambda: scene.events("Evicted"), "a move", timeout=60, interval=1, seen=service.program.tail)
         ignored = wait_until(lambda: scene.events("ObjectiveIgnored"), "the Event of the bad annotation")
 
