@@ -34,6 +34,7 @@ def bayplan(tmp_path, monkeypatch):
     fail(site, "dead-0")
     api.server, api.answers["configmaps"] = site.server, {"data": {"policy.yaml": POLICY}}
     api.answers["deschedulerreports"] = {}
+    del api.answers["services"]
     monkeypatch.chdir(tmp_path)
     for module in ("explain.command", "trials.record"):
         monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(api))
