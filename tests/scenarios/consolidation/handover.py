@@ -35,7 +35,8 @@ POLICY = {
 
 def rights_with(*components):
     """Return the descheduler's rights with these components installed."""
-    roles = [raw for name in components for raw in documents(FILES / "components" / name / "rbac.yaml")]
+    paths = [path for name in components for path in (FILES / "components" / name).glob("rbac*.yaml")]
+    roles = [raw for path in paths for raw in documents(path)]
     return Rights((*rights("descheduler").grants, *rights_of(roles, "bayplan-descheduler", namespace=OWN).grants))
 
 
