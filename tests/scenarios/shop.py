@@ -54,5 +54,8 @@ class Shop:
         return Counter(pod["spec"].get("nodeName") for pod in self.pods(app))
 
     def evicted(self):
-        """Return the app of each evicted pod."""
-        return [call.path.split("/")[-2].split("-")[0] for call in self.server.calls.of("create", "pods/eviction")]
+        """Return the app of each evicted pod, except the replacements that a rollback has taken back."""
+        surges = (raw["status"].get("surge") or {} for raw in self.server.all("evictionrecords") if "status" in raw)
+        rollbacks = " ".join(surge.get("message", "") for surge in surges)
+        pods = (call.path.split("/")[-2] for call in self.server.calls.of("create", "pods/eviction"))
+        return [pod.split("-")[0] for pod in pods if f"the replacement {pod} was evicted" not in rollbacks]

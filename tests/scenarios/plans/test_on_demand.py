@@ -14,6 +14,7 @@ from simulator.cluster import deployment
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, policy_file
 from tests.scenarios.consolidation.handover import rights_with
+from tests.scenarios.recommended import EVICTED_FIRST
 from tests.scenarios.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -29,7 +30,7 @@ def policy(mode, **more):
 def scattered(mode, **more):
     """Five of eight cores are free on each node."""
     with Shop() as shop:
-        shop.deploy("web", "n1", "n2", "n3", uses=0.5, requests=3)
+        shop.deploy("web", "n1", "n2", "n3", uses=0.5, requests=3, annotations=EVICTED_FIRST)
         shop.run(320)
         shop.cluster.install(policy(mode, **more))
         shop.run(30)
