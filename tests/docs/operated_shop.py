@@ -34,7 +34,7 @@ class OperatedShop(SteeredSite):
             writer.patch(NAMESPACES, ("", "shop"), {"metadata": {"labels": {"team": "shop"}}})
         self.deploy("encoder", ["node-1"], uses=3)
         self.deploy("search", ["node-1"], cores=2, uses=4.7, pinned=True)
-        self.deploy("mail-worker", ["node-3"], cores=1, uses=1.8)
+        self.deploy("mail-worker", ["node-3"], cores=1, uses=1.8, starts_in=None)
         self.deploy("orders-db", ["node-2"], cores=2, uses=7.7, kind="StatefulSet")
         self.deploy("web", ["node-3", "node-4", "node-5"], cores=3, uses=1, pinned=True)
         self._settings = _POLICY | changes

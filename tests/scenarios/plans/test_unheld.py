@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from descheduler.process.config import DeschedulerConfig
+from policies.values.surges import SURGE
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import budget, deployment, node
 from simulator.kube.writes import is_ready
@@ -145,7 +146,7 @@ def test_cycles_go_on_beside_the_surges_if_nothing_is_measured(caplog):
 
 
 def test_a_pod_that_cannot_surge_is_named_and_stays():
-    with _Crowded("base", probe=False) as shop:
+    with _Crowded("base", annotations={SURGE: "false"}) as shop:
         shop.start()
 
         assert shop.until(lambda: "shop/right" in shop.why_none(), 120), shop.why_none()
