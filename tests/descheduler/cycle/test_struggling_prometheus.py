@@ -98,11 +98,12 @@ class Descheduler(Process):
 
 
 class Trial:
-    """One descheduler under the shipped preset. Only its limits are wider, so that ten pods of a namespace may move."""
+    """One descheduler under the shipped preset. So that ten pods move in one cycle, it evicts under wider limits."""
 
     def __init__(self, address, story, monkeypatch):
         prometheus = {"url": address, "selector": f'story="{story}"', "timeout": "15s"}
-        policy = policy_with(signals={"prometheus": prometheus}, enforce=["*"], eviction={"limits": WIDE})
+        eviction = {"limits": WIDE, "onlySafeMoves": False}
+        policy = policy_with(signals={"prometheus": prometheus}, enforce=["*"], eviction=eviction)
         self.site = Site(policy=policy, place=lambda _: "rest")
         self.site.server.put(*map(raw_node, (*HOT, *CALM[4:])))
         for node in HOT:
@@ -173,6 +174,7 @@ def test_the_state_stays_acting_while_an_overload_has_yet_to_last(start):
 
     while not trial.run(after=30):
         states.add(trial.result.status.state)
+        assert trial.result.at < NOW + 400, trial.refusals()  # the samples end there
 
     assert states == {"acting"}
     assert round(trial.result.at - NOW) == 240  # overloaded from 45 s on

@@ -191,7 +191,7 @@ def test_the_last_step_refuses_an_unlisted_pod_that_the_rails_let_through(surge,
     monkeypatch.setattr("descheduler.cycle.choosing.listed_proposals", lambda proposals, _: proposals)
     with _Teams() as teams:
         teams.heat("search/index", "n1")
-        eviction = {"surge": {"enabled": surge}, "minReadyReplicas": 0}
+        eviction = {"onlySafeMoves": surge, "surge": {"enabled": surge}, "minReadyReplicas": 0}
         teams.start(LAYOUTS["own scheduler"] | LISTED | {"eviction": eviction}, monkeypatch)
         before = teams.server.all("pods", "search")
         teams.wait(60)
