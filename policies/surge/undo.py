@@ -50,6 +50,7 @@ class Verb(Enum):
     WAIT = auto()
     ATTACH = auto()
     EVICT_NEW = auto()  # and re-attach the old pod at once
+    CHEAPEN_NEW = auto()  # give it the lowest deletion cost, and re-attach the old pod at once
     EVICT_OLD = auto()
     DELETE_OLD = auto()
 
@@ -65,10 +66,14 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class FailedEviction:
-    """Why the eviction of the last step has failed. It is `lasting` if a retry would not help."""
+    """Why the eviction of the last step has failed. It is `lasting` if a retry would not help.
+
+    `may_cheapen` is False if a deletion cost cannot take the eviction's place.
+    """
 
     why: str
     lasting: bool = False
+    may_cheapen: bool = True
 
 
 def next_step(state: ReplicaSetState, record: EvictionRecord | None, failed: FailedEviction | None = None) -> Step:
@@ -148,7 +153,8 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
         if new.ready or surge is None:  # without a record, it may not be the replacement
             return Step(Verb.EVICT_OLD, why, new)
     if surge is not None and state.now < surge.called_at + SETTLES_AFTER:  # then both pods might go
-        return _without_eviction(state, new, record, FailedEviction("its own eviction may still arrive", lasting=True))
+        unsettled = FailedEviction("its own eviction may still arrive", lasting=True, may_cheapen=False)
+        return _without_eviction(state, new, record, unsettled)
     return Step(Verb.EVICT_NEW, new=new)
 
 
@@ -156,9 +162,12 @@ def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord |
     """Leave the choice to the ReplicaSet if it can only take one of the move's own pods, or as a last resort."""
     pods = (state.old, *state.members)
     lowest = min(map(_standing, pods))
-    exposed = [pod for pod in pods if _standing(pod) == lowest and pod is not new]
     overdue_by = _overdue_by(state, record)
-    harmless = all(pod is state.old for pod in exposed) and (failed.lasting or overdue_by >= 0)
+    is_due = failed.lasting or overdue_by >= 0
+    if is_due and failed.may_cheapen and _standing(new) == lowest and not _has_veto(new):
+        return Step(Verb.CHEAPEN_NEW, new=new)  # among pods of equal standing, the ReplicaSet goes by the cost
+    exposed = [pod for pod in pods if _standing(pod) == lowest and pod is not new]
+    harmless = all(pod is state.old for pod in exposed) and is_due
     vetoed = any(map(_has_veto, exposed)) or (new.ready and _has_veto(new) and not _has_veto(state.old))
     attaches = (harmless or overdue_by >= LAST_RESORT_AFTER) and not vetoed
     return Step(Verb.ATTACH) if attaches else Step(Verb.WAIT, failed.why)

@@ -61,6 +61,7 @@ class PatchCause(StrEnum):
 
     OWNERS_REFUSED = "owners-refused"
     OUT_OF_REACH = "out-of-reach"
+    WEBHOOK_DENIED = "webhook-denied"
     PATCH_FAILED = "patch-failed"
 
 

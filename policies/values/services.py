@@ -4,9 +4,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from policies.values.indexer import index_by
+from policies.values.indexer import derive
 from policies.values.pods import Pod
 
+Labels: TypeAlias = tuple[tuple[str, str], ...]
 ServiceKey: TypeAlias = tuple[str, tuple[str, str]]
 """A namespace, and one label with its value."""
 
@@ -20,15 +21,19 @@ class Service:
 
     namespace: str
     name: str
-    selector: tuple[tuple[str, str], ...] = ()
+    selector: Labels = ()
     local: bool = False
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"
 
 
+# By namespace, by the keys of a selector, and by its values. A namespace has few different sets of keys.
+_Index: TypeAlias = dict[str, dict[tuple[str, ...], dict[tuple[str | None, ...], list[Service]]]]
+
+
 def key_of(service: Service) -> ServiceKey | None:
-    """Return the key under which to index a Service, or None if it selects no pod."""
+    """Return a key that every pod of a Service has, or None if it selects no pod."""
     return (service.namespace, service.selector[0]) if service.selector else None
 
 
@@ -38,7 +43,16 @@ def keys_for(pod: Pod) -> Iterable[ServiceKey]:
 
 
 def selecting(pod: Pod, services: Mapping[str, Service]) -> list[Service]:
-    """Return the Services that select a pod."""
-    by_key = index_by(services, key_of)
-    candidates = (service for key in keys_for(pod) for service in by_key.get(key, {}).values())
-    return [service for service in candidates if all(label in pod.labels.items() for label in service.selector)]
+    """Return the Services that select a pod, in a time that does not grow with their number."""
+    by_keys = derive(services, _by_selector).get(pod.namespace, {})
+    found = (by_values.get(tuple(map(pod.labels.get, keys)), ()) for keys, by_values in by_keys.items())
+    return [service for same_selector in found for service in same_selector]
+
+
+def _by_selector(services: Mapping[str, Service]) -> _Index:
+    index: _Index = {}
+    for service in services.values():
+        if service.selector:
+            keys, values = zip(*service.selector, strict=True)
+            index.setdefault(service.namespace, {}).setdefault(keys, {}).setdefault(values, []).append(service)
+    return index

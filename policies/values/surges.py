@@ -10,6 +10,7 @@ DETACHED: Final = "bayplan.dev/detached"
 Rollout, that label begins with `rollouts-`. An earlier release may have left a pod with this short label.
 """
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
+LOWEST_COST: Final = -(2**31)
 MOVE: Final = "bayplan.dev/move"
 """On a detached pod: the move that it belongs to."""
 MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"

@@ -8,7 +8,7 @@ from typing import Final
 from policies.values.drains import DAEMON_POD, UNCOUNTED
 from policies.values.enrolment import ENROLLED, SECOND_SCHEDULER
 from policies.values.pods import DO_NOT_DISRUPT
-from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE
+from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark
 from simulator.kube.faults import RecordedCall
 from simulator.kube.objects import Failure, Raw, kind_named
@@ -18,7 +18,9 @@ from sources.kube.surge.fence import FENCE
 POLICIES: Final = kind_named("validatingadmissionpolicies")
 SURGE_POLICY: Final[Raw] = {"metadata": {"name": FENCE, "annotations": {"bayplan.dev/fence": "extended"}}}
 _USERS: Final = ("descheduler", "bayplan-")  # how the names of Bayplan's users begin
-_KEYS: Final = frozenset({*MARKS, *MARKS.values(), MOVE, MOVE_DEADLINE, DO_NOT_DISRUPT, DAEMON_POD, UNCOUNTED})
+_KEYS: Final = frozenset(
+    {*MARKS, *MARKS.values(), MOVE, MOVE_DEADLINE, DO_NOT_DISRUPT, DAEMON_POD, UNCOUNTED, DELETION_COST}
+)
 
 
 def admit(call: RecordedCall, pod: Raw, store: Store) -> None:

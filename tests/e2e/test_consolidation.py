@@ -69,6 +69,6 @@ def test_without_the_right_to_taint_nothing_moves(plans):
     with component(plans.scene.plane, "surge"):
         pool, spare, _ = start(plans, consolidation_policy(plans))
 
-        pool.wait(lambda: "install the component" in pool.report().get("waiting", ""), "the report to name the right")
+        pool.wait(lambda: "may not taint nodes" in pool.report().get("waiting", ""), "the report to name the right")
 
     assert (pool.is_closed(spare), pool.marks(spare), plans.plans(), plans.evicted()) == (False, {}, [], [])

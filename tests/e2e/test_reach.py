@@ -16,7 +16,7 @@ from descheduler.moves.surge.undo import Reattachment, reattach
 from descheduler.plans.execution.keeper_jobs import _job
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.steering import CONFIGURATION, GATE, STEERED_TO
-from policies.values.surges import DETACHED, TEMPLATE_HASH
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.decode.fields import label_selector
 from sources.kube.decode.pods import decode_pod
@@ -40,6 +40,7 @@ NOMINATE, WITHDRAW = ({"status": {"nominatedNodeName": node}} for node in ("spar
 PATCHES = {
     "detach": ("attached", {"metadata": {"labels": {TEMPLATE_HASH: None, DETACHED: "1"}, "ownerReferences": LET_GO}}),
     "give back": ("detached", {"metadata": {"labels": {TEMPLATE_HASH: "1", DETACHED: None}}}),
+    "cheapen": ("attached", {"metadata": {"annotations": {DELETION_COST: str(LOWEST_COST)}}}),
     "lift": ("gated", {"spec": {"schedulingGates": []}}),
     "nominate": ("waiting/status", NOMINATE),
     "withdraw": ("waiting/status", WITHDRAW),
@@ -127,7 +128,7 @@ def test_chart_lets_it_act_only_while_it_enforces_and_never_in_protected_namespa
         check_only_nominations(api)
 
         install(*ALL_RIGHTS, "--set=policy.plan.consolidation.mode=enforce")  # which acts only with a list
-        expect(api, "shop", UNDOING | {"withdraw"})
+        expect(api, "shop", UNDOING | {"cheapen", "withdraw"})
         expect(api, "kube-system", UNDOING)
         install(*ALL_RIGHTS)
         expect(api, "shop", UNDOING)
@@ -137,7 +138,7 @@ def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, i
     record = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "EvictionRecord", "metadata": {"name": "a"}}
     spec = {"pod": {"namespace": "shop", "name": "a", "uid": "a"}, "node": "spare", "rule": "a", "reason": "a"}
     records = f"/apis/bayplan.dev/v1alpha1/namespaces/{NAMESPACE}/evictionrecords"
-    ending = UNDOING | {"withdraw"}
+    ending = UNDOING | {"cheapen", "withdraw"}
     with pytest.raises(RuntimeError, match="enforce: the namespace shpo does not exist"):
         install(*ALL_RIGHTS, "--set=enforce={shpo}")
 
@@ -145,7 +146,7 @@ def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, i
     with acting_as(cluster, "descheduler") as api, acting_as(cluster, "steering") as steering:
         expect(api, "shop", EVERYTHING)
         expect(steering, "shop", {"lift", "steer", "unsteer"})
-        expect(api, "kube-system", UNDOING | {"detach"})
+        expect(api, "kube-system", UNDOING | {"detach", "cheapen"})
         assert keeper_refusal(api) == ""
         cluster.admin.create(records, record | {"spec": spec | {"mode": "enforce"}})
 
@@ -198,7 +199,7 @@ def check_only_nominations(api):
         assert "only nominatedNodeName" in refusal(api, f"{pods}/waiting/status", NOMINATE | more)
 
 
-def test_return_to_observing_in_mid_surge_gives_a_single_replica_back(cluster, install):
+def test_return_to_observing_in_mid_surge_costs_only_the_replacement(cluster, install):
     admin, pods = cluster.admin, "/api/v1/namespaces/default/pods"
     values = "--set=layout=descheduler,drains.enabled=false"
     install(values, ENFORCE)
@@ -210,10 +211,12 @@ def test_return_to_observing_in_mid_surge_gives_a_single_replica_back(cluster, i
 
     (old,) = wait_until(ready, "the pod")
     path, owners = f"{pods}/{old['name']}", [old["ownerReferences"][0] | {"controller": False}]
+    # The ReplicaSet would rather delete this pod than its replacement.
+    admin.patch(path, {"metadata": {"annotations": {DELETION_COST: "-1"}}})
     owners.append(OWNER | {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": web["metadata"]["uid"]})
     labels = {TEMPLATE_HASH: None, DEPLOYMENT.mark: old["labels"][TEMPLATE_HASH]}
     with acting_as(cluster, "descheduler") as api:
-        undoing = {"give back", "lift"}
+        undoing = {"give back", "lift", "cheapen"}
         expect(api, "shop", undoing | {"detach", "evict"})
         time.sleep(1)  # without a record, the replacement is known by its age
         api.patch(path, {"metadata": {"labels": labels, "ownerReferences": owners}})
@@ -226,7 +229,7 @@ def test_return_to_observing_in_mid_surge_gives_a_single_replica_back(cluster, i
         result = reattach(own, decode_pod(admin.get(path)), move="", record=None, now=time.time, leads=lambda: True)
 
     assert result == Reattachment(patched=True)
-    wait_until(lambda: [TEMPLATE_HASH in one["labels"] for one in ready()] == [True], "one of the two pods to go")
+    wait_until(lambda: [one["name"] for one in ready()] == [old["name"]], "the replacement to go")
 
 
 def test_observer_that_is_rendered_without_a_cluster_may_only_undo(cluster):

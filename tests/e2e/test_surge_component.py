@@ -13,7 +13,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
-from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.kube.objects import merged
 from tests.e2e.charts import BARE, CHART, by_identity, helm, render
@@ -97,15 +97,15 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
     digest = pod["metadata"]["labels"][TEMPLATE_HASH]
     detach = {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: digest}, "ownerReferences": [owner, stand_in]}
     uncounted = {DAEMON_POD: "true", UNCOUNTED: "true"}
-    cheapen = {"annotations": {DELETION_COST: str(-(2**31))}}
+    cheapen = {"annotations": {DELETION_COST: str(LOWEST_COST)}}
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         image = {"metadata": cheapen, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
         wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
         for change, expected in (
-            (cheapen, "only the annotations"),
-            ({"labels": {"app": None}}, "only the labels"),
-            ({"ownerReferences": None}, "only move the hash"),
+            ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
+            (cheapen | {"labels": {"app": None}}, "only the labels"),
+            (cheapen | {"ownerReferences": None}, "owners"),
             ({"annotations": uncounted}, "only the annotations"),
             (detach | {"annotations": {DAEMON_POD: "true"}}, "only the annotations"),
             (detach | cheapen, "only the annotations"),

@@ -43,7 +43,7 @@ class ObstacleFinder:
         """Return why a pod cannot surge, or None if it can.
 
         The patch is tried as a dry run if the caller may patch pods. With `patching`, it must have that right.
-        Only the message of an error, which may pass, carries a cause.
+        Only the message of an error carries a cause.
         """
         now = self._clock.monotonic()
         key = (pod.owner, patching)
@@ -135,4 +135,6 @@ def _classify(error: ApiError) -> PatchCause:
     # Only the API server's words tell which of its admission plugins refused.
     if REACH in str(error):
         return PatchCause.OUT_OF_REACH
-    return PatchCause.OWNERS_REFUSED if "ownerRef" in str(error) else PatchCause.PATCH_FAILED
+    if "ownerRef" in str(error):
+        return PatchCause.OWNERS_REFUSED
+    return PatchCause.WEBHOOK_DENIED if "denied the request" in str(error) else PatchCause.PATCH_FAILED

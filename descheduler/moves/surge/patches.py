@@ -29,7 +29,7 @@ from typing import Any, Final
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
 from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.pods import DO_NOT_DISRUPT, Pod
-from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
@@ -145,7 +145,20 @@ def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
     Raises:
         ApiError: the patch failed or got no response.
     """
-    body = {"metadata": {"uid": pod.uid, "annotations": {DO_NOT_DISRUPT: veto}}}
+    _annotate(api, pod, {DO_NOT_DISRUPT: veto})
+
+
+def cheapen(api: KubeApi, pod: Pod) -> None:
+    """Give a pod the lowest deletion cost.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    _annotate(api, pod, {DELETION_COST: str(LOWEST_COST)})
+
+
+def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
+    body = {"metadata": {"uid": pod.uid, "annotations": annotations}}
     api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 

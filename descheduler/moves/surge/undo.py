@@ -20,7 +20,17 @@ from policies.surge.undo import FailedEviction, Step, Verb, next_step
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import ROLLBACK_LASTS, Cause, Detachment, Rollback, SurgePhase
-from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, ServerTime, TimedApi, may_evict
+from sources.kube.api import (
+    ApiError,
+    Conflict,
+    Forbidden,
+    KubeApi,
+    NotFound,
+    ServerTime,
+    StatusError,
+    TimedApi,
+    may_evict,
+)
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.leases import replicas_without_reservation
 from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN, acknowledgement_of
@@ -75,7 +85,11 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
         step = next_step(state, record, failed)
         if step.verb in {Verb.EVICT_NEW, Verb.EVICT_OLD} and may_evict(api, pod.namespace) is False:
             why = f"the right to evict pods in {pod.namespace} is missing; run `bayplan give-back`"
-            step = next_step(state, record, FailedEviction(why, lasting=True))
+            failed = FailedEviction(why, lasting=True)
+            step = next_step(state, record, failed)
+        if failed is not None and step.verb is Verb.CHEAPEN_NEW:
+            failed = replace(failed, may_cheapen=_cheapen(api, step))
+            step = Step(Verb.ATTACH) if failed.may_cheapen else next_step(state, record, failed)
         if step.verb is Verb.WAIT:
             return Reattachment(obstacle=step.why, evicted=evicted)
         attaches = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
@@ -96,6 +110,17 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
             patches.attach(api, raw)
             return Reattachment(patched=True, evicted=evicted)
     return Reattachment(obstacle=failed.why if failed else "it keeps changing", evicted=evicted)
+
+
+def _cheapen(api: KubeApi, step: Step) -> bool:
+    """Give the replacement the lowest deletion cost, and return whether that was allowed."""
+    assert step.new is not None  # noqa: S101  # narrows the type
+    try:
+        patches.cheapen(api, step.new)
+    except StatusError as error:
+        _LOG.debug("failed to set the deletion cost of %s: %s", step.new, error)
+        return False
+    return True
 
 
 def _remove(api: KubeApi, evictor: ApiEvictor, raw: patches.RawPod, old: Pod, step: Step) -> FailedEviction | None:

@@ -88,7 +88,7 @@ def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | 
 def _needed(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Scope]]:
     for kind in _ALWAYS_NEEDED:
         yield kind, Scope.CLUSTER
-    if context.policy.eviction.only_safe_moves and candidate.pod.ready:
+    if context.policy.eviction.only_safe_moves and (candidate.pod.ready or candidate.action is Action.MOVE):
         yield cluster.SERVICES, Scope.CLUSTER
     owner = candidate.pod.owner
     if owner:

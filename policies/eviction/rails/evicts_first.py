@@ -10,7 +10,7 @@ from policies.eviction.rails.stateful import opts_in
 from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle
 from policies.eviction.rails.work import describe_work_at_risk
 from policies.eviction.slow_starts import explained_start
-from policies.values.evictions import Candidate, ObstacleKind, Refusal
+from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal
 from policies.values.formatting import format_duration
 from policies.values.pods import MOVE_FOR_LOAD, is_stateful
 from policies.values.workload_kinds import DEPLOYMENT, traits_of
@@ -19,19 +19,22 @@ EVICTS_FIRST: Final = "evicts-first"
 
 
 def check_evicts_first(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """The pod is Ready, and would have to be evicted before its replacement runs.
+    """The pod would have to be evicted before its replacement runs.
 
-    The message says why the replacement cannot start first.
+    The message says why the replacement cannot start first. A pod that has just failed a probe is protected too.
 
     What to do: Fix that cause. If the workload can spare a pod, annotate it with `bayplan.dev/move-for-load: "true"`.
     """
-    if candidate.surge or not candidate.pod.ready or not context.policy.eviction.only_safe_moves:
+    pod = candidate.pod
+    is_stuck = candidate.action is Action.RESTART and not pod.ready
+    if candidate.surge or is_stuck or not context.policy.eviction.only_safe_moves:
         return None
-    if moves_as_job(candidate.pod, context) or _cannot_wait(candidate, context):
+    if moves_as_job(pod, context) or _cannot_wait(candidate, context):
         return None
-    if _has_opted_in(candidate, context) and not _will_soon_surge(candidate, context):
+    if _has_opted_in(candidate, context) and not (pod.ready and _will_soon_surge(candidate, context)):
         return None
-    return Refusal(EVICTS_FIRST, f"{context.ref(candidate)} would lose a Ready pod")
+    loss = "a Ready pod" if pod.ready else "a pod that may turn Ready"
+    return Refusal(EVICTS_FIRST, f"{context.ref(candidate)} would lose {loss}")
 
 
 def _has_opted_in(candidate: Candidate, context: EvictionContext) -> bool:

@@ -14,7 +14,7 @@ from policies.eviction.rails.two_copies import Copies, check_copies, detached_la
 from policies.eviction.rails.workers import why_worker_runs_alone
 from policies.values.cluster import Cluster, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
-from policies.values.messages import cause_of
+from policies.values.messages import PatchCause, cause_of
 from policies.values.pods import MOVE_FOR_LOAD, Pod, is_stateful
 from policies.values.resources import LabelSelector
 from policies.values.surges import SURGE
@@ -67,8 +67,8 @@ def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObs
         why = why_replica_is_added(candidate, context)
     if why is None:
         return None
-    is_error = cause_of(why) is not None
-    return SurgeObstacle(ObstacleKind.BUSY if is_error else ObstacleKind.UNSUITED, why)
+    may_pass = cause_of(why) not in {None, PatchCause.WEBHOOK_DENIED}  # which is an answer, and no error
+    return SurgeObstacle(ObstacleKind.BUSY if may_pass else ObstacleKind.UNSUITED, why)
 
 
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:

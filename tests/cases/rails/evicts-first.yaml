@@ -5,7 +5,9 @@
   refused: Deployment default/web would lose a Ready pod
 - {<<: *plain, name: for a fix, rules: {nodeTaints: {}}, candidate: {rule: nodeTaints}}
 - {<<: *plain, name: a surge, surge: true, refused: null}
-- {<<: *plain, name: a pod that is not Ready, pod: {ready: false}, refused: null}
+- {<<: *plain, name: a pod that has failed a probe, pod: {ready: false}, refused: would lose a pod that may turn Ready}
+- {<<: *plain, name: a pod that is restarted for it, pod: {ready: false}, candidate: {action: restart}, refused: null}
+- {<<: *plain, name: a Ready pod that is restarted, candidate: {action: restart}}
 - {<<: *plain, name: without the setting, policy: {}, refused: null}
 - {<<: *plain, name: it opts in, workload: {annotations: {bayplan.dev/move-for-load: "true"}}, refused: null}
 - {<<: *plain, name: only its namespace opts in, namespace: &willing {bayplan.dev/move-for-load: "true"}}

@@ -25,6 +25,7 @@ NEW = make_pod("new", created_at=BEGAN)
 NEXT = make_pod("next", created_at=NOW, node=None, phase=Phase.PENDING, ready=False)
 BUDGET = FailedEviction("429")
 NO_RIGHT = FailedEviction("403", lasting=True)
+NO_COST = replace(NO_RIGHT, may_cheapen=False)
 LATE = DEADLINE + LAST_RESORT_AFTER
 
 
@@ -74,15 +75,21 @@ CASES = {
         {"record": record_of(called_at=NOW), "members": (SIBLING, unready(NEW))},
         "ATTACH",
     ),
-    "a budget": ({"failed": BUDGET, "now": LATE - 1}, "WAIT"),
+    "a budget": ({"failed": BUDGET, "now": DEADLINE - 1}, "WAIT"),
+    "a budget, overdue": ({"failed": BUDGET, "now": DEADLINE}, "CHEAPEN_NEW new"),
+    "a budget, and an unready sibling": (
+        {"failed": BUDGET, "now": LATE - 1, "members": (unready(SIBLING), NEW)},
+        "WAIT",
+    ),
     "a budget, unready": ({"failed": BUDGET, "members": (SIBLING, unready(NEW))}, "WAIT"),
     "a budget, and an unbound pod": ({"failed": BUDGET, "members": (NEW, NEXT)}, "ATTACH"),
-    "the last resort": ({"failed": BUDGET, "now": LATE}, "ATTACH"),
-    "the last resort spares a veto": ({"failed": BUDGET, "now": LATE, "members": (vetoed(SIBLING), NEW)}, "WAIT"),
+    "the last resort": ({"failed": NO_COST, "now": LATE}, "ATTACH"),
+    "the last resort spares a veto": ({"failed": NO_COST, "now": LATE, "members": (vetoed(SIBLING), NEW)}, "WAIT"),
     "the last resort spares a new veto": ({"failed": BUDGET, "now": LATE, "members": (SIBLING, vetoed(NEW))}, "WAIT"),
-    "no right": ({"failed": NO_RIGHT}, "WAIT"),
-    "no right, unready": ({"failed": NO_RIGHT, "members": (vetoed(SIBLING), unready(NEW))}, "ATTACH"),
-    "no right, no sibling": ({"failed": NO_RIGHT, "members": (NEW,), "wanted": 1}, "ATTACH"),
+    "no right": ({"failed": NO_RIGHT}, "CHEAPEN_NEW new"),
+    "no right, and no cost": ({"failed": NO_COST}, "WAIT"),
+    "no right, unready": ({"failed": NO_COST, "members": (vetoed(SIBLING), unready(NEW))}, "ATTACH"),
+    "no right, no sibling": ({"failed": NO_COST, "members": (NEW,), "wanted": 1}, "ATTACH"),
     "an orphan": ({"old": vetoed(replace(OLD, owner=None)), "size": 2, "ready": 2}, "DELETE_OLD"),
     "an orphan at zero": ({"old": replace(OLD, owner=None), "size": 0}, "DELETE_OLD"),
     "an orphan that serves": ({"old": replace(OLD, owner=None), "size": 2, "ready": 1}, "WAIT"),

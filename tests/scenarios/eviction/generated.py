@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from policies.values.pods import NO_EVICT
 from simulator.cluster import deployment, service
+from simulator.controllers.standard import set_ready
 from simulator.drains import SimulatedDrain
 from simulator.kube.encoding import manifest
 from simulator.kube.faults import Fail
@@ -60,9 +61,9 @@ class Workload:
 
     @property
     def must_stay(self):
-        """Whether a pod that leaves loses a task, a volume, or the connections that come through its node."""
+        """Whether a pod that leaves loses a task, its state, a volume, or the connections that come through its node."""
         has_task = self.is_worker and self.cores > 0.15
-        return has_task or self.path not in {None, SCRATCH} or self.traffic == "Local"
+        return has_task or self.kind == "StatefulSet" or self.path not in {None, SCRATCH} or self.traffic == "Local"
 
     def objects(self):
         """Yield its manifests."""
@@ -123,6 +124,8 @@ class Scene:
             (dice.choice(ERRORS), dice.choice(CALLS), dice.uniform(0, 300), dice.uniform(20, 240))
             for _ in range(dice.randint(0, 3))
         ]
+        staying = [workload.name for workload in self.workloads if workload.must_stay]
+        self.lapses = [(name, dice.uniform(200, 500)) for name in staying if dice.random() < 0.5]
 
     def play(self, policy):
         """Return what happens under these changes to the preset, or without Bayplan if they are None."""
@@ -173,12 +176,21 @@ class Scene:
                 SimulatedDrain(server=shop.server, node="n1")
             case "pending":
                 shop.deploy("large", None, uses=0.1, requests=4)
+        for name, after in self.lapses:
+            shop.cluster.clock.call_after(after, lambda name=name: self._fail_probe(shop, name))
         faults, clock = shop.server.faults, shop.cluster.clock
         for error, (method, path), after, lasts in self.errors:
             fault = Fail(error)
             where = {"user": "descheduler", "method": method, "path": path, "times": math.inf}
             clock.call_after(after, lambda fault=fault, where=where: faults.add(fault, **where))
             clock.call_after(after + lasts, lambda fault=fault: faults.remove(fault))
+
+    def _fail_probe(self, shop, name):
+        """Let a workload's pod on n1 be unready for 45 s."""
+        for pod in shop.pods(name):
+            if pod["spec"].get("nodeName") == "n1":
+                set_readiness(shop, pod, ready=False)
+                shop.cluster.clock.call_after(45, lambda pod=pod: set_readiness(shop, pod, ready=True))
 
     def _watch(self, shop, registry):
         outcome = Outcome()
@@ -199,6 +211,12 @@ class Scene:
             ages = (shop.cluster.clock.now() - registry.upgraded.get(uid, math.inf) for uid in uids)
             outcome.upgraded[name] = sum(age > LASTING for age in ages)
         return outcome
+
+
+def set_readiness(shop, pod, *, ready):
+    if shop.server.find("pods", pod["metadata"]["name"], "shop"):
+        with shop.server.writing() as writer:
+            set_ready(("shop", pod["metadata"]["name"]), writer, ready=ready)
 
 
 class _Registry:

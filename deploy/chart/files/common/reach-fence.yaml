@@ -52,8 +52,10 @@ spec:
       variables.target == 'nodes' ? variables.new.?spec.?taints.orValue([]).all(taint,
       taint.key != 'status-taint.cluster-autoscaler.kubernetes.io/bayplan') :
       variables.withdraws && 'bayplan.dev/steered-to' in variables.old.metadata.?annotations.orValue({})
-  - name: mayUndo  # nothing on the pod shows that a plan has nominated its node
-    expression: variables.withdraws
+  - name: mayUndo  # nothing on the pod shows that it is a surge's replacement, or that a plan has nominated its node
+    expression: >-
+      variables.withdraws || variables.target == 'pods' && variables.labels == variables.oldLabels
+      && variables.new.metadata.?annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
   - name: places  # the entries of a list that stand for a pod's namespace
     expression: "request.namespace in variables.protected ? [request.namespace] : [request.namespace, '*']"
   - name: servesDrain  # by a surge; the drainer evicts

@@ -125,7 +125,7 @@ def without_the_right_to_evict(*, replicas=3, after=10):
     return site, site.process("b"), names(site) - names(site, "n2")
 
 
-@pytest.mark.parametrize(("replicas", "after"), [(3, 0), (1, 10)], ids=["starting", "no sibling"])
+@pytest.mark.parametrize(("replicas", "after"), [(3, 0), (1, 10), (3, 10)], ids=["starting", "no sibling", "Ready"])
 def test_without_the_right_to_evict_a_pod_goes_back_if_no_sibling_is_at_risk(replicas, after):
     site, process, before = without_the_right_to_evict(replicas=replicas, after=after)
 
@@ -135,9 +135,10 @@ def test_without_the_right_to_evict_a_pod_goes_back_if_no_sibling_is_at_risk(rep
 
 
 @pytest.mark.parametrize("veto", [False, True])
-def test_without_the_right_to_evict_the_record_says_why_and_only_a_veto_outlasts_the_last_resort(veto):
+def test_without_an_eviction_or_a_cost_the_record_says_why_and_only_a_veto_outlasts_the_last_resort(veto, monkeypatch):
     site, process, before = without_the_right_to_evict()
     annotate(site, "rest", NO_EVICT, str(veto).lower())
+    monkeypatch.setattr("descheduler.moves.surge.undo._cheapen", lambda *_: False)  # as under an older admission policy
 
     process.run(after=10)
     waiting = surge(site)

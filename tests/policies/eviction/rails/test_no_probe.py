@@ -4,10 +4,12 @@ from policies.eviction.rails.no_probe import find_sign, ready_wait
 from policies.eviction.rails.two_copies import Copies, check_copies
 from policies.values.cluster import WorkloadRef
 from policies.values.resources import Resources
+from policies.values.services import Service
 from policies.values.surges import SURGE
 from tests.policies.eviction.scenes import UNREAD, assert_says, cases, scene
 
-PROBED = {"cluster": {}}
+SERVICES = {"default/web": Service(namespace="default", name="web", selector=(("app", "web"),))}
+PROBED = {"cluster": {"services": SERVICES}}
 OFF = {"eviction": {"likeRollingUpdate": False}}
 SEVERAL = {"workload": {"wanted": 5}}
 
@@ -19,7 +21,7 @@ def pod(**fields):
 def judged(given):
     eviction = {"likeRollingUpdate": True} | given.get("eviction", {})
     fields = {"state_sign": "", "work_sign": ""} | given.get("pod", {})
-    return scene({"cluster": {"templates": {}}} | given | {"eviction": eviction, "pod": fields})
+    return scene({"cluster": {"templates": {}, "services": SERVICES}} | given | {"eviction": eviction, "pod": fields})
 
 
 def ask(question, given):
@@ -41,6 +43,7 @@ STORE = pod(data_store="redis")
         "another kind": (STORE | {"workload": {"ref": WorkloadRef("Rollout", "default", "web")}}, None),
         "older snapshot": (pod(state_sign=None), "were not saved"),
         "a sign that only older snapshots have": (pod(state_sign="no-port"), None),
+        "no Service": ({"cluster": {"templates": {}}}, "no Service selects it"),
         "port": (pod(state_sign="5432"), "PostgreSQL"),
         "word": (pod(state_sign="grafana"), "keeps files or sessions"),
         "word with several replicas": (pod(state_sign="grafana") | SEVERAL, None),

@@ -81,6 +81,7 @@ HINT = f'; to let it be evicted first, annotate it {MOVE_FOR_LOAD}: "true"'
         "an error": (web() | THROTTLED, f"{STAYS}429"),
         "an error, and an opt-in": (web(OPTS_IN) | THROTTLED, f"{STAYS}429"),
         "a refused patch, and an opt-in": (web(OPTS_IN) | obstacle("403", PatchCause.PATCH_FAILED), f"{STAYS}403"),
+        "a webhook denies the patch": (web(OPTS_IN) | obstacle("400", PatchCause.WEBHOOK_DENIED), "is evicted"),
         "Recreate": (
             web(strategy=Strategy(recreate=True)),
             f"{STAYS}Deployment default/web has the strategy Recreate{HINT}",

@@ -1,8 +1,8 @@
 # It treats an Argo Rollout like a Deployment. The mark of a detached pod is a label that Cilium ignores.
 #
 # Allows only detaching a pod from its ReplicaSet, re-attaching it, deleting a detached pod whose ReplicaSet is gone, and
-# removing Bayplan's scheduling gate. With these come three changes: making the Deployment or Rollout a detached pod's
-# controller, a `karpenter.sh/do-not-disrupt` that expires, and a mark for Cluster Autoscaler.
+# removing Bayplan's scheduling gate. With these come four changes: making the Deployment or Rollout a detached pod's
+# controller, the lowest deletion cost, a `karpenter.sh/do-not-disrupt` that expires, and a mark for Cluster Autoscaler.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -62,6 +62,10 @@ spec:
     expression: >-
       !variables.marks.exists(mark, mark in variables.labels) && variables.marks.exists(mark,
         mark in variables.oldLabels && variables.labels[?variables.hash] == variables.oldLabels[?mark])
+  - name: cheapens  # a replacement that cannot be evicted
+    expression: >-
+      variables.labels == variables.oldLabels && size(variables.replicaSets) == 1
+      && variables.annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
   - name: ownVeto  # an owner's veto has another form, and cannot be changed
     expression: >-
       (variables.detaches || variables.givesBack)
@@ -104,13 +108,13 @@ spec:
     reason: Forbidden
   - expression: >-
       [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
-        key in ['bayplan.dev/move', 'bayplan.dev/move-deadline']
+        key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
         || key == 'karpenter.sh/do-not-disrupt' && (variables.ownVeto || variables.shortensVeto)
         || key in variables.uncounted && variables.ownUncounted
         || variables.annotations[?key] == variables.oldAnnotations[?key]))
-    message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline
+    message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
     reason: Forbidden
-  - expression: variables.detaches || variables.givesBack || variables.shortensVeto
+  - expression: variables.detaches || variables.givesBack || variables.cheapens || variables.shortensVeto
     message: Bayplan may only move the hash of a ReplicaSet's pod to its own mark, and back
     reason: Forbidden
   - expression: >-
