@@ -16,7 +16,7 @@ from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge import patches
 from policies.surge import state_machine
 from policies.surge.state_machine import surge_of
-from policies.surge.undo import FailedEviction, Step, Verb, next_step
+from policies.surge.undo import FailedEviction, ReplicaSetState, Step, Verb, next_step
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import ROLLBACK_LASTS, Cause, Detachment, Rollback, SurgePhase
@@ -82,14 +82,7 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
         if (raw := patches.read_detached(api, pod, move=move)) is None:
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
-        step = next_step(state, record, failed)
-        if step.verb in {Verb.EVICT_NEW, Verb.EVICT_OLD} and may_evict(api, pod.namespace) is False:
-            why = f"the right to evict pods in {pod.namespace} is missing; run `bayplan give-back`"
-            failed = FailedEviction(why, lasting=True)
-            step = next_step(state, record, failed)
-        if failed is not None and step.verb is Verb.CHEAPEN_NEW:
-            failed = replace(failed, may_cheapen=_cheapen(api, step))
-            step = Step(Verb.ATTACH) if failed.may_cheapen else next_step(state, record, failed)
+        step = _prepare_step(api, state, record, failed)
         if step.verb is Verb.WAIT:
             return Reattachment(obstacle=step.why, evicted=evicted)
         attaches = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
@@ -112,13 +105,29 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
     return Reattachment(obstacle=failed.why if failed else "it keeps changing", evicted=evicted)
 
 
-def _cheapen(api: KubeApi, step: Step) -> bool:
-    """Give the replacement the lowest deletion cost, and return whether that was allowed."""
-    assert step.new is not None  # noqa: S101  # narrows the type
+def _prepare_step(
+    api: KubeApi, state: ReplicaSetState, record: EvictionRecord | None, failed: FailedEviction | None
+) -> Step:
+    """Return the next step that Bayplan is allowed to take. If that needs a deletion cost, set it."""
+    namespace = state.old.namespace
+    step = next_step(state, record, failed)
+    if step.verb in {Verb.EVICT_NEW, Verb.EVICT_OLD} and may_evict(api, namespace) is False:
+        why = f"the right to evict pods in {namespace} is missing; run `bayplan give-back`"
+        failed = FailedEviction(why, lasting=True)
+        step = next_step(state, record, failed)
+    if step.verb is not Verb.CHEAPEN_NEW or step.new is None or failed is None:
+        return step
+    if _cheapen(api, step.new):
+        return Step(Verb.ATTACH)
+    return next_step(state, record, replace(failed, may_cheapen=False))
+
+
+def _cheapen(api: KubeApi, pod: Pod) -> bool:
+    """Give a pod the lowest deletion cost, and return whether that was allowed."""
     try:
-        patches.cheapen(api, step.new)
+        patches.cheapen(api, pod)
     except StatusError as error:
-        _LOG.debug("failed to set the deletion cost of %s: %s", step.new, error)
+        _LOG.debug("failed to set the deletion cost of %s: %s", pod, error)
         return False
     return True
 

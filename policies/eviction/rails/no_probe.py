@@ -9,7 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.max_in_flight import lacks_probe
 from policies.eviction.rails.stateful import is_single
 from policies.eviction.rails.work_in_progress import find_work_sign
-from policies.eviction.rails.workers import NO_SERVICE, has_service
+from policies.eviction.rails.workers import describe_no_service, has_service
 from policies.values.cluster import Workload
 from policies.values.pods import Pod
 from policies.values.state_signs import describe_sign
@@ -41,6 +41,6 @@ def find_sign(pod: Pod, workload: Workload | None, context: EvictionContext) -> 
     if pod.state_sign is None:
         return "its images and ports were not saved"
     if not has_service(pod, context.cluster):
-        return NO_SERVICE
+        return describe_no_service(context.cluster)
     work_sign = find_work_sign(pod, context)
     return describe_sign(pod.state_sign) or (work_sign and f"{work_sign} suggests work in progress")

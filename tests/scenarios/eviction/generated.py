@@ -61,7 +61,7 @@ class Workload:
 
     @property
     def must_stay(self):
-        """Whether a pod that leaves loses a task, its state, a volume, or the connections that come through its node."""
+        """Whether a pod that leaves loses a task, its state, a volume, or connections through its node."""
         has_task = self.is_worker and self.cores > 0.15
         return has_task or self.kind == "StatefulSet" or self.path not in {None, SCRATCH} or self.traffic == "Local"
 
