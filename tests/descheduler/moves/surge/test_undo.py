@@ -154,6 +154,7 @@ def test_pod_that_a_fence_keeps_detached_goes_back_once_its_replica_set_is_retir
     site, process, before, new = landed()
     refusal = Fail(Failure(403, "Forbidden", "ValidatingAdmissionPolicy 'bayplan-reach' denied request"))
     site.server.faults.add(refusal, method="POST", path="*/eviction", times=math.inf)
+    site.server.faults.add(refusal, method="PATCH", path=POD.replace("*", new), times=math.inf)
     CHANGES["observing"](site)
     process.run(after=1)
     assert names(site) == before | {new}
@@ -279,9 +280,9 @@ def test_admission_lets_bayplan_delete_only_a_detached_pod_that_no_replica_set_o
     assert (metadata["name"] not in names(site)) is (state == "orphaned")
 
 
-def test_admission_denies_a_deletion_cost():
+def test_admission_denies_another_annotation():
     site, _ = started()
-    body = {"metadata": {"annotations": {DELETION_COST: "-1"}}}
+    body = {"metadata": {"annotations": {NO_EVICT: "false"}}}
 
     with pytest.raises(Forbidden, match="bayplan-surge"):
         site.server.connect("descheduler").request(
