@@ -14,6 +14,7 @@ from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.loads import DemandModel, Profile
 from simulator.story import scenario
+from tests.scenarios.recommended import EVICTED_FIRST
 
 POLICY = scenario.policy(preset_text(DEFAULT_PRESET)).replace("scheduling-failure", "'off'")
 MARKUP = "</script></title><!--<img src=x onerror=alert(1)>\"'&amp; $title ${1} ü"
@@ -24,7 +25,7 @@ def hot_cluster():
     profiles = {"frontend": Profile(cores=3.0, latency=0.03), "hog": Profile(cores=14.0)}
     cluster = SimulatedCluster(loads=DemandModel(profiles=profiles))
     cluster.server.put(*(node(f"n{at}") for at in range(3)))
-    cluster.server.put(deployment("frontend", namespace="shop", replicas=6, cores=0.5))
+    cluster.server.put(deployment("frontend", namespace="shop", replicas=6, cores=0.5, annotations=EVICTED_FIRST))
     pinned = {"spec": {"nodeSelector": {"kubernetes.io/hostname": "n0"}}, "annotations": {scenario.VETO: "false"}}
     cluster.server.put(deployment("hog", namespace="shop", replicas=1, cores=0.5, **pinned))
     cluster.run(600)
