@@ -10,7 +10,7 @@ from policies.values.workload_kinds import find_mark
 from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.drains import SimulatedDrain
 from simulator.kube.objects import kind_named, merged
-from simulator.kube.rbac import rights_of
+from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, policy_file
 from simulator.webhooks import SimulatedWebhook
@@ -38,6 +38,8 @@ POLICY = {
 
 class DrainSite:
     """Workloads start on n1. `start` adds the spare nodes and Bayplan. `gaps` counts seconds without a Ready pod."""
+
+    may_evict = True  # the chart grants that only in the namespaces of `enforce`
 
     def __init__(self, *, start_after=10.0, **policy):
         self.cluster = SimulatedCluster(start_after=start_after)
@@ -93,6 +95,8 @@ class DrainSite:
         """Start a descheduler, whose user is `leader-N`."""
         self.leaders += 1
         rights = rights_of(ROLES, namespace=OWN, account="bayplan-descheduler")
+        if not self.may_evict:
+            rights = Rights(tuple(grant for grant in rights.grants if "pods/eviction" not in grant.resources))
         self.cluster.descheduler = SimulatedDescheduler(
             self.server, self.cluster.scraper, self.policy, name=f"leader-{self.leaders}", rights=rights
         )

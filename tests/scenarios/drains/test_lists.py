@@ -132,6 +132,7 @@ def test_nothing_but_a_drain_moves_an_add_on(new_site):
 @pytest.mark.parametrize("namespace", ["shop", SYSTEM])
 def test_a_hold_ends_when_its_namespace_leaves_the_list(new_site, namespace, retries):
     site = new_site(start_after=200, enforce=["other"], drains={"enforce": [namespace]})
+    site.may_evict = False
     before = site.add(namespace=namespace).start().names()
     drain = site.drain()
     site.run(3)
@@ -153,8 +154,9 @@ def test_a_hold_ends_when_its_namespace_leaves_the_list(new_site, namespace, ret
 
 @pytest.mark.slow
 def test_a_cancelled_drain_is_undone_without_the_right_to_evict(new_site):
-    site = with_dns(new_site(**ADD_ONS), replicas=2).start()
-    before, drain = site.names(), site.drain()
+    site = with_dns(new_site(**ADD_ONS), replicas=2)
+    site.may_evict = False
+    before, drain = site.start().names(), site.drain()
     site.run(3)
     assert site.detached()
 
