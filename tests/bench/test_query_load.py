@@ -11,12 +11,15 @@ from bench.loads.remote_write import receiving_prometheus
 from bench.rows.queries import MOST_SAMPLES, MOST_SERIES
 from controlplane.processes import RunSandbox
 from policies.values.signals import Freshness
+from simulator.kube.encoding import manifest
 from simulator.kube.server import ApiServer
+from simulator.kube.surge_policy import SURGE_POLICY
 from sources.kube.listing import list_cluster
 from sources.signals.factory import open_signals
 from sources.signals.reader import Inventory
 from tests.backfilled import Undated
 from tests.descheduler.site import Process, Site
+from tests.descheduler.surging import surge_rights
 from tests.goals import policy_with
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
@@ -39,7 +42,8 @@ def site_of_the_fleet(url):
     world, leases = fleet.Fleet(fleet.sizes_of(NODES), rate=0), site.server.all("leases")
     world.began = site.clock.now()
     site.server = ApiServer(site.clock, controllers=())
-    site.server.put(*leases)
+    site.rights = surge_rights()
+    site.server.put(*leases, manifest("validatingadmissionpolicies") | SURGE_POLICY)
     for number in range(NODES):
         for one in population.stored_controllers(number, fleet.PODS_PER_NODE):
             site.server.put(one | {"status": one["status"] | {"observedGeneration": 1}})

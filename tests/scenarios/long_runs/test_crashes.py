@@ -57,7 +57,7 @@ def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
-    monkeypatch.setattr(undo, "find_risk", lambda *_: None)
+    monkeypatch.setattr(undo, "next_step", lambda *_: undo.Step(undo.Verb.ATTACH))
 
     assert finds("expected the replacement")
 
