@@ -14,7 +14,7 @@ from policies.scope import with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
 from policies.values.surges import TEMPLATE_HASH
-from policies.values.workload_kinds import traits_of
+from policies.values.workload_kinds import find_mark, traits_of
 from simulator.kube.encoding import encode_pod
 from simulator.kube.objects import Raw, ServedKind, kind_named, kind_of
 from simulator.kube.server import ApiServer
@@ -104,7 +104,7 @@ class ReplayController:
             else:
                 self._origins[surged["metadata"]["uid"]] = uid
                 self.react(replace(change, type="MODIFIED", now=surged), writer)
-        elif controller_of(change.now) is None:
+        elif controller_of(change.now) is None or find_mark(meta["labels"]):
             self._follow_surge(pod, change.now, writer)
 
     def _replacement(self, pod: Pod, writer: Writer) -> Pod:

@@ -189,7 +189,7 @@ def recording_notes(recording: Recording) -> Iterator[str]:
     """Yield notes on which parts of a replay are simulated, and which information the recording lacks."""
     yield (
         "kube-scheduler, kubelets and controllers are simulated. An evicted pod uses its whole grace period; its "
-        "replacement is Ready 2 s after binding. Services, NetworkPolicies and quotas, which can forbid a surge, are "
+        "replacement is Ready 2 s after binding. NetworkPolicies and quotas, which can forbid a surge, are "
         "not recorded."
     )
     yield from (f"{kind}: {why}." for kind, why in recording.snapshot.lacks.items())

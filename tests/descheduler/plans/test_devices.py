@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from policies.feasibility.devices import selectors
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.kube.faults import Fail
 from simulator.kube.objects import KINDS, Failure
 from sources.kube.listing import list_cluster
@@ -38,7 +38,7 @@ def add(cluster, name, devices, *, on=None, **spec):
     spec = {"schedulerName": cluster.scheduler} | (claiming(name) if devices else {}) | spec
     raw = deployment(name, namespace="default", replicas=1, cores=1, spec=spec)
     raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 80}}
-    cluster.server.put(raw_claim_template(name, devices), raw)
+    cluster.server.put(raw_claim_template(name, devices), raw, service(name, namespace="default"))
     if on:
         cluster.server.bind(pods(cluster, name)[0]["metadata"]["name"], on, "default")
 

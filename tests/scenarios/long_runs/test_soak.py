@@ -20,8 +20,9 @@ from simulator.services import policy_file
 
 @pytest.mark.slow
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize(("seed", "holds"), [(23, False), (20, True)])  # one for each fence; both consolidate
-def test_all_features_together_keep_their_promises(seed, holds):
+# In seed 20, each node has a pod that is outside `enforce`, or whose HPA on memory forbids a surge.
+@pytest.mark.parametrize(("seed", "holds", "consolidates"), [(23, False, True), (20, True, False)])
+def test_all_features_together_keep_their_promises(seed, holds, consolidates):
     # In so short a run, every drained pod has a sibling that serves.
     play = partial(run, seed, minutes=8, waiting=False)
     pair = SoakPair(play(full_capacity=True), play(optional=False))
@@ -29,7 +30,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
     found = [*pair.findings, *pair.setbacks()]
     assert not found, "\n".join((*pair.story, *found))
     assert any(relief.regular and name in pair.together.reliefs for name, relief in pair.alone.reliefs.items())
-    assert any(line.endswith("is closed") for line in pair.together.story)
+    assert any(line.endswith("is closed") for line in pair.together.story) == consolidates
     assert (pair.counts["holds"] > 0) == holds
 
 

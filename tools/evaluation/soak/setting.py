@@ -113,8 +113,9 @@ def populate(stage: Stage, dice: random.Random) -> list[str]:
     """Let kube-scheduler place workloads that request about half of the nodes, and return the Deployments' names."""
     stage.server.put(*(_node(f"node-{number}", number) for number in range(1, _NODES + 1)))
     stage.deploy("db", FIXED_NODES, cores=1, pinned=True, kind="StatefulSet", spec={"nodeSelector": {"pool": "fixed"}})
-    for app in ("queue", "index"):
-        stage.deploy(app, [None] * 3, cores=1, starts_in=30, namespace="search", kind="StatefulSet")
+    # A StatefulSet keeps its nodes, and so does a pod with an HPA on memory. Some must be left that can be emptied.
+    for app, nodes in {"queue": [None] * 3, "index": FIXED_NODES}.items():
+        stage.deploy(app, nodes, cores=1, starts_in=30, namespace="search", kind="StatefulSet")
     apps = [f"app{number}" for number in range(_APPS)]
     for number, app in enumerate(apps):
         namespace, cores = NAMESPACES[number % len(NAMESPACES)], dice.choice((0.25, 0.5, 1, 1, 2))
@@ -140,9 +141,12 @@ def add_crowded_apps(stage: Stage, dice: random.Random) -> None:
 
 
 def add_workers(stage: Stage) -> None:
-    """Add Deployments without a Service or a probe: busy replicas, idle replicas, and a single idle one."""
-    for number, (replicas, uses) in enumerate(((2, 0.5), (3, 0.001), (1, 0.001))):
-        stage.deploy(f"invoicer{number}", [None] * replicas, uses=uses, starts_in=None)
+    """Add Deployments without a Service or a probe: busy replicas, idle replicas, and a single idle one.
+
+    Those that may not move start on the fixed nodes. Elsewhere, they would leave no node that could be emptied.
+    """
+    for number, (nodes, uses) in enumerate(((FIXED_NODES, 0.5), ([None] * 3, 0.001), (FIXED_NODES[:1], 0.001))):
+        stage.deploy(f"invoicer{number}", nodes, uses=uses, starts_in=None)
 
 
 def _constraint(dice: random.Random, app: str, friend: str) -> Raw:

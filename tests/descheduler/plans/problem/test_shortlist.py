@@ -10,8 +10,7 @@ from descheduler.plans.problem.shortlist import shortlisted_pods
 from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.solution import Proof
 from policies.eviction.context import preview_context
-from policies.model.loading import load_preset
-from policies.model.policy import enforcing_in
+from policies.model.loading import load
 from policies.plans.validation import validate_plan
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement, Resources
@@ -23,7 +22,8 @@ from tests.descheduler.plans.problem.loaded import standing
 
 pytestmark = pytest.mark.slow
 
-POLICY = enforcing_in(load_preset("recommended-v2").policy, "*")
+# These pods have no template, so they cannot surge.
+POLICY = load("{preset: recommended-v2, enforce: ['*'], eviction: {onlySafeMoves: false}}", file="p.yaml").policy
 ZONE = "topology.kubernetes.io/zone"
 MARKED = LabelSelector((Requirement("mark", Operator.IN, ("yes",)),))
 APART = Constraints(anti_affinity=(PodTerm(ZONE, MARKED, frozenset({"default"})),))
