@@ -1,18 +1,19 @@
-# Every target makes what it needs first; nothing has to be installed by hand but Python 3.11 to 3.14 and make.
+# Every target makes what it needs first; nothing has to be installed by hand but Python 3.14 and make.
 .DEFAULT_GOAL := help
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DELETE_ON_ERROR:
 
-PYTHON ?= python3
-# Those for which OR-Tools has wheels. A build without the GIL, such as 3.14t, lacks other wheels.
-PYTHON_VERSIONS := 3.11 3.12 3.13 3.14
+NEEDED_PYTHON := $(shell cat .python-version)
+# By its version, since python3 may be a newer one. A build without the GIL, such as 3.14t, lacks wheels.
+PYTHON ?= $(if $(shell command -v python$(NEEDED_PYTHON)),python$(NEEDED_PYTHON),python3)
 PYTHON_VERSION := $(shell $(PYTHON) -c 'import sys; print("%d.%d" % sys.version_info[:2] + "t" * ("t" in sys.abiflags))' 2>/dev/null)
-WRONG_PYTHON = Bayplan needs Python 3.11 to 3.14, but $(PYTHON) is $(or $(PYTHON_VERSION),not one of them): \
-	install 3.14 with your package manager or `uv python install 3.14`, then run `make $(strip $(MAKECMDGOALS) PYTHON=python3.14)`
+WRONG_PYTHON = Bayplan needs Python $(NEEDED_PYTHON), but $(PYTHON) is $(or $(PYTHON_VERSION),no Python 3): \
+	install it with your package manager or `uv python install $(NEEDED_PYTHON)`, \
+	then run `make $(strip $(MAKECMDGOALS) PYTHON=python$(NEEDED_PYTHON))`
 # For uv, which takes the word `python3` to mean any version, and would keep an environment of another one.
 INTERPRETER = "$$($(PYTHON) -c 'import os, sys; print(os.path.realpath(sys.executable))')"
-UV_VERSION := 0.13.9
+UV_VERSION := 0.14.0
 UV := build/uv/bin/uv
 HELM_VERSION := 4.2.0
 HELM := build/helm/bin/helm
@@ -25,17 +26,16 @@ GRYPE_VERSION := 0.110.0
 SCANNERS := build/scanners/bin
 PIP_AUDIT_VERSION := 2.10.1
 TWINE_VERSION := 7.0.0
-ZIZMOR_VERSION := 1.32.0
+ZIZMOR_VERSION := 1.34.0
 TOOL := $(UV) tool run --quiet --python $(INTERPRETER)
-NEWEST_PYTHON ?= build/python/bin/python3
 # Benchmarks run on a Python that was built with profile-guided optimisation (PGO), as the images' Python is.
 BENCH_PYTHON ?= build/bench-python/bin/python3
 BENCH := build/bench
 HAS_PGO := -c 'import sys, sysconfig; sys.exit("--enable-optimizations" not in (sysconfig.get_config_var("CONFIG_ARGS") or ""))'
 VENV := .venv
 BIN := $(VENV)/bin
-# Marks a complete environment. Another version of Python finds no mark, and uv then replaces the environment.
-MARK := .installed-$(PYTHON_VERSION)
+# Marks a complete environment. After a change of .python-version there is no mark, and uv replaces the environment.
+MARK := .installed-$(NEEDED_PYTHON)
 INSTALLED := $(VENV)/$(MARK)
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources webhook
@@ -64,7 +64,7 @@ help help-all test-long e2e measure release prepare scan $(UV): | supported-pyth
 
 .PHONY: supported-python
 supported-python:
-	@$(if $(filter $(PYTHON_VERSIONS),$(PYTHON_VERSION)),:,$(error $(WRONG_PYTHON)))
+	@$(if $(filter $(NEEDED_PYTHON),$(PYTHON_VERSION)),:,$(error $(WRONG_PYTHON)))
 
 ##@ Usage: make TARGET
 
@@ -207,8 +207,8 @@ build/oldest: $(UV)
 	$(UV) pip install --quiet --python $@ --group dev
 	$(UV) pip install --quiet --python $@ --upgrade --resolution lowest-direct --all-extras -r pyproject.toml -e .
 
-build/newest: $(UV) $(NEWEST_PYTHON)
-	$(UV) venv --quiet --clear --python $(NEWEST_PYTHON) $@
+build/newest: $(UV)
+	$(UV) venv --quiet --clear --python $(INTERPRETER) $@
 	$(UV) pip install --quiet --python $@ --all-extras -r pyproject.toml -e . --group dev
 
 .PHONY: fuzz
@@ -406,7 +406,7 @@ demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo o
 ##@ Setting up (the other targets do it for you)
 
 .PHONY: venv
-venv: $(INSTALLED) ## install the locked packages into .venv (PYTHON=python3.14, VENV=FOLDER)
+venv: $(INSTALLED) ## install the locked packages into .venv (PYTHON=PROGRAM, VENV=FOLDER)
 
 .PHONY: build-control-plane
 build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (about 10 minutes)
@@ -452,20 +452,16 @@ $(KUBEADM):
 	elif command -v kubeadm >/dev/null; then install -D "$$(command -v kubeadm)" $@; \
 	else echo "the tests of the installation need micromamba or kubeadm on PATH" >&2; exit 1; fi
 
-# From conda-forge; without micromamba, name one in NEWEST_PYTHON.
-build/python/bin/python3:
-	micromamba create -q -y -p $(CURDIR)/build/python --override-channels -c conda-forge python=$(lastword $(PYTHON_VERSIONS))
-
 # The machine's own if it has PGO, otherwise conda-forge's.
 build/bench-python/bin/python3:
 	@if $(PYTHON) $(HAS_PGO); then \
 		mkdir -p $(@D) && ln -sf "$$($(PYTHON) -c 'import sys; print(sys.executable)')" $@; \
 	elif command -v micromamba >/dev/null; then \
 		echo "installing a Python with PGO from conda-forge into build/bench-python"; \
-		micromamba create -q -y -p $(CURDIR)/build/bench-python --override-channels -c conda-forge python=3.11; \
+		micromamba create -q -y -p $(CURDIR)/build/bench-python --override-channels -c conda-forge python=$(NEEDED_PYTHON); \
 	else \
 		echo "Benchmarks need a Python built with PGO (--enable-optimizations), and $(PYTHON) does not report that." >&2; \
-		echo "Install micromamba, and make will fetch one. Or name one, such as that of 'uv python install 3.11':" >&2; \
+		echo "Install micromamba, and make will fetch one. Or name one, such as that of 'uv python install $(NEEDED_PYTHON)':" >&2; \
 		echo "    make bench BENCH_PYTHON=/path/to/python3" >&2; exit 1; fi
 
 $(ACTIONLINT):

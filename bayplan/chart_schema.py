@@ -9,7 +9,7 @@ import json
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 import yaml
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
@@ -25,7 +25,7 @@ from policies.model.presets import preset_names, preset_text
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.switches import ANY, OFF, SWITCHES
 
-Schema: TypeAlias = dict[str, Any]
+type Schema = dict[str, Any]
 FOLDER: Final = Path("deploy")
 _DRAFT: Final = "http://json-schema.org/draft-07/schema#"  # Helm 3 knows no later one
 _NUMBER: Final = r"-?([0-9]*\.)?[0-9]+"

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from importlib import resources
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import click
 
@@ -18,7 +18,6 @@ from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
-Command = TypeVar("Command", bound=Callable[..., Any])
 _OBJECT_NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")
 _CONTEXT: Final = "bayplan.context"
 
@@ -134,7 +133,7 @@ def _kubeconfig_or_default(_ctx: click.Context, _param: click.Parameter, given: 
     return usual if given is None and not in_pod() and usual.is_file() else given
 
 
-def _kubeconfig_option(
+def _kubeconfig_option[Command: Callable[..., Any]](
     default: str,
     *,
     only_with: str | None = None,
@@ -239,7 +238,7 @@ _SERVICE_OPTIONS: Final = (
 )
 
 
-def common_options(command: Command) -> Callable[..., Any]:
+def common_options[Command: Callable[..., Any]](command: Command) -> Callable[..., Any]:
     """Add the options that both services share. The command receives them as `process: ProcessSettings`."""
     names = ProcessSettings.__dataclass_fields__.keys() - {"context"}
 
@@ -254,17 +253,17 @@ def common_options(command: Command) -> Callable[..., Any]:
     return wrapped
 
 
-def host_option(flag: str, *, meaning: str) -> Callable[[Command], Command]:
+def host_option[Command: Callable[..., Any]](flag: str, *, meaning: str) -> Callable[[Command], Command]:
     """Return an option for a listening address, which a matching `BAYPLAN_*` variable can also set."""
     return _listening_option(flag, str, default="127.0.0.1", meaning=meaning)
 
 
-def port_option(flag: str, *, default: int, meaning: str) -> Callable[[Command], Command]:
+def port_option[Command: Callable[..., Any]](flag: str, *, default: int, meaning: str) -> Callable[[Command], Command]:
     """Return an option for a listening port, which a matching `BAYPLAN_*` variable can also set."""
     return _listening_option(flag, click.IntRange(0, 65535), default=default, meaning=meaning)
 
 
-def _listening_option(
+def _listening_option[Command: Callable[..., Any]](
     flag: str, kind: type[str] | click.IntRange, *, default: object, meaning: str
 ) -> Callable[[Command], Command]:
     variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
@@ -273,7 +272,7 @@ def _listening_option(
     )
 
 
-def diagnostics_access_option(diagnostics: str) -> Callable[[Command], Command]:
+def diagnostics_access_option[Command: Callable[..., Any]](diagnostics: str) -> Callable[[Command], Command]:
     """Return the option that says who may read a service's diagnostics."""
     return click.option(
         "--diagnostics-access",

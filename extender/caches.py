@@ -9,7 +9,7 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.buoyancy.assumed_load import PodTransition, WorkloadPod
 from policies.model.policy import Policy
@@ -27,7 +27,7 @@ from sources.kube.report.consolidation import decode_consolidation
 from sources.kube.report.slo_limits import TOLERANCES, decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_account
 
-PodDecoder: TypeAlias = Callable[[Mapping[str, Any]], Pod]
+type PodDecoder = Callable[[Mapping[str, Any]], Pod]
 _LONGEST_START: Final = 900.0  # seconds; arbitrary. A CronJob never builds up a history.
 
 
@@ -153,7 +153,7 @@ class PodAndNodeCache:
         return self._namesakes[1]
 
     def _services_on(self, node: str, known: Tolerances) -> tuple[str, ...]:
-        return tuple(map(known.name_of, self._workloads_on.get(node, ()), self._kinds_on.get(node, ())))
+        return tuple(map(known.name_of, self._workloads_on.get(node, ()), self._kinds_on.get(node, ()), strict=False))
 
     def _forget_waiter(self, uid: str) -> None:
         self._pending.pop(uid, None)
@@ -216,7 +216,7 @@ class PodAndNodeCache:
             del self._pods_by_kind[workload, kind]
 
 
-Records: TypeAlias = tuple[EvictionRecord, ...]
+type Records = tuple[EvictionRecord, ...]
 
 
 class LedgerCache:
@@ -388,7 +388,7 @@ class CompiledPolicy:
         return replace(pod, constraints=pod_constraints(raw["spec"], namespace=pod.namespace, labels=pod.labels))
 
     @staticmethod
-    def of(policy: Policy, *, digest: str, own_namespace: str) -> "CompiledPolicy":
+    def of(policy: Policy, *, digest: str, own_namespace: str) -> CompiledPolicy:
         """Compile a policy."""
         decode = decode_lean_pod_with_protections if policy.consolidates else decode_lean_pod
         return CompiledPolicy(policy, digest, PodScope.under(policy, own_namespace), decode)

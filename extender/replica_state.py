@@ -74,7 +74,7 @@ class ReplicaState:
         )
 
     @staticmethod
-    def under(compiled: CompiledPolicy) -> "ReplicaState":
+    def under(compiled: CompiledPolicy) -> ReplicaState:
         """Return the initial state of a replica under this policy."""
         compiled_policies = CompiledPolicyCache(compiled)
         cache = PodAndNodeCache()

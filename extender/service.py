@@ -161,7 +161,7 @@ class ExtenderService:
         path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         try:
             pod = decode_checked(self._handler.decode_pod, self._api.request("GET", path, timeout=5.0).body)
-        except (ApiError, MalformedObject):
+        except ApiError, MalformedObject:
             return None
         if not self._refresh():
             return {"error": _WAKING}

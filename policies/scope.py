@@ -61,7 +61,7 @@ class PodScope:
     as_if_listed: bool = False
 
     @staticmethod
-    def of(scope: Scope, own_namespace: str, cluster: Cluster | None = None) -> "PodScope":
+    def of(scope: Scope, own_namespace: str, cluster: Cluster | None = None) -> PodScope:
         """Compile the scope's selector. The result knows nothing of `enforce`."""
         return PodScope(
             scope=scope, selector=scope.pod_selector.compiled(), own_namespace=own_namespace, cluster=cluster
@@ -70,7 +70,7 @@ class PodScope:
     @staticmethod
     def under(
         policy: Policy, own_namespace: str, cluster: Cluster | None = None, *, observing: bool = False
-    ) -> "PodScope":
+    ) -> PodScope:
         """Return the scope of a policy's moves, whichever way it steers them."""
         return PodScope(
             scope=policy.scope,

@@ -175,7 +175,7 @@ class _CooperativeThread:
         self._over = False
         self._error: BaseException | None = None
 
-    def begin(self, turns: "dict[int, _CooperativeThread]") -> None:
+    def begin(self, turns: dict[int, _CooperativeThread]) -> None:
         self._thread.start()
         turns[self._thread.ident or 0] = self
         self._wake()

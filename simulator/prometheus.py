@@ -382,7 +382,7 @@ class _QuerySpec:
     lookback: float = _LOOKBACK_DELTA
 
     @staticmethod
-    def of(name: str, policy: Policy) -> "_QuerySpec":
+    def of(name: str, policy: Policy) -> _QuerySpec:
         signals = policy.signals
         pod = signals.namespace_label[0], signals.pod_label[0]
         if name.startswith("slo/"):

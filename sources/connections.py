@@ -1,6 +1,6 @@
 """Adapt urllib3's connections, so that they accept the same certificates as Kubernetes' own programs.
 
-From 3.13 on, Python rejects certificates that lack a key identifier and authorities that lack a key usage. Go accepts
+Python rejects certificates that lack a key identifier and authorities that lack a key usage. Go accepts
 both, and older EKS and GKE clusters have such certificates. Signatures, dates and host names are still checked.
 """
 

@@ -8,6 +8,7 @@ cannot be bounded, but the request is not sent if the lookup used up the time.
 import io
 import socket
 import time
+from collections.abc import Buffer
 from http.client import HTTPResponse
 from typing import Any
 
@@ -34,7 +35,7 @@ class _BoundedReader(io.RawIOBase):
     def readable(self) -> bool:
         return True
 
-    def readinto(self, buffer: Any) -> int | None:  # noqa: ANN401  # typeshed's buffer type has no public name in 3.11
+    def readinto(self, buffer: Buffer) -> int | None:
         left = self._until - time.monotonic()
         if left <= 0:
             raise TimeoutError("the response did not complete in time")

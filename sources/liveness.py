@@ -104,5 +104,5 @@ def read_failing_tasks(text: str) -> list[Crash]:
     """Return the tasks that a `/healthz` body or a termination message names. Any other text names none."""
     try:
         return [Crash.from_json(fields) for fields in json.loads(text)[_FAILING_TASKS]]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return []

@@ -16,12 +16,12 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
-from typing import Any, Final, Protocol, TypeAlias
+from typing import Any, Final, Protocol
 
 from sources.progress import PROGRESS
 from sources.prometheus.usage import METER
 
-WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
+type WorkerPopen = "subprocess.Popen[bytes]"
 
 _IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
 START_UP_FACTOR: Final = 4  # of the timeout of a first request: on a busy node, imports alone can use it up

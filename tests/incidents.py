@@ -66,7 +66,7 @@ def _run_and_check(item, *, phases):
     __tracebackhide__ = True
     try:
         result = yield
-    except (Exception, pytest.fail.Exception):
+    except Exception, pytest.fail.Exception:
         _check(item, phases)
         raise
     _check(item, phases)

@@ -89,7 +89,7 @@ def test_only_and_args_reach_the_end_to_end_tests():
 @pytest.fixture
 def clone(tmp_path):
     """Return a folder with what make reads first, in which nothing is installed."""
-    for name in ("Makefile", "pyproject.toml", "uv.lock"):
+    for name in ("Makefile", "pyproject.toml", "uv.lock", ".python-version"):
         shutil.copy(ROOT / name, tmp_path)
     return tmp_path
 
@@ -101,21 +101,43 @@ def python_that_is(version, folder):
     return f"PYTHON={program}"
 
 
-@pytest.mark.parametrize("version", ["3.10", "3.15", "3.14t"])
+@pytest.mark.parametrize("version", ["3.13", "3.15", "3.14t"])
 @pytest.mark.parametrize("target", ["demo", "test", "site", "help"])
 def test_another_python_gets_one_sentence_before_anything_is_fetched(clone, version, target):
     result = make(target, python_that_is(version, clone), folder=clone)
 
     (sentence,) = result.stderr.splitlines()
     assert result.returncode != 0
-    assert f"needs Python 3.11 to 3.14, but {clone}/python{version} is {version}: install 3.14 " in sentence
+    assert f"needs Python 3.14, but {clone}/python{version} is {version}: install it " in sentence
     assert f"`make {target} PYTHON=python3.14`" in sentence
     assert not result.stdout
     assert not (clone / "build").exists()
 
 
+def test_make_takes_the_needed_python_where_python3_is_a_newer_one(clone):
+    python_that_is("3.15", clone)
+    (clone / "python3.15").rename(clone / "python3")
+    command = ["/usr/bin/env", "-i", f"PATH={clone}", shutil.which("make"), "supported-python"]
+    for name in ("bash", "cat"):
+        (clone / name).symlink_to(shutil.which(name))
+
+    without = subprocess.run(command, cwd=clone, text=True, capture_output=True, check=False)
+    python_that_is("3.14", clone)
+    beside = subprocess.run(command, cwd=clone, text=True, capture_output=True, check=False)
+
+    assert "needs Python 3.14, but python3 is 3.15" in without.stderr
+    assert (beside.returncode, beside.stderr) == (0, "")
+
+
+def test_the_images_take_the_python_that_make_does():
+    version = (ROOT / ".python-version").read_text().strip()
+
+    for service in ("extender", "descheduler"):
+        assert f"/python:{version}-slim\n" in (ROOT / f"deploy/images/Containerfile.{service}").read_text()
+
+
 def test_without_any_python_make_says_so_and_can_still_clean(clone):
-    assert "but absent is not one of them" in make("demo", "PYTHON=absent", folder=clone).stderr
+    assert "but absent is no Python 3" in make("demo", "PYTHON=absent", folder=clone).stderr
     assert make("clean", "PYTHON=absent", folder=clone).returncode == 0
 
 
@@ -126,7 +148,10 @@ def test_an_environment_is_made_again_whenever_the_python_changes(clone, target,
         (clone / name).symlink_to(shutil.which("true"))
     (clone / environment).mkdir(exist_ok=True)
 
-    runs = [make(target, python_that_is(one, clone), folder=clone) for one in ("3.11", "3.11", "3.14", "3.14", "3.11")]
+    runs = []
+    for version in ("3.14", "3.14", "3.15", "3.15", "3.14"):
+        (clone / ".python-version").write_text(f"{version}\n")
+        runs.append(make(target, python_that_is(version, clone), folder=clone))
 
     assert [run.returncode for run in runs] == [0] * 5
     assert ["uv sync" in run.stdout for run in runs] == [True, False, True, False, True]

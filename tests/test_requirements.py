@@ -42,7 +42,7 @@ def test_a_version_that_breaks_bayplan_is_refused(name, breaking):
 def test_the_makefile_and_the_package_take_the_same_pythons_and_each_has_a_solver():
     classifiers = re.findall(r"Python :: (3\.\d+)", str(PROJECT["classifiers"]))
 
-    assert SUPPORTED == classifiers == re.search("PYTHON_VERSIONS := (.*)", (ROOT / "Makefile").read_text())[1].split()
+    assert SUPPORTED == classifiers == (ROOT / ".python-version").read_text().split()
     assert all(has_wheel("ortools", python, PLATFORMS["linux", "x86_64"]) for python in SUPPORTED)
 
 
@@ -51,11 +51,10 @@ def test_the_makefile_and_the_package_take_the_same_pythons_and_each_has_a_solve
 def test_the_library_for_selectors_is_required_exactly_where_it_has_a_wheel(system, machine, implementation):
     marker = REQUIRED["cel-expr-python"].marker
     where = {"sys_platform": system, "platform_machine": machine, "platform_python_implementation": implementation}
-    pythons = PYTHONS[PYTHONS.index(SUPPORTED[0]) :]
 
-    required = [python for python in pythons if marker.evaluate(where | {"python_version": python})]
+    required = [python for python in SUPPORTED if marker.evaluate(where | {"python_version": python})]
 
-    built = [python for python in pythons if has_wheel("cel-expr-python", python, PLATFORMS[system, machine])]
+    built = [python for python in SUPPORTED if has_wheel("cel-expr-python", python, PLATFORMS[system, machine])]
     assert required == (built if implementation == "CPython" else [])
 
 

@@ -3,7 +3,7 @@
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from prometheus_client import CollectorRegistry
 
@@ -12,8 +12,8 @@ from sources.kube.api import KubeApi
 from sources.kube.informers import ClusterWatch
 from sources.runtime import Clock, Health
 
-Response: TypeAlias = dict[str, Any]
-Task: TypeAlias = Callable[[threading.Event], None]
+type Response = dict[str, Any]
+type Task = Callable[[threading.Event], None]
 
 
 class CurrentPolicy(Protocol):

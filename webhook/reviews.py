@@ -35,7 +35,7 @@ class ReviewEndpoint:
                 request = orjson.loads(body)["request"]
                 uid = request["uid"] if isinstance(request["uid"], str) else ""
                 self._check(request)
-            except (ValueError, KeyError, TypeError, AttributeError):
+            except ValueError, KeyError, TypeError, AttributeError:
                 return self._allow(uid, "malformed")
             try:
                 response = self._reviewer.review(request)

@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:  # the tests need Debian 12, and create namespaces and cgroups
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --cgroupns=host --init --shm-size=1g
       volumes: [/tmp]  # containerd's overlays cannot lie on the container's own
     steps:
@@ -30,21 +30,6 @@ jobs:
     - run: bash .ci/run
       env: {E2E_WITHOUT_LIMITS: "1"}  # real nodes have never run with them (tests/nodes/conftest.py)
 
-  readme:  # its two commands, on the Pythons that .ci/run does not try them with
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.11", "3.12", "3.13"]
-    steps:
-    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-      with: {persist-credentials: false, fetch-depth: 0}
-    - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-      with:
-        python-version: ${{ matrix.python }}
-    - run: make demo test
-
   packaging:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -52,7 +37,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-      with: {python-version: "3.14"}
+      with: {python-version-file: .python-version}
     - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
       with: {init-shell: none}
     - run: make lint-workflows dist

@@ -22,7 +22,7 @@ jobs:
         - {suite: installations, kubernetes: "1.32"}
         - {suite: jobs, kubernetes: "1.37"}
     container:  # as in ci.yaml
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --cgroupns=host --init --shm-size=1g
       volumes: [/tmp]
     steps:

@@ -29,7 +29,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:  # as in ci.yaml, so that what passed there passes here
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --cgroupns=host --init --shm-size=1g
       volumes: [/tmp]
     steps:
@@ -46,7 +46,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       with: {persist-credentials: false}
     - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-      with: {python-version: "3.11"}
+      with: {python-version-file: .python-version}
     - name: Point the links on PyPI at this repository
       run: |
         home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict
 from operator import attrgetter
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from pydantic.alias_generators import to_camel
 
@@ -24,7 +24,7 @@ from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.values.formatting import printable
 from sources.kube.decode.fields import rfc3339
 
-_Cell: TypeAlias = str | float | None
+type _Cell = str | float | None
 _MIB: Final = 2**20
 _MONTHS: Final = (
     "jan|january|feb|february|mar|march|apr|april|may|june?|july?|aug|august|sept?|september|oct|october|"

@@ -81,7 +81,7 @@ def _measure(api: KubeClient, chosen: ChosenPolicy, namespace: str, *, query: bo
     lacks = {}
     try:
         taken = measure_cluster(api, chosen.policy, namespace=namespace, installed=chosen.installed, query=query)
-    except (QueryError, ApiError):  # of the way to Prometheus; any other error comes again
+    except QueryError, ApiError:  # of the way to Prometheus; any other error comes again
         taken = measure_cluster(api, chosen.policy, namespace=namespace, query=False)
     if taken.why_unmeasured and query:
         lacks["the policy's signals"] = taken.why_unmeasured

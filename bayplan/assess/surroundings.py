@@ -38,7 +38,7 @@ class Surroundings:
     live: KubeApi | None = None
 
     @staticmethod
-    def of_files(objects: ObjectsByKind) -> "Surroundings":
+    def of_files(objects: ObjectsByKind) -> Surroundings:
         """Keep only what may be asked for, since raw objects are large.
 
         Pods are read only as a Service's backends, or as parts of the control plane.

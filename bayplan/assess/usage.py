@@ -30,7 +30,7 @@ class Usage:
     peak: float | None = None
 
     @staticmethod
-    def of(pods: Sequence[Pod], resource: str, samples: Sequence[float]) -> "Usage":
+    def of(pods: Sequence[Pod], resource: str, samples: Sequence[float]) -> Usage:
         """Sum up the requests of a workload's pods, and the samples of their use."""
         request = fmean([in_base_units(resource, pod.requests[resource]) for pod in pods])
         return Usage(request=request, mean=fmean(samples) if samples else None, peak=max(samples, default=None))

@@ -7,7 +7,7 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.reporting import reporter
@@ -16,7 +16,7 @@ from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
 from sources.runtime import Clock, SystemClock
 
-_Raw: TypeAlias = Mapping[str, Any]
+type _Raw = Mapping[str, Any]
 _SECONDS: Final = 3.0
 # An idle leader renews its Lease every 5 s, and retries after 2 s. The polls together last longer than that.
 _RENEWAL_POLLS = 16
@@ -109,7 +109,7 @@ def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:
     def renewal() -> str | None:
         try:
             response = api.request("GET", _LEADER.path(namespace), timeout=_SECONDS)
-        except (Forbidden, NotFound):
+        except Forbidden, NotFound:
             return None
         held = _live_holder(response.body, now=response.date or clock.now())
         return response.body["spec"]["renewTime"] if held else None

@@ -221,7 +221,7 @@ def _warn_of_drains(api: KubeApi, namespace: str) -> None:
     try:
         items = api.request("GET", holds_path(namespace), timeout=_READ_SECONDS).body.get("items") or ()
         holds = [decode_checked(decode_hold, raw) for raw in items]
-    except (ApiError, MalformedObject):
+    except ApiError, MalformedObject:
         return
     if opened := [hold for hold in holds if not (hold.ended or hold.observed or hold.phase is HoldPhase.EVICTED)]:
         nodes = ", ".join(sorted({hold.node for hold in opened}))

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
-from typing import Final, TypeAlias
+from typing import Final
 
 from bayplan.doctor.installation import Raw
 from sources.loopback import is_loopback_host
 from sources.signals.reader import first_and_count
 
-_Network: TypeAlias = IPv4Network | IPv6Network
+type _Network = IPv4Network | IPv6Network
 
 AGENT: Final = "konnectivity-agent"
 AGENT_LABELS: Final = ("k8s-app", "app")  # upstream's and GKE's; AKS'

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import wraps
-from typing import TypeAlias
 
 from bayplan.doctor.findings import CannotCheckError, Finding, Severity, note
 from bayplan.doctor.installation import InstallationReader
@@ -12,7 +11,7 @@ from policies.scope import excluded_nodes
 from policies.values.cluster import NODES, Node
 from sources.kube.api import ApiError
 
-_Check: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
+type _Check = Callable[[InstallationReader], Iterator[Finding]]
 
 
 def closable_nodes(installation: InstallationReader) -> list[Node]:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 import click
 
@@ -62,7 +62,7 @@ from policies.values.cluster import PODS
 from sources.kube.api import ApiError, Forbidden
 from sources.kube.extender_proxy import get_page
 
-Step: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
+type Step = Callable[[InstallationReader], Iterator[Finding]]
 
 _OF_THE_WEBHOOK: Final = (
     partial(tasks.check_tasks, service=STEERING),
@@ -204,14 +204,14 @@ def _own_pods(installation: InstallationReader) -> set[str]:
 def _schedulers(installation: InstallationReader) -> list[FoundScheduler] | None:
     try:
         return find_schedulers(installation.cluster(PODS))
-    except (CannotCheckError, ApiError):  # the checks report these
+    except CannotCheckError, ApiError:  # the checks report these
         return None
 
 
 def _lists(installation: InstallationReader) -> dict[str, Any] | None:
     try:
         return lists_of(installation.policy)
-    except (CannotCheckError, ApiError):  # the checks report these
+    except CannotCheckError, ApiError:  # the checks report these
         return None
 
 

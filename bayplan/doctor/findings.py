@@ -38,7 +38,7 @@ class Finding:
     fix: str
     needs: frozenset[str] = field(default=frozenset(), compare=False)
 
-    def explained_by(self, *parts: str) -> "Finding":
+    def explained_by(self, *parts: str) -> Finding:
         """Return this finding, marked as a mere consequence whenever all these parts are down."""
         return replace(self, needs=frozenset(parts))
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 from pathlib import Path, PurePosixPath
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from bayplan.doctor.applying import Applying
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
@@ -32,7 +32,7 @@ from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas
 from sources.kube.listing import list_cluster, list_raw
 
-Raw: TypeAlias = Mapping[str, Any]
+type Raw = Mapping[str, Any]
 EXTENDER: Final = "extender"
 DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
@@ -228,7 +228,7 @@ class InstallationReader:
         try:
             found = {container.service for container in self.containers} & {EXTENDER, STEERING}
             return STEERING in found if len(found) == 1 else self.policy.steers_by_webhook
-        except (CannotCheckError, ApiError):  # other checks report these
+        except CannotCheckError, ApiError:  # other checks report these
             return False
 
     def running(self, *services: str) -> list[InstalledContainer]:
@@ -359,7 +359,7 @@ class InstallationReader:
         try:
             services = {container.service for container in self.containers} - {WEBHOOK}
             alone = services == {DESCHEDULER} and not self.policy.needs_extender and not self.steers_by_webhook
-        except (CannotCheckError, ApiError):  # other checks report these
+        except CannotCheckError, ApiError:  # other checks report these
             return False
         return alone
 
@@ -368,7 +368,7 @@ class InstallationReader:
         cluster = list_cluster(self.api, server_time=self.clock)
         try:
             return EnrolmentReader(self.api, self.namespace, self.clock).add_to(cluster, self.policy)
-        except (CannotCheckError, ApiError):  # some checks need no policy
+        except CannotCheckError, ApiError:  # some checks need no policy
             return cluster
 
     def cluster(self, *needed: str) -> Cluster:

@@ -101,7 +101,7 @@ def _admit(installation: InstallationReader, namespace: str, pod: Raw) -> Raw | 
     path = f"/api/v1/namespaces/{namespace}/pods"
     try:
         admitted = installation.api.request("POST", path, query={"dryRun": "All"}, body=pod).body
-    except (Conflict, ServerError, TooManyRequests):  # these say nothing about the pod
+    except Conflict, ServerError, TooManyRequests:  # these say nothing about the pod
         raise
     except StatusError as refusal:
         return str(refusal)

@@ -58,13 +58,13 @@ class QueryLoad:
     is_billed: bool = False  # as the clouds' managed services are, by what is read
 
     @staticmethod
-    def of(installation: InstallationReader) -> "QueryLoad | None":
+    def of(installation: InstallationReader) -> QueryLoad | None:
         """Ask the services. Return None if the policy reads no Prometheus, or cannot be read."""
         try:
             if not installation.policy.reads_prometheus:
                 return None
             containers = installation.running(EXTENDER, DESCHEDULER, PAGE)
-        except (CannotCheckError, ApiError):  # the checks report these
+        except CannotCheckError, ApiError:  # the checks report these
             return None
         askers = dict.fromkeys(asker for container in containers for asker in _askers(installation, container))
         return QueryLoad([*askers], is_billed=installation.policy.signals.prometheus.cloud_auth is not None)
@@ -134,7 +134,7 @@ def _pod(name: str, readyz: Mapping[str, Any]) -> _Asker:
         counts = readyz["prometheus"]
         usage = QueryUsage(*(int(counts[field]) for field in QueryUsage._fields))
         seconds = max(1, int(counts["seconds"]))
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return _Asker(f"pod/{name}", caveat="its release does not count" if readyz else "it does not answer")
     young = "it started less than 30 minutes ago, and a start asks for more"
     return _Asker(f"pod/{name}", usage, seconds, young if seconds < _SETTLED_AFTER else "")

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from http import HTTPStatus
 from itertools import chain, repeat
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
@@ -16,7 +16,7 @@ from sources.kube.api import ApiError
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
 from sources.signals.prober import NOT_YET
 
-GetPage: TypeAlias = Callable[[ExtenderPod, str], AdminPage]
+type GetPage = Callable[[ExtenderPod, str], AdminPage]
 _PREFIX: Final = "bayplan_extender_"
 
 

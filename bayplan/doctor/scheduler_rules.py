@@ -65,7 +65,7 @@ def _hard_rules(entry: ProfileEntry, origin: str) -> SchedulerProfile:
         return SchedulerProfile.model_validate(fields)
     except ValidationError as problem:
         why = "; ".join(f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in problem.errors())
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         why = "expected the fields that kube-scheduler documents"
     raise CannotCheckError(
         f"the pluginConfig of {entry.scheduler_name} in {origin} cannot be read: {why}",

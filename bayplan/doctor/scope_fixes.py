@@ -40,7 +40,7 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
     used = sorted({pod.scheduler_name for pod in pods})
     try:
         extended = extended_schedulers(installation)
-    except (CannotCheckError, ApiError):
+    except CannotCheckError, ApiError:
         if unknown := [name for name in used if name not in in_scope]:
             yield (
                 f"if {unknown[0]} calls the extender, {write_value(_NAMES, f'[{unknown[0]}]')}; "

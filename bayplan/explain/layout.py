@@ -32,7 +32,7 @@ def section(title: str, lines: Iterable[str]) -> list[str]:
 def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return each row as a line, with its cells padded to columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)) for row in rows]
+    return ["  ".join(map(str.ljust, row, widths, strict=False)) for row in rows]
 
 
 def to_the_second(timestamp: str | None) -> str:

@@ -6,7 +6,7 @@ from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
 from bayplan.cluster.signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
@@ -65,7 +65,7 @@ from sources.signals.prometheus.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, pod_use_failure
 
-Json: TypeAlias = dict[str, Any]
+type Json = dict[str, Any]
 
 
 def eviction_context(

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
 from pydantic import BaseModel, ValidationError
 
@@ -12,7 +12,7 @@ from policies.model.document import path_text
 from policies.model.fields import FROM_TEXT, duration_text, shown
 from policies.values.workload_kinds import JOB
 
-Rules: TypeAlias = dict[str, Raw]
+type Rules = dict[str, Raw]
 """The settings of rules by their name. A `limits` entry has no window yet, and `source` marks a rule for load."""
 
 PACKING: Final = "HighNodeUtilization"  # it becomes no rule; see `packing.py`

@@ -4,12 +4,11 @@ import difflib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Any, Final, TypeAlias, TypeVar
+from typing import Any, Final
 
 from policies.model.fields import shown
 
-Raw: TypeAlias = dict[str, Any]
-_Value = TypeVar("_Value", bool, int, str, list[Any], Raw)
+type Raw = dict[str, Any]
 _TYPE_NAMES: Final[Mapping[type, str]] = {
     bool: "true or false",
     int: "a whole number",
@@ -58,7 +57,7 @@ class Settings:
         """Return the name of a key in the report; without a key, that of the mapping."""
         return ".".join(filter(None, (self.label, self.written_as.get(key, key))))
 
-    def get(self, key: str, kind: type[_Value]) -> _Value | None:
+    def get[Value: (bool, int, str, list[Any], Raw)](self, key: str, kind: type[Value]) -> Value | None:
         """Return a value, or None if it is missing or null.
 
         Raises:
@@ -79,11 +78,11 @@ class Settings:
             raise CannotImportError(f"{self.name(key)}: expected a list of strings, got {shown(items)}")
         return list(dict.fromkeys(items))
 
-    def section(self, key: str) -> "Settings":
+    def section(self, key: str) -> Settings:
         """Return a nested mapping, which is empty if the key is missing."""
         return Settings(self.get(key, dict) or {}, self.name(key), self.notes)
 
-    def sections(self, key: str) -> list["Settings"]:
+    def sections(self, key: str) -> list[Settings]:
         """Return a list of mappings."""
         items = self.get(key, list) or []
         if not all(isinstance(element, dict) for element in items):
@@ -98,7 +97,7 @@ class Settings:
         """Report what becomes of a key; with an empty key, of the mapping itself."""
         self.notes.append(Note(outcome, self.name(key), text))
 
-    def carry_over(self, key: str, kind: type[_Value], to: str = "") -> Raw:
+    def carry_over[Value: (bool, int, str, list[Any], Raw)](self, key: str, kind: type[Value], to: str = "") -> Raw:
         """Return a setting that means the same here, under its name here. It is left out if it is false or empty."""
         value = self.get(key, kind)
         if not value:

@@ -151,7 +151,7 @@ def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, s
     return load(text, file=where), where
 
 
-def _finish_live(report: "Report", *, fields: dict[str, Any] | None) -> NoReturn:
+def _finish_live(report: Report, *, fields: dict[str, Any] | None) -> NoReturn:
     """Print the report on the signals, and exit with its status.
 
     If `fields` is given, the report is merged into it and printed as JSON.

@@ -1,7 +1,5 @@
 """`bayplan descheduler run`: run the descheduler as a service or for a single cycle."""
 
-from __future__ import annotations
-
 import logging
 import os
 import socket

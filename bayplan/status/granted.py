@@ -47,7 +47,7 @@ def is_fenced_to_observe(installation: InstallationReader) -> bool | None:
     """Return whether the API server lets Bayplan only undo its changes, or None if that cannot be read."""
     try:
         reach = read_reach(installation)
-    except (ApiError, CannotCheckError):
+    except ApiError, CannotCheckError:
         return None
     return reach is not None and reach.only_undoing
 
@@ -56,7 +56,7 @@ def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, 
     """Return the fence's lists, and where the policy's differ. None if it is not in force, or cannot be read."""
     try:
         reach = read_reach(installation)
-    except (ApiError, CannotCheckError):
+    except ApiError, CannotCheckError:
         return None
     if reach is None:
         return None

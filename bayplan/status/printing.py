@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS
 from bayplan.explain.load import describe_load, describe_user, estimates_pressure
@@ -19,7 +19,7 @@ from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
 
-_Json: TypeAlias = Mapping[str, Any]
+type _Json = Mapping[str, Any]
 MOST_LINES: Final = layout.MOST_LINES
 _MOST_REASONS: Final = 3
 _LONGEST_REASON: Final = 170  # characters, or two lines

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
@@ -70,7 +70,6 @@ from sources.kube.report.waiting import decode_reported
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
 _NOT_RUNNING: Final = "not-running"
-_Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
 _MOST_UNBOUND: Final = 500  # more than get a line, since the new pods of a rollout get none
 _FIRST_CYCLE: Final = 120.0  # seconds after installing, in which the lack of a report is no fault
@@ -151,7 +150,7 @@ class StatusReader:
         """Return only the status' `load`, without top users, or None if it cannot be read."""
         return self._part("hot nodes", lambda: self._hot_nodes(self._policy()))
 
-    def _part(self, name: str, read: Callable[[], _Part]) -> _Part | None:
+    def _part[Part](self, name: str, read: Callable[[], Part]) -> Part | None:
         try:
             return read()
         except Unauthorized:

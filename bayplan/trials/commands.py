@@ -7,7 +7,6 @@ from collections.abc import Callable, Sequence
 from contextlib import closing
 from pathlib import Path
 from threading import Event
-from typing import TypeVar
 
 import click
 
@@ -47,7 +46,6 @@ _seed_option = click.option(
     show_default=True,
     help="Random seed, for reproducible runs.",
 )
-_Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
 
 @click.command(epilog=examples("bayplan simulate", "bayplan simulate misplaced-pods"))
@@ -229,10 +227,10 @@ def _with_hardware_counters(policy: Policy) -> Policy:
     return policy.model_copy(update={"signals": policy.signals.model_copy(update={"resources": resources})})
 
 
-def _run_and_print(
+def _run_and_print[Tried: Policy | None](
     report: TrialReport,
-    policies: Sequence[tuple[str, _Tried]],
-    open_trial: Callable[[_Tried], Trial],
+    policies: Sequence[tuple[str, Tried]],
+    open_trial: Callable[[Tried], Trial],
     *,
     html: Path | None,
     output: str,

@@ -9,7 +9,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 import numpy as np
 
@@ -29,8 +29,6 @@ from policies.values.node_sizes import accelerators_in, count_accelerators
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Constraints, ExpectedPod, Pod, PodTerm, is_stateful
 from policies.values.resources import PODS
-
-Term = TypeVar("Term")
 
 _NODE_AIMS: Final = (
     (soft.PreferNoScheduleRule, preferences.TAINTS),
@@ -290,7 +288,7 @@ class PlacementGuards:
                 self._confine(pod.uid, home | ~np.any([closure.rows for closure in closures], axis=0), why=_ORIGINAL)
 
 
-def _carriers(pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[Term]]) -> dict[Term, list[Pod]]:
+def _carriers[Term](pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[Term]]) -> dict[Term, list[Pod]]:
     """Group pods by the terms that they declare."""
     found: dict[Term, list[Pod]] = defaultdict(list)
     for pod in pods:

@@ -46,7 +46,7 @@ class PosedConsolidation:
     confined: Mapping[str, Sequence[tuple[str, Mask]]] = field(default_factory=dict)
     limits: ServiceLimits | None = None
 
-    def within(self, limits: ServiceLimits | None) -> "PosedConsolidation":
+    def within(self, limits: ServiceLimits | None) -> PosedConsolidation:
         """Return the problem under services' limits."""
         if limits is None:
             return self

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
 from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, on_one_clock
@@ -27,7 +26,7 @@ from sources.runtime import Clock
 from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
 from sources.snapshots.snapshot import Snapshot, Use
 
-SignalReaderFactory: TypeAlias = Callable[[Policy, InventoryProvider], OpenReader]
+type SignalReaderFactory = Callable[[Policy, InventoryProvider], OpenReader]
 
 
 def take_live_snapshot(

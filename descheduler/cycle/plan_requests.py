@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Final
 
 from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
@@ -22,7 +22,7 @@ from policies.values.evictions import Outcome, Victim
 from policies.values.signals import Grid
 
 # The pods that lack a destination, by the name of their rule. Each tuple has the UIDs of one node's pods.
-_StuckPods: TypeAlias = dict[str, list[tuple[str, ...]]]
+type _StuckPods = dict[str, list[tuple[str, ...]]]
 # The rules that set no limits of their own share one relief plan. This stands in for their names.
 _RULES_WITHOUT_LIMITS: Final = ""
 

@@ -21,7 +21,7 @@ class ScoredNodes:
     standings: Mapping[str, NodeStanding]
 
     @staticmethod
-    def of(state: CycleState, loaded: LoadedPolicy, *, at: float) -> "ScoredNodes":
+    def of(state: CycleState, loaded: LoadedPolicy, *, at: float) -> ScoredNodes:
         """Return a cycle's scores."""
         standings = state.standings or state.with_standings({}).standings
         return ScoredNodes(at=at, loaded=loaded, nodes=state.cluster.nodes, standings=standings)

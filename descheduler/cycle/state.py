@@ -7,7 +7,7 @@ import itertools
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 import numpy as np
 
@@ -66,7 +66,7 @@ SEVERAL_CLUSTERS: Final = "several-clusters"
 
 What to do: Add the label from the message to `signals.prometheus.selector`.
 """
-Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
+type Landed = tuple[tuple[EvictionRecord, Verification], ...]
 _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 
 
@@ -191,7 +191,7 @@ class CycleState:
             nodes |= analysis.nodes_of_concern(self.analysis)
         return TraceScope(nodes=nodes, pods=departed_load.leaving_pods(self.cluster, nodes))
 
-    def passing_over(self, outcomes: Iterable[Outcome]) -> "CycleState":
+    def passing_over(self, outcomes: Iterable[Outcome]) -> CycleState:
         """Return the state in which the rules for nodes skip those of these outcomes, unless memory is running out."""
         if self.analysis is None or not (new := [*outcomes]):
             return self
@@ -200,14 +200,14 @@ class CycleState:
         nodes = frozenset(outcome.proposal.node or "" for outcome in known)
         return replace(self, passed_over=known, analysis=replace(self.analysis, passed_over=nodes))
 
-    def only_for(self, node: str) -> "CycleState":
+    def only_for(self, node: str) -> CycleState:
         """Return the state in which the rules for nodes skip all others. Those still count as overloaded."""
         if (seen := self.analysis) is None:
             return self
         others = seen.passed_over.union(seen.cluster.nodes.keys() - {node})
         return replace(self, analysis=replace(seen, passed_over=others))
 
-    def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
+    def without_gone(self, traces: Mapping[str, Traces | None]) -> CycleState:
         """Return the state reanalysed without the load of pods that have already left on their own."""
         if self.analysis is None:
             return self
@@ -215,7 +215,7 @@ class CycleState:
         judged = analysis.without_departed_load(self.analysis, self.history, traces)
         return replace(self, analysis=judged, troubles={**self.troubles, **lost})
 
-    def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> "CycleState":
+    def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> CycleState:
         """Return the state with an entry in `troubles` for each query in `asked` that failed.
 
         Existing entries are not overwritten.
@@ -223,13 +223,13 @@ class CycleState:
         found = {f"signal/{name}": failures[name] for name in asked if name in failures}
         return replace(self, troubles={**found, **self.troubles}) if found else self
 
-    def with_pod_use(self, use: Mapping[str, Grid]) -> "CycleState":
+    def with_pod_use(self, use: Mapping[str, Grid]) -> CycleState:
         """Return the state with the per-pod usage that the rules need added to it."""
         return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
 
     def with_standings(
         self, workloads: Mapping[str, Grid], *, arrivals: Mapping[str, Candidate] | None = None
-    ) -> "CycleState":
+    ) -> CycleState:
         """Return the state with the node scores that are used to choose destinations.
 
         The scores include the estimated load of pods that were bound too recently to be measured. `workloads` maps a
@@ -258,14 +258,14 @@ class CycleState:
         }
         return replace(self.history, resources=resources)
 
-    def with_use_history(self, past: Mapping[str, UseHistory]) -> "CycleState":
+    def with_use_history(self, past: Mapping[str, UseHistory]) -> CycleState:
         """Return the state with the workloads' past usage of each resource."""
         resources = {
             name: replace(readings, history=past.get(name)) for name, readings in self.history.resources.items()
         }
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
-    def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
+    def with_records(self, changed: tuple[EvictionRecord, ...]) -> CycleState:
         """Return the state with these ledger records updated."""
         return replace(self, ledger=replace(self.ledger, records=self.ledger.records.updated(changed)))
 

@@ -63,7 +63,7 @@ class SurgeStarter:
         """Tell who drains a hold's node. It is read anew: the eviction follows the cordon within milliseconds."""
         try:
             raw = self._api.request("GET", f"/api/v1/nodes/{hold.node}").body
-        except (NotFound, Forbidden):
+        except NotFound, Forbidden:
             return Drainer.UNKNOWN
         return identify_drainer(
             hold.caller, decode_checked(decode_node, raw), settings, cordoned_by=decode_cordoner(raw)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from operator import attrgetter
 from threading import Event, Lock
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from descheduler.ledger.streaks import in_streaks
@@ -37,7 +37,7 @@ _LOG: Final = logging.getLogger("descheduler.ledger")
 
 OBSERVED_PREFIX: Final = "observed-"
 
-StillRuns: TypeAlias = Callable[[EvictionRecord], bool | None]
+type StillRuns = Callable[[EvictionRecord], bool | None]
 _WITHOUT_OUTCOME: Final = frozenset({RecordState.INTENT, RecordState.UNKNOWN})
 _MERGE: Final = "application/merge-patch+json"
 _WRITE_SECONDS: Final = 5.0
@@ -204,7 +204,7 @@ class Ledger:
         """Accept a plain tuple too."""
         object.__setattr__(self, "records", as_records(self.records))
 
-    def without(self, name: str) -> "Ledger":
+    def without(self, name: str) -> Ledger:
         """Return the ledger without one record, so that a retry does not count against itself."""
         return replace(self, records=self.records.without({name}))
 
@@ -250,7 +250,7 @@ class LedgerArchive:
     listed_at: float = 0.0
 
     @staticmethod
-    def of(labelled: Iterable[tuple[int | None, EvictionRecord]], *, now: float, listed_at: float) -> "LedgerArchive":
+    def of(labelled: Iterable[tuple[int | None, EvictionRecord]], *, now: float, listed_at: float) -> LedgerArchive:
         """Collect the closed periods from all records and their periods. `now` is the API server's time."""
         periods: defaultdict[int, list[EvictionRecord]] = defaultdict(list)
         # A writer takes the period from its last list, so it may still use the one that has just ended.
@@ -266,7 +266,7 @@ class LedgerArchive:
         """Return whether the archive is recent enough to rely on, and large enough to save time."""
         return monotonic - self.listed_at <= _GOOD_FOR and sum(map(len, self.periods.values())) >= _FEWEST_RECORDS
 
-    def without(self, name: str) -> "LedgerArchive":
+    def without(self, name: str) -> LedgerArchive:
         """Return the archive without the period of one record, which has been changed or deleted."""
         if name not in self._by_name:
             return self

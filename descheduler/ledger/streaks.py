@@ -8,7 +8,6 @@ import math
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice, takewhile
-from typing import TypeAlias
 
 from policies.eviction.rails.history import FIRST_RETRY, helped, is_unhelpful
 from policies.model.policy import Policy
@@ -16,7 +15,7 @@ from policies.values.evictions import Action, EvictionRecord, RecordState
 from policies.values.plans import CONSOLIDATION
 from policies.values.surges import FAILURES
 
-_Test: TypeAlias = Callable[[EvictionRecord], bool]
+type _Test = Callable[[EvictionRecord], bool]
 
 
 def in_streaks(records: Sequence[EvictionRecord], policy: Policy, *, horizon: float, kept: set[str]) -> set[str]:

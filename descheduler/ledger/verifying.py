@@ -56,7 +56,7 @@ def _left_early(record: EvictionRecord, cluster: Cluster) -> bool:
     return cluster.now < record.gone_by and record.counts and has_left(record, cluster)
 
 
-def _verify_record(record: EvictionRecord, search: "_ReplacementFinder", patience: LandingTimes) -> Verification:
+def _verify_record(record: EvictionRecord, search: _ReplacementFinder, patience: LandingTimes) -> Verification:
     cluster = search.cluster
     late = cluster.now - record.at >= patience.timeout
     pending = replace(record.verification, landing=Landing.TIMED_OUT, ready_at=None) if late else record.verification

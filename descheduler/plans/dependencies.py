@@ -5,7 +5,7 @@ import random
 from collections.abc import Callable, Collection, Container, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
-from typing import Final, Protocol, TypeAlias
+from typing import Final, Protocol
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
@@ -38,7 +38,7 @@ from sources.runtime import Clock
 _SOLVE_BUCKETS: Final = (0.01, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 60.0)
 _PLAN_BUCKETS: Final = (1.0, 2.0, 5.0, 10.0, 20.0, 40.0, 60.0, 90.0, 120.0, 300.0)
 
-ReadCluster: TypeAlias = Callable[[], Cluster]
+type ReadCluster = Callable[[], Cluster]
 
 
 class PlanMetrics:

@@ -76,7 +76,7 @@ class LoadMeasurements(ExpectedUse):
     meter: LoadMeter | None = None
     confirmation: Confirmation | None = None
 
-    def with_use(self, use: Mapping[str, Mapping[str, float]]) -> "LoadMeasurements":
+    def with_use(self, use: Mapping[str, Mapping[str, float]]) -> LoadMeasurements:
         """Return the measurements with the own use of more pods."""
         merged = {name: {**self.use.get(name, {}), **by_uid} for name, by_uid in use.items()}
         return replace(self, use={**self.use, **merged})

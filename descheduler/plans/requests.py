@@ -69,7 +69,7 @@ class PlanRequest:
         """Return whether an observed plan is left out if an earlier one has seated the same pods."""
         return self.purpose.name == RULE and (policy.paces_plans or self.observed)
 
-    def serving(self, purpose: PlanPurpose) -> "PlanRequest":
+    def serving(self, purpose: PlanPurpose) -> PlanRequest:
         """Return the request as it is solved in one of its turns."""
         return replace(self, trigger=UNHELD, purpose=purpose) if purpose is UNHELD_PODS else self
 

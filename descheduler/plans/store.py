@@ -98,7 +98,7 @@ class PlanStore:
         """
         try:
             self._noted(self._update(plan, {"status": custom_resources.encode_plan_status(plan)}), as_=plan)
-        except (api.NotFound, api.Conflict):
+        except api.NotFound, api.Conflict:
             return self._ended(plan)
         except (api.ApiError, MalformedObject) as error:
             _LOG.warning("failed to write final status %s of plan %s: %s", plan.phase, plan.name, error)
@@ -161,7 +161,7 @@ class PlanStore:
         body = {"preconditions": {"uid": plan.uid}}
         try:
             self._api.request("DELETE", path, body=body, timeout=_CALL_SECONDS)
-        except (api.NotFound, api.Conflict):
+        except api.NotFound, api.Conflict:
             return True
         except api.ApiError as error:
             _LOG.warning("failed to delete plan %s: %s", plan.name, error)
@@ -325,7 +325,7 @@ class PlanSlotStore:
     def _renew(self, held: PlanSlot) -> None:
         try:
             self._put(held)
-        except (api.Conflict, api.NotFound):
+        except api.Conflict, api.NotFound:
             # The answer to our own last write was lost, or another client wrote or deleted the slot.
             seen = self.read()
             if self._is_ours(seen):

@@ -3,8 +3,6 @@
 All of these are passed in, so that tests and the simulator can run a whole process on the in-memory API.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 In the loop, a replica that does not hold the Lease usually stands by, and a cycle that fails does not end the process.
 """
 
-from __future__ import annotations
-
 import logging
 import math
 from collections.abc import Callable

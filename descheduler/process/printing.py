@@ -1,7 +1,5 @@
 """A cycle's result as a terminal table or as JSON."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING, Any, Final
 

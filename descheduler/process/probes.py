@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from prometheus_client import CONTENT_TYPE_LATEST
 
@@ -17,7 +17,7 @@ from sources.liveness import LivenessAnswer
 from sources.loopback import is_loopback_request
 
 _LOG: Final = logging.getLogger("descheduler.running")
-_Response: TypeAlias = tuple[HTTPStatus, bytes, str]  # status, body and content type
+type _Response = tuple[HTTPStatus, bytes, str]  # status, body and content type
 _TEXT: Final = "text/plain; charset=utf-8"
 _POLL_SECONDS: Final = 0.5
 # The others are free text, which may name pods.

@@ -3,8 +3,6 @@
 It says so in the report, and undoes what an earlier process left unfinished: nobody else may come to do that.
 """
 
-from __future__ import annotations
-
 import threading
 
 from descheduler.consolidation import patches

@@ -10,8 +10,6 @@ The loop (`run_loop`) goes through these steps:
 A single run (`run_once`) lists the cluster instead of watching it. It runs one cycle and at most one plan.
 """
 
-from __future__ import annotations
-
 import logging
 import threading
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Keeps one signal reader open from cycle to cycle, and replaces it when the policy changes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from descheduler.process.config import OpenSignals

@@ -4,8 +4,6 @@ There are four: the cycles, the planner, the controller of the nodes that consol
 The loop gives them a `watch` of the cluster. A single run passes None, and the cluster is read by list requests.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, Final
 

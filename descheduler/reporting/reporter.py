@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 import numpy as np
 
@@ -59,7 +59,7 @@ _LONGEST_PERIOD: Final = 3600.0  # a longer gap is treated as an outage
 MOST_NODES: Final = 5
 MOST_USERS: Final = 3
 
-_Edit: TypeAlias = Callable[[dict[str, Any]], dict[str, Any]]
+type _Edit = Callable[[dict[str, Any]], dict[str, Any]]
 
 
 class Reporter:
@@ -191,7 +191,7 @@ class Reporter:
             for _ in range(_TRIES):
                 try:
                     self._try(edit)
-                except (api.Conflict, api.AlreadyExists):
+                except api.Conflict, api.AlreadyExists:
                     continue
                 return True
         except api.ApiError as error:

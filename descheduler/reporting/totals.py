@@ -17,7 +17,7 @@ the annotation.
 import logging
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.totals.adding import open_account, with_fewer_marks, with_fewer_names
 from policies.values.gains import Followed
@@ -31,7 +31,7 @@ _MOST_MARKS: Final = 1500
 _MOST_NAMED_ROWS: Final = 3000
 
 # After a conflict it is called again, with the newer account.
-Count: TypeAlias = Callable[[Account], Account]
+type Count = Callable[[Account], Account]
 
 
 def with_totals(report: dict[str, Any], *, count: Count, now: float) -> dict[str, Any]:

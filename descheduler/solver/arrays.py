@@ -5,7 +5,7 @@ A plan is an array `where` holding each pod's node. docs/design/plans.md explain
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 import numpy.typing as npt
@@ -13,8 +13,8 @@ import numpy.typing as npt
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options
 
-Ints: TypeAlias = npt.NDArray[np.int64]
-Bools: TypeAlias = npt.NDArray[np.bool_]
+type Ints = npt.NDArray[np.int64]
+type Bools = npt.NDArray[np.bool_]
 NOWHERE: Final = -1
 _MAX_EXACT_AMOUNT: Final = 2**46  # 70 TB: sums over 100,000 pods fit into 64 bits
 
@@ -344,7 +344,7 @@ def score(tables: ProblemArrays, where: Ints) -> PlanScore:
     )
 
 
-def _by_tier(tables: ProblemArrays, chosen: "np.ndarray[tuple[int], np.dtype[np.bool_]]") -> tuple[int, ...]:
+def _by_tier(tables: ProblemArrays, chosen: np.ndarray[tuple[int], np.dtype[np.bool_]]) -> tuple[int, ...]:
     return tuple(np.bincount(tables.tier[chosen], minlength=tables.tiers).tolist())
 
 

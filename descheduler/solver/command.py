@@ -62,7 +62,7 @@ class CommandSolver:
         """Return the last answer that the program gave, or raise `ExternalError`."""
         return self._ask(problem, options, stop)[0]
 
-    def _ask(self, problem: Problem, options: Options, stop: Stop) -> tuple[protocol.Answer, "ExternalError | None"]:
+    def _ask(self, problem: Problem, options: Options, stop: Stop) -> tuple[protocol.Answer, ExternalError | None]:
         """Return the last complete answer and, if the program was killed, the reason."""
         # `start` is not part of the protocol, and a program may reject unknown fields.
         request = protocol.encode(protocol.Request(problem=problem, options=replace(options, start=None)))
@@ -84,7 +84,7 @@ class CommandSolver:
             raise ExternalError("malformed", f"{self._command[0]}: {malformed}") from malformed
 
     def _run(
-        self, stdin: IO[bytes], stdout: IO[bytes], stderr: IO[bytes], *, deadline: "_Deadline"
+        self, stdin: IO[bytes], stdout: IO[bytes], stderr: IO[bytes], *, deadline: _Deadline
     ) -> ExternalError | None:
         """Run the program; return the reason if it was killed."""
         try:
@@ -130,7 +130,7 @@ class _Deadline:
         return "late", f"{program}: timed out after {self._limit:g} s"
 
 
-def _wait(child: "subprocess.Popen[bytes]", output: Sequence[IO[bytes]], deadline: _Deadline) -> bool:
+def _wait(child: subprocess.Popen[bytes], output: Sequence[IO[bytes]], deadline: _Deadline) -> bool:
     """Return whether the program exited within its limits.
 
     The process is not reaped, so that its process group ID cannot be reused before the group is killed.
@@ -142,7 +142,7 @@ def _wait(child: "subprocess.Popen[bytes]", output: Sequence[IO[bytes]], deadlin
     return _largest(*output) <= _MOST_BYTES
 
 
-def _end_group(child: "subprocess.Popen[bytes]") -> None:
+def _end_group(child: subprocess.Popen[bytes]) -> None:
     """Kill the program's process group, if it still exists."""
     with suppress(ProcessLookupError, PermissionError):
         os.killpg(child.pid, signal.SIGKILL)

@@ -137,12 +137,12 @@ class NeighbourhoodSearch:
         frame = subproblem_around(search.prepared, search.where, sites, waiting)
         return Model(frame, evict_for_count=search.options.evict_for_count)
 
-    def _draw(self, weights: "np.ndarray[tuple[int], np.dtype[np.float64]]", count: int) -> Ints:
+    def _draw(self, weights: np.ndarray[tuple[int], np.dtype[np.float64]], count: int) -> Ints:
         some = min(count, len(weights))
         drawn: Ints = self._random.choice(len(weights), some, replace=False, p=weights / weights.sum())
         return drawn
 
-    def _shares(self) -> "np.ndarray[tuple[int], np.dtype[np.float64]]":
+    def _shares(self) -> np.ndarray[tuple[int], np.dtype[np.float64]]:
         """Return each node's free room, summed over resources as fractions of the largest node."""
         tables = self._search.prepared.tables
         where = self._search.where

@@ -7,7 +7,7 @@ import itertools
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final, Literal, TypeVar
+from typing import Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
@@ -19,7 +19,6 @@ VERSION: Final = 1
 _MAX_REPORTED: Final = 20  # errors reported for one answer (arbitrary)
 _LONGEST_VALUE: Final = 80  # characters of a value quoted in a log line (arbitrary)
 _SPACE: Final = re.compile(r"\s*")
-_Document = TypeVar("_Document", bound=BaseModel)
 
 
 class MalformedError(ValueError):
@@ -117,7 +116,7 @@ def last_complete_object(content: bytes) -> bytes | None:
             return found
         try:
             _, at = objects.raw_decode(text, begins)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return found
         found = text[begins:at].encode()
 
@@ -129,7 +128,7 @@ def decode_rejected(content: bytes) -> Rejected:
     return rejected
 
 
-def _decode(kind: type[_Document], content: bytes, name: str) -> _Document:
+def _decode[Document: BaseModel](kind: type[Document], content: bytes, name: str) -> Document:
     try:
         return kind.model_validate_json(content)
     except ValidationError as invalid:

@@ -83,8 +83,8 @@ class SolveState:
         self.limits = DisruptionLimits(problem, self.tables)
         limited = least_within_limits(self.tables, self.limits, self.hopeless)
         self.known = LowerBounds(
-            least=tuple(map(max, limited, least_unplaced(self.tables, self.hopeless))),
-            without_eviction=tuple(map(max, limited, least_without_eviction(self.tables, self.hopeless))),
+            least=tuple(map(max, limited, least_unplaced(self.tables, self.hopeless), strict=False)),
+            without_eviction=tuple(map(max, limited, least_without_eviction(self.tables, self.hopeless), strict=False)),
         )
         # Built once: creating trackers for thousands of constraints takes as long as a stage.
         self._state = WorkingPlan(

@@ -30,7 +30,7 @@ def serve(line: Connection, solver: Solver) -> None:
             if answer is None:
                 return
             line.send(answer)
-    except (EOFError, OSError):
+    except EOFError, OSError:
         return
 
 

@@ -150,12 +150,12 @@ class FastPathMiddleware:
     most `longest` bytes. All other requests go to Flask.
     """
 
-    app: "WSGIApplication"
+    app: WSGIApplication
     verbs: Mapping[str, str]
     serve: Callable[[str, bytes], bytes]
     longest: int
 
-    def __call__(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Iterable[bytes]:
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Answer one request."""
         verb = self.verbs.get(environ["PATH_INFO"])
         length = environ.get("CONTENT_LENGTH") or ""

@@ -143,7 +143,7 @@ def _read_usual_preemption(body: bytes) -> PreemptRequest | None:
     """Read a well-formed request that names its victims by UID, in a third of the time. Return None for any other."""
     try:
         args = _META_PREEMPTION.decode(body)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+    except msgspec.DecodeError, UnicodeDecodeError, RecursionError:
         return None
     make = tuple.__new__  # a NamedTuple's own constructor takes three times as long
     nodes = {
@@ -314,7 +314,7 @@ def _read_victims(victims: object) -> Victims | None:
         return None
     try:
         uids = [pod["UID"] for pod in pods]
-    except (KeyError, TypeError):  # full pod objects, or unreadable ones
+    except KeyError, TypeError:  # full pod objects, or unreadable ones
         return _read_whole(pods, violations)
     if (len(uids) == 1 and type(uids[0]) is str) or {*map(type, uids)} <= _TEXT:
         return Victims(tuple(uids), violations, _NO_PRIORITIES)

@@ -12,7 +12,7 @@ import random
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import repeat
-from typing import Final, TypeAlias, overload
+from typing import Final, overload
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,10 +20,10 @@ from numpy.typing import NDArray
 from policies.buoyancy.ranking import UNRANKED, Ratings, RiskRanking
 from policies.values.pods import Pod
 
-Indexes: TypeAlias = NDArray[np.intp]
-Hashes: TypeAlias = NDArray[np.uint64]
-Flags: TypeAlias = NDArray[np.bool_]
-Scores: TypeAlias = NDArray[np.int8]
+type Indexes = NDArray[np.intp]
+type Hashes = NDArray[np.uint64]
+type Flags = NDArray[np.bool_]
+type Scores = NDArray[np.int8]
 
 BETWEEN: Final = b'","'
 UNRATED: Final = UNRANKED
@@ -75,7 +75,7 @@ class IndexedNames(PackedNames):
         self.hashes = _hashes(data, starts, lengths)
 
     @staticmethod
-    def read(text: bytes) -> "IndexedNames | None":
+    def read(text: bytes) -> IndexedNames | None:
         """Index packed node names, or return None if they are unsuitable.
 
         The names must be unique, ASCII, and free of escapes and commas.

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice, repeat
 from operator import attrgetter
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from extender.page import timeline
 from extender.page.consolidation import describe_consolidation
@@ -28,8 +28,6 @@ from policies.values.pods import Pod
 from policies.values.service_states import ServiceState
 from policies.values.status import CauseKind
 from policies.values.tolerances import SHARED_UP_TO
-
-T = TypeVar("T")
 
 MAX_RECORDS: Final = 300
 MAX_PLANS: Final = 5
@@ -184,7 +182,7 @@ class FrameReader:
             pressure=[_rounded(standing.pressure.get(name, 0)) for name in resources] if standing.pressure else (),
         )
 
-    def _each(self, items: Iterable[T]) -> Iterable[T]:
+    def _each[T](self, items: Iterable[T]) -> Iterable[T]:
         return _with_pauses(items) if self._paced else items
 
 
@@ -221,7 +219,7 @@ def describe_pod(pod: Pod) -> Json:
     }
 
 
-def _with_pauses(items: Iterable[T]) -> Iterator[T]:
+def _with_pauses[T](items: Iterable[T]) -> Iterator[T]:
     """Yield the items, sleeping whenever the consumer has worked for `_WORK` seconds."""
     until = time.perf_counter() + _WORK
     for item in items:

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from extender.caches import ReportStatus
 from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
@@ -15,7 +15,7 @@ from policies.values.evictions import Action, EvictionRecord, RecordState, Verdi
 from policies.values.formatting import format_duration
 from policies.values.plans import Plan
 
-Json: TypeAlias = dict[str, Any]
+type Json = dict[str, Any]
 
 MAX_REFUSALS: Final = 200
 _MAX_REFUSED_PODS: Final = 20  # listed in one entry

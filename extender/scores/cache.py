@@ -10,7 +10,7 @@ from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import starmap
-from typing import Final, TypeVar
+from typing import Final
 
 import numpy as np
 
@@ -39,7 +39,6 @@ from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 from policies.values.tolerances import NO_TOLERANCES
 
-T = TypeVar("T")
 _MOST_VICTIMS_KEPT: Final = 16  # on one node; bounds the memory that requests can take
 
 
@@ -224,7 +223,7 @@ class NodeScoreCache:
             if resident is not None:
                 known.append(resident)
         if victims.priorities:
-            priorities = [*map(victims.priorities.get, victims.uids, priorities)]
+            priorities = [*map(victims.priorities.get, victims.uids, priorities, strict=False)]
         look = partial(self._victim_relief, node, known)
         most = 0.0 if computed is None else computed.expected.most(known, node)
         return PreemptionOption(node, priorities, victims.violations, look, partial(float, most), known)
@@ -358,7 +357,7 @@ def _measured(grid: Grid, node: str) -> ResourceSample:
     return ResourceSample(grid.newest(node), None if math.isnan(age) else age)
 
 
-def _enter(entries: dict[str, T], node: str, value: T | None) -> None:
+def _enter[T](entries: dict[str, T], node: str, value: T | None) -> None:
     if value is None:
         entries.pop(node, None)
     else:

@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import Final, Protocol, TypeAlias
+from typing import Final, Protocol
 
 import numpy as np
 
@@ -188,7 +188,7 @@ class SignalExpirer:
         return max(_SHORTEST, min(EAGER, self._scores.expires() - self._clock.now()))
 
 
-Addresses: TypeAlias = Mapping[str, tuple[str, ...]]
+type Addresses = Mapping[str, tuple[str, ...]]
 
 
 @dataclass(frozen=True, slots=True)

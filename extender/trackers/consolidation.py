@@ -70,7 +70,7 @@ class PinTracker:
             if now > choice.at + _BOUND_WITHIN:
                 self._choices.pop(uid, None)
 
-    def _apply_changes(self, indexes: "tuple[PinnedNodes | RequestedShares, ...]") -> None:
+    def _apply_changes(self, indexes: tuple[PinnedNodes | RequestedShares, ...]) -> None:
         for _ in range(len(self._nodes)):
             name = self._nodes.popleft()
             for index in indexes:

@@ -3,7 +3,7 @@
 import threading
 from collections import OrderedDict
 from collections.abc import Container
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from extender.caches import PodAndNodeCache
 from policies.drains.notices import is_draining
@@ -13,7 +13,7 @@ from policies.values.workload_kinds import kind_by_hash, traits_of
 
 _REMEMBERED_FOR: Final = 900.0  # seconds; arbitrary
 _SEEN_WITHIN: Final = 10.0  # seconds until the watch shows a new pod, or its binding
-_Workload: TypeAlias = tuple[str, str, str]
+type _Workload = tuple[str, str, str]
 
 
 class _FirstReplacement(NamedTuple):

@@ -6,7 +6,7 @@ In a burst, kube-scheduler asks about the next pod before the last one is bound.
 import threading
 from collections import Counter, OrderedDict
 from collections.abc import Callable
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from extender.trackers.replicas import ReplicaTracker
 from policies.placement.siblings import Siblings, siblings_among
@@ -14,7 +14,7 @@ from policies.values.pods import Owner, Pod
 
 _BOUND_WITHIN: Final = 10.0  # seconds; after that, the pod's scheduling attempt has failed
 _LONGEST_WAIT: Final = 0.05  # seconds; a tenth of the time that kube-scheduler gives a call
-_Controller: TypeAlias = tuple[str, Owner | None]  # with its namespace
+type _Controller = tuple[str, Owner | None]  # with its namespace
 
 
 class _Placement(NamedTuple):

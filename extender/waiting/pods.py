@@ -114,7 +114,7 @@ class PlanWait:
         pod: Pod | None = None,
         kind: PodKind | None = None,
         plan_uid: str = "",
-    ) -> "PlanWait":
+    ) -> PlanWait:
         """Create the record, omitting the claimed nodes if there are too many, to bound its memory."""
         named = frozenset(claimed) if len(claimed) <= _MOST_NODES else None
         return PlanWait(at=at, pod=pod, held=held, claimed=named, kind=kind, plan_uid=plan_uid)

@@ -16,7 +16,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import chain
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -33,10 +33,10 @@ from policies.values.pods import Pod
 from policies.values.resources import PODS
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, UseHistory
 
-Ratio: TypeAlias = Callable[[Pod, str], float]
+type Ratio = Callable[[Pod, str], float]
 Requested = Mapping[str, Mapping[str, int]]
-Ratios: TypeAlias = Mapping[tuple[str, str], float]
-Shape: TypeAlias = tuple[int | None, ...]
+type Ratios = Mapping[tuple[str, str], float]
+type Shape = tuple[int | None, ...]
 
 _LEAST_MEASURED: Final = 0.5  # replicas; dividing by less would magnify the first samples of a new workload
 

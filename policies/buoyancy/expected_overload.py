@@ -128,7 +128,7 @@ class NodeLoads:
         """The expected overload of each node."""
         return expected_overload(self.load, self.model, crowding=self.crowding)
 
-    def only(self, *rows: int) -> "NodeLoads":
+    def only(self, *rows: int) -> NodeLoads:
         """Return some of the nodes, which stay as crowded as they are among all."""
         some = NodeLoads(use=self.use[[*rows]], capacity=self.capacity[[*rows]], model=self.model)
         some.__dict__["crowding"] = self.crowding[[*rows]]

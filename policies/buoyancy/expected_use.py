@@ -71,7 +71,7 @@ class ReplicaUse:
     deviations: Floats
 
     @staticmethod
-    def of(row: Mapping[str, int], present: Floats, history: Floats) -> "ReplicaUse":
+    def of(row: Mapping[str, int], present: Floats, history: Floats) -> ReplicaUse:
         """Build the table from each workload's present and past use per replica."""
         deviation = np.zeros((len(row) + 1, HISTORY_POINTS))
         if history.size:

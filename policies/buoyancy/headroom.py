@@ -3,7 +3,6 @@
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TypeVar
 
 import numpy as np
 
@@ -15,10 +14,8 @@ from policies.values.evictions import EvictionRecord
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats
 
-_Score = TypeVar("_Score", float, Floats)
 
-
-def spare_load(score: _Score, policy: Policy) -> _Score:
+def spare_load[Score: (float, Floats)](score: Score, policy: Policy) -> Score:
     """Return the share of a resource that a node can still take at this score. A solver packs by it."""
     return 1.0 - policy.buoyancy.filter_below - score
 

@@ -52,7 +52,7 @@ class PodsToSize:
     @staticmethod
     def of(
         candidates: Iterable[Pod], bound: Collection[Pod], cluster: Cluster, replacements: Collection[str]
-    ) -> "PodsToSize":
+    ) -> PodsToSize:
         """Select the pods from `bound`. Of many young pods, `replacements` (UIDs) and the largest are taken."""
         since = cluster.now - _YOUNG_FOR
         workload_of = cluster.workload_of

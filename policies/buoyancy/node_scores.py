@@ -21,7 +21,7 @@ recomputes.
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Literal, NamedTuple, TypeAlias, TypedDict
+from typing import Final, Literal, NamedTuple, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -31,7 +31,7 @@ from policies.buoyancy.contention import headroom
 from policies.buoyancy.saturation import TOLERANCE, Flags, Saturation, below
 from policies.values.signals import Confidence, Floats, Freshness, NodeStanding
 
-IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
+type IncludeSlack = Literal["off", "score", "filter"]
 
 # Existing configurations give the extender a weight of 4, so kube-scheduler turns each of our points into 40. A user's
 # soft preference gives 200 (spread, affinity) or 300 (taints), and must win. So we use only 4 of the 10 points, or 160.

@@ -21,7 +21,7 @@ import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -31,8 +31,8 @@ from policies.buoyancy.node_scores import HIGHEST_SCORE
 from policies.buoyancy.saturation import Flags
 from policies.values.signals import Floats
 
-Scores: TypeAlias = NDArray[np.int8]
-Counts: TypeAlias = NDArray[np.intp]
+type Scores = NDArray[np.int8]
+type Counts = NDArray[np.intp]
 
 NO_ZONE: Final = 0
 NEAR_LIMIT: Final = 0.1  # of a node; a peak this close to the overload threshold is a risk
@@ -65,7 +65,7 @@ class NodeRisks(NamedTuple):
     cost: Floats
     danger: NDArray[np.int8]
 
-    def plus(self, other: "NodeRisks") -> "NodeRisks":
+    def plus(self, other: NodeRisks) -> NodeRisks:
         """Return both kinds of risk together."""
         return NodeRisks(cost=self.cost + other.cost, danger=np.maximum(self.danger, other.danger))
 
@@ -109,7 +109,7 @@ class Spread:
     seeks_other_pods: bool = False
 
     @staticmethod
-    def over_nodes(on_node: Counts) -> "Spread":
+    def over_nodes(on_node: Counts) -> Spread:
         """Return the spread of a pod without preferences, over nodes without zones or taints."""
         count = len(on_node)
         return Spread(

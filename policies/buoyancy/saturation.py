@@ -16,7 +16,7 @@ busy until that window has passed.
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, TypeAlias, TypeVar, overload
+from typing import Final, overload
 
 import numpy as np
 from numpy.typing import NDArray
@@ -25,7 +25,7 @@ from policies.model.signals import ResourceSignal, Signals
 from policies.values.resources import CPU, Resources
 from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, States
 
-Flags: TypeAlias = NDArray[np.bool_]
+type Flags = NDArray[np.bool_]
 
 DIGITS: Final = 9
 # `1 - 0.9` is 0.09999999999999998: without a tolerance, a node at R = 0.9 would be refused at a threshold of 0.1.
@@ -34,8 +34,6 @@ TOLERANCE: Final = 1e-9
 # pressure is therefore estimated, with numbers that make a use above 0.9 count as oversubscribed.
 _WAITING_FROM: Final = 0.85
 _WAITING_SLOPE: Final = 2.0
-
-Kind = TypeVar("Kind", bound=np.generic)
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,7 +248,7 @@ def _aligned(grid: Grid, nodes: tuple[str, ...], *, times: Floats, what: str) ->
     return _Aligned(values=values, states=states, newest_sample=newest)
 
 
-def _stack(parts: list[NDArray[Kind]], shape: tuple[int, ...], kind: type[Kind]) -> NDArray[Kind]:
+def _stack[Kind: np.generic](parts: list[NDArray[Kind]], shape: tuple[int, ...], kind: type[Kind]) -> NDArray[Kind]:
     """Stack the per-resource arrays, or return an empty array of the right type and shape if there are none."""
     return np.stack(parts) if parts else np.empty((0, *shape), dtype=kind)
 
@@ -311,7 +309,7 @@ class Measured:
     ever: frozenset[str] = frozenset()
     unsupported: Mapping[str, int] = field(default_factory=dict)
 
-    def after(self, saturation: Saturation | None) -> "Measured":
+    def after(self, saturation: Saturation | None) -> Measured:
         """Return the counts of a newer evaluation. None stands for one that measured nothing."""
         if saturation is None:
             return Measured(nodes=self.nodes, ever=self.ever, unsupported=self.unsupported)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -19,7 +19,7 @@ from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Pod, Toleration
 from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
-FreeRoom: TypeAlias = Mapping[str, Mapping[str, int]]  # by resource and node
+type FreeRoom = Mapping[str, Mapping[str, int]]  # by resource and node
 
 _MOST_POOLS: Final = 32  # each costs the solver two constraints over its nodes
 _TOLERATES_CLOSED: Final = Toleration(CLOSED_TAINT.key, "Exists")

@@ -11,7 +11,7 @@ stays, the hold ends as Cancelled. After either, the next eviction starts a new 
 import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.drains import eligibility, replacements, stranded
 from policies.drains.autoscalers import end_of_veto, why_looping
@@ -30,7 +30,7 @@ from policies.values.messages import WaitCause, prefixed, with_cause
 from policies.values.pods import Pod
 from policies.values.surges import Cause, Surge, SurgePhase
 
-_Reason: TypeAlias = tuple[PassCause, str]
+type _Reason = tuple[PassCause, str]
 NOT_READY: Final = "is not Ready"
 NOT_SCHEDULED: Final = "is not scheduled"
 _SILENT: Final = "the caller has stopped retrying"

@@ -66,7 +66,7 @@ class PodPreview:
     held: Effect
     plain: Effect
 
-    def without_surge(self, why: str) -> "PodPreview":
+    def without_surge(self, why: str) -> PodPreview:
         """Return the preview of a pod that no surge helps."""
         return replace(self, held=Effect(self.plain.outcome, f"{self.plain.message}; {why}"))
 

@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from itertools import dropwhile
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.buoyancy.headroom import spare_load
 from policies.buoyancy.saturation import above, below
@@ -34,7 +34,7 @@ SET_WITHIN: Final = 3600.0  # seconds; arbitrary: a node's load is rarely the sa
 _NAMED: Final = 3
 _REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes
 
-CandidateCheck: TypeAlias = Callable[[Candidate], Victim | Refusal]
+type CandidateCheck = Callable[[Candidate], Victim | Refusal]
 
 
 @dataclass(slots=True)

@@ -10,7 +10,7 @@ and load count on its destination. So two moves never rely on the same room.
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from policies.eviction.bystanders import ReliefCheck
 from policies.eviction.context import EvictionContext
@@ -33,7 +33,7 @@ class _Group(NamedTuple):
     kind_of_move: object
 
 
-_GroupRefusals: TypeAlias = dict[_Group, Refusal]
+type _GroupRefusals = dict[_Group, Refusal]
 
 
 def choose(

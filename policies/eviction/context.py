@@ -188,15 +188,15 @@ class EvictionContext:
             return self.records
         return self.view.records.where(_is_real)
 
-    def plus(self, victim: Victim) -> "EvictionContext":
+    def plus(self, victim: Victim) -> EvictionContext:
         """Return the context with one more victim."""
         return replace(self, victims=(*self.victims, victim))
 
-    def with_load(self, load: KnownLoad) -> "EvictionContext":
+    def with_load(self, load: KnownLoad) -> EvictionContext:
         """Return the context under newer measurements."""
         return replace(self, **_fields_of(load))
 
-    def with_recent_cpu(self, recent_cpu: Mapping[str, RecentCpu]) -> "EvictionContext":
+    def with_recent_cpu(self, recent_cpu: Mapping[str, RecentCpu]) -> EvictionContext:
         """Return the context with these measurements of workers in place of its own."""
         return replace(self, samples=replace(self.samples, recent_cpu=recent_cpu))
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import numpy as np
 
@@ -25,8 +25,6 @@ from policies.values.pods import Pod
 from policies.values.records import is_observed
 from policies.values.resources import MEMORY
 from policies.values.signals import Confidence, Floats, NodeStanding
-
-_Value = TypeVar("_Value")
 
 
 @dataclass(kw_only=True)
@@ -168,11 +166,11 @@ class ClusterForecast:
         """Return what a candidate would add to each node's scores."""
         return self._load_of(candidate.pod, candidate.scores, source=candidate.node)
 
-    def memo(self, key: Hashable, compute: Callable[[], _Value]) -> _Value:
+    def memo[Value](self, key: Hashable, compute: Callable[[], Value]) -> Value:
         """Compute a value once for as long as no further victim is expected."""
         if key not in self._memos:
             self._memos[key] = compute()
-        return cast("_Value", self._memos[key])
+        return cast("Value", self._memos[key])
 
     def expect(self, victim: Victim) -> None:
         """Mark a victim as leaving, shift its load to the destination and reserve its requests there."""

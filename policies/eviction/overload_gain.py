@@ -67,27 +67,27 @@ class OverloadGain:
     pressure: Mapping[str, float] = field(default_factory=dict, repr=False)
     otherwise: str = "too little gain for the cost of a move"
 
-    def nodes(self, forecast: "ClusterForecast") -> NodeLoads:
+    def nodes(self, forecast: ClusterForecast) -> NodeLoads:
         """Return the expected use of all nodes once the chosen and in-flight moves are complete."""
         return forecast.memo(self, lambda: self._nodes(forecast))
 
-    def use(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
+    def use(self, candidate: Candidate, forecast: ClusterForecast) -> Floats:
         """Return the expected use of a pod: its own measurement, and the deviations of its workload."""
         capacity = self.nodes(forecast).capacity[forecast.occupancy.rows.row[candidate.node]]
         deviation = forecast.context.expected.deviation(workload_of(candidate.pod), self.resource)
         return expected_use(np.array(candidate.scores[self.resource] * capacity), deviation)
 
-    def price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+    def price(self, candidate: Candidate, forecast: ClusterForecast) -> float:
         """Return the expected overload that moving this pod must remove."""
         return move_cost(candidate.pod, forecast.context.policy) * self._unit_price(candidate, forecast)
 
-    def at_most(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
+    def at_most(self, candidates: Sequence[Candidate], forecast: ClusterForecast) -> Floats:
         """Return the gain less the price for pods of one node, if they added nothing to their destinations."""
         relief = self._known_relief(candidates, forecast)
         prices = [self.price(candidate, forecast) for candidate in candidates]
         return np.asarray(relief - prices)
 
-    def _known_relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
+    def _known_relief(self, candidates: Sequence[Candidate], forecast: ClusterForecast) -> Floats:
         """Return what a node gains without each of these pods of it."""
         known = forecast.memo((self, expected_overload.relief), dict[tuple[str, float], float])
         keys = [(candidate.pod.uid, candidate.scores[self.resource]) for candidate in candidates]
@@ -96,14 +96,14 @@ class OverloadGain:
             known.update(zip(keys, self._relief(candidates, uses, forecast).tolist(), strict=True))
         return np.array([known[key] for key in keys])
 
-    def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: "ClusterForecast") -> Floats:
+    def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
         relief = expected_overload.relief(
             self.nodes(forecast).only(forecast.occupancy.rows.row[candidates[0].node]), 0, uses
         )
         costs = self._miss_costs(forecast)
         return relief if costs is None else relief + costs.relief(candidates, uses)
 
-    def _miss_costs(self, forecast: "ClusterForecast") -> MissCosts | None:
+    def _miss_costs(self, forecast: ClusterForecast) -> MissCosts | None:
         """Return the cost of missed objectives, if it counts."""
         if not (forecast.context.tolerances.services and self.resource == CPU):
             return None
@@ -115,7 +115,7 @@ class OverloadGain:
             else None
         )
 
-    def by_node(self, candidate: Candidate, forecast: "ClusterForecast", among: Mask | None = None) -> Floats:
+    def by_node(self, candidate: Candidate, forecast: ClusterForecast, among: Mask | None = None) -> Floats:
         """Return the gain less the price for each destination, or at least for those `among` some.
 
         A node that has as many of the workload's pods as the source costs one more move's price, because the
@@ -128,7 +128,7 @@ class OverloadGain:
             gains = self._gains(candidate, forecast)
         return np.asarray(gains - self.price(candidate, forecast) - crowded * self._unit_price(candidate, forecast))
 
-    def check_worth(self, candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
+    def check_worth(self, candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
         """Refuse a pod whose leaving would not pay wherever it went."""
         if candidate.node not in forecast.occupancy.rows.row or not self.at_most([candidate], forecast)[0] <= 0:
             return None  # the search for destinations reports a node that is not measured
@@ -142,7 +142,7 @@ class OverloadGain:
             f"That is {format_share(relief / price if price else 0.0)} of the gain that a move needs",
         )
 
-    def shortfall(self, candidate: Candidate, forecast: "ClusterForecast") -> float | None:
+    def shortfall(self, candidate: Candidate, forecast: ClusterForecast) -> float | None:
         """Return the share of its node that must leave together with a pod, or None if the pod matters by itself.
 
         That much takes the node clearly below the limit, now and for most of the time.
@@ -153,7 +153,7 @@ class OverloadGain:
             return None
         return float(max(nodes.load[row, 0], np.median(nodes.load[row]))) - self.model.limit + self.model.error
 
-    def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
+    def explain(self, victim: Victim, forecast: ClusterForecast) -> Victim:
         """Return the victim with the deciding numbers in its evidence."""
         candidate = victim.candidate
         rows = forecast.occupancy.rows.row
@@ -171,7 +171,7 @@ class OverloadGain:
         )
         return replace(victim, candidate=candidate)
 
-    def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+    def _unit_price(self, candidate: Candidate, forecast: ClusterForecast) -> float:
         context = forecast.context
         chosen = (victim.candidate.pod.uid for victim in context.victims if self._raises_price(victim.candidate))
         # The memo keeps the context, so that no other can get its id.
@@ -194,7 +194,7 @@ class OverloadGain:
         return context.view.memo((type(self), context.observing, context.hypothetical), find)
 
     def _time_over(
-        self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int
+        self, candidate: Candidate, forecast: ClusterForecast, node: str, *, sign: int
     ) -> tuple[float, float]:
         """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1)."""
         nodes = self.nodes(forecast)
@@ -205,7 +205,7 @@ class OverloadGain:
         )
         return float(before), float(after)
 
-    def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
+    def _gains(self, candidate: Candidate, forecast: ClusterForecast) -> Floats:
         def compute() -> Floats:
             source = forecast.occupancy.rows.row[candidate.node]
             use = self.use(candidate, forecast)
@@ -219,7 +219,7 @@ class OverloadGain:
 
         return forecast.memo((self, candidate.pod.uid), compute)
 
-    def _gain_on(self, row: int, candidate: Candidate, forecast: "ClusterForecast") -> float:
+    def _gain_on(self, row: int, candidate: Candidate, forecast: ClusterForecast) -> float:
         """Return one of the `_gains`."""
         source = forecast.occupancy.rows.row[candidate.node]
         use = self.use(candidate, forecast)
@@ -231,7 +231,7 @@ class OverloadGain:
         cured = self._known_relief([candidate], forecast) - expected_overload.relief(both, 0, use)
         return float(gain + cured.item() - costs.added_on(row, candidate, use))
 
-    def _nodes(self, forecast: "ClusterForecast") -> NodeLoads:
+    def _nodes(self, forecast: ClusterForecast) -> NodeLoads:
         context = forecast.context
         rows = forecast.occupancy.rows
         measured = context.view.memo((self, id(context.expected)), lambda: self._measure(forecast))
@@ -245,14 +245,14 @@ class OverloadGain:
         present = expected_overload.present_load(scores, measured.pressure, context.policy.buoyancy) * measured.capacity
         return NodeLoads(use=expected_use(present, deviation), capacity=measured.capacity, pods=pods, model=self.model)
 
-    def _measure(self, forecast: "ClusterForecast") -> _MeasuredNodes:
+    def _measure(self, forecast: ClusterForecast) -> _MeasuredNodes:
         context = forecast.context
         rows = forecast.occupancy.rows
         residents = context.expected.residents or context.view.pods_on
         inputs = self, context.expected, residents, context.policy.signals
         return rows.last((type(self), self.resource), inputs, lambda: self._measure_anew(forecast, residents))
 
-    def _measure_anew(self, forecast: "ClusterForecast", residents: Mapping[Any, Sized]) -> _MeasuredNodes:
+    def _measure_anew(self, forecast: ClusterForecast, residents: Mapping[Any, Sized]) -> _MeasuredNodes:
         context = forecast.context
         nodes = forecast.occupancy.rows.nodes
         return _MeasuredNodes(
@@ -275,7 +275,7 @@ def _has_gain(record: EvictionRecord) -> bool:
 
 def best_first(
     candidates: Sequence[Candidate],
-    forecast: "ClusterForecast",
+    forecast: ClusterForecast,
     check: Callable[[Candidate], Victim | Refusal],
 ) -> list[Candidate]:
     """Order a node's candidates so that the first one that passes `check` is the best move.
@@ -296,7 +296,7 @@ def _by_gain(
     candidates: Sequence[Candidate],
     gain: OverloadGain,
     *,
-    forecast: "ClusterForecast",
+    forecast: ClusterForecast,
     check: Callable[[Candidate], Victim | Refusal],
 ) -> list[Candidate]:
     """Check candidates by falling upper bound, until none of the rest can beat the best so far.

@@ -50,7 +50,7 @@ class Reservation:
     until: float
 
     @staticmethod
-    def of(record: EvictionRecord) -> "Reservation | None":
+    def of(record: EvictionRecord) -> Reservation | None:
         """Return a record's reservation, or None if it has none or no longer waits for a replacement."""
         awaited = record.state in STEERING_STATES and record.verification.node is None
         if not awaited or record.destination is None or record.reserved_for is None:
@@ -83,7 +83,7 @@ class ReservedNodes:
     others: frozenset[str] = frozenset()
 
     @staticmethod
-    def among(reservations: Iterable[Reservation], *, own: Reservation | None) -> "ReservedNodes":
+    def among(reservations: Iterable[Reservation], *, own: Reservation | None) -> ReservedNodes:
         """Return the view of the pod that `own` waits for. Two replacements may have been checked for one node."""
         nodes = frozenset(reservation.node for reservation in reservations)
         return ReservedNodes(own=own, others=nodes if own is None else nodes - {own.node})

@@ -2,7 +2,6 @@
 
 import math
 from collections.abc import Callable, Iterator
-from typing import TypeAlias
 
 from policies.model.rules.base import OwnerKinds, RuleNamespaces, RuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
@@ -10,7 +9,7 @@ from policies.values.cluster import NAMESPACES
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
-_Test: TypeAlias = Callable[[Pod], object]
+type _Test = Callable[[Pod], object]
 
 
 class CompiledRuleScope:
@@ -22,7 +21,7 @@ class CompiledRuleScope:
         self._tests = (*self._selectors(), *self._protections())
 
     @staticmethod
-    def of(scope: RuleScope, view: ClusterIndex) -> "CompiledRuleScope":
+    def of(scope: RuleScope, view: ClusterIndex) -> CompiledRuleScope:
         """Compile a scope once per snapshot."""
 
         def build() -> CompiledRuleScope:

@@ -33,12 +33,12 @@ class _Residents(NamedTuple):
     limits: Floats
 
 
-def residents_of(forecast: "ClusterForecast") -> _Residents:
+def residents_of(forecast: ClusterForecast) -> _Residents:
     """Return the pods with a limit, once the moves that are chosen or in flight are complete."""
     return forecast.memo(_Residents, lambda: _find_residents(forecast))
 
 
-def _find_residents(forecast: "ClusterForecast") -> _Residents:
+def _find_residents(forecast: ClusterForecast) -> _Residents:
     known = forecast.context.tolerances
     rows = forecast.occupancy.rows.row
     inputs = forecast.context.cluster.pods, known
@@ -60,7 +60,7 @@ def _find_residents(forecast: "ClusterForecast") -> _Residents:
     )
 
 
-def _present_residents(forecast: "ClusterForecast") -> _Residents:
+def _present_residents(forecast: ClusterForecast) -> _Residents:
     known = forecast.context.tolerances
     rows = forecast.occupancy.rows.row
     by_name = summarise(forecast.context.cluster.pods, live_workload, _nodes_by_kind_and_uid, only=known.services)
@@ -89,7 +89,7 @@ def _nodes_by_kind_and_uid(pods: Collection[Pod]) -> dict[str, dict[str, str]]:
     return found
 
 
-def expected_cpu_use(forecast: "ClusterForecast") -> Floats:
+def expected_cpu_use(forecast: ClusterForecast) -> Floats:
     """Return each node's CPU use without pressure, after the moves that are chosen or in flight; NaN if unknown."""
 
     def compute() -> Floats:
@@ -109,7 +109,7 @@ def expected_cpu_use(forecast: "ClusterForecast") -> Floats:
 class MissCosts:
     """The cost of missed objectives, in the unit of expected overload. `use` is a pod's row of scenarios, in cores."""
 
-    forecast: "ClusterForecast"
+    forecast: ClusterForecast
     nodes: NodeLoads
 
     def relief(self, candidates: Sequence[Candidate], uses: Floats) -> Floats:

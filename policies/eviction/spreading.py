@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _ABOUT_AS_GOOD: Final = 0.5
 
 
-def spread_of(candidate: Candidate, forecast: "ClusterForecast") -> ReplicaSpread:
+def spread_of(candidate: Candidate, forecast: ClusterForecast) -> ReplicaSpread:
     """Return where a candidate's siblings will be once the moves that are chosen or in flight are complete."""
 
     def count() -> ReplicaSpread:
@@ -59,7 +59,7 @@ def rate_move(net_gain: float, spread: ReplicaSpread, row: int) -> tuple[bool, f
     return not spread.collapses[row], weight * net_gain
 
 
-def noting_lost_spread(victim: Victim, forecast: "ClusterForecast") -> Victim:
+def noting_lost_spread(victim: Victim, forecast: ClusterForecast) -> Victim:
     """Return the victim, whose reason says so if its move leaves the workload on fewer nodes or in fewer zones."""
     candidate = victim.candidate
     workload = forecast.context.ref(candidate)

@@ -8,7 +8,7 @@ apply, and not those of `plan.eviction`. `plan.maxGrace` still does.
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Final, TypeAlias
+from typing import Final
 from zlib import crc32
 
 import numpy as np
@@ -39,7 +39,7 @@ _HOT_NODES: Final = 8
 _PODS_PER_NODE: Final = 8
 _PARTNER_NODES: Final = 5
 
-Measure: TypeAlias = Callable[[Collection[Pod]], Mapping[str, Candidate]]
+type Measure = Callable[[Collection[Pod]], Mapping[str, Candidate]]
 """Returns these pods as candidates by UID, with their scores for every additive resource that has a value."""
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from itertools import chain, filterfalse, repeat, starmap
 from operator import attrgetter, is_
-from typing import Any, Final, NamedTuple, TypeAlias, TypeVar, cast
+from typing import Any, Final, NamedTuple, cast
 
 import numpy as np
 from numpy.typing import NDArray
@@ -19,12 +19,11 @@ from policies.values.pods import Pod, PodTerm
 from policies.values.resources import Label, LabelSelector, Operator
 from policies.values.volumes import ATTACHMENTS, Attachment, Volume, VolumeAttachment
 
-Mask: TypeAlias = NDArray[np.bool_]
-Codes: TypeAlias = NDArray[np.intp]
+type Mask = NDArray[np.bool_]
+type Codes = NDArray[np.intp]
 Counts = NDArray[np.int64]
 Amounts = NDArray[np.int64]
 
-_Item = TypeVar("_Item")
 
 _LARGEST_AMOUNT: Final = 2**62
 _MOST_MEMOS: Final = 512
@@ -45,20 +44,20 @@ class NodeRows:
         self._memos: dict[Hashable, Any] = {}
         self._totals: tuple[Mapping[str, Mapping[str, int]], Mapping[str, Amounts]] = {}, {}
 
-    def memo(self, key: Hashable, compute: Callable[[], _Item]) -> _Item:
+    def memo[Item](self, key: Hashable, compute: Callable[[], Item]) -> Item:
         """Return a value that depends only on the nodes and on `key`. It must not be changed."""
         if (found := self._memos.get(key)) is None:
             if len(self._memos) >= _MOST_MEMOS:
                 self._memos = {}
             found = self._memos[key] = compute()
-        return cast("_Item", found)
+        return cast("Item", found)
 
-    def last(self, key: Hashable, inputs: tuple[object, ...], compute: Callable[[], _Item]) -> _Item:
+    def last[Item](self, key: Hashable, inputs: tuple[object, ...], compute: Callable[[], Item]) -> Item:
         """Like `memo`, for a value that also depends on `inputs`. It is kept only while they are the same objects."""
         known = self._memos.get(key)
-        if known is None or not all(map(is_, known[0], inputs)):
+        if known is None or not all(map(is_, known[0], inputs, strict=False)):
             known = self._memos[key] = inputs, compute()
-        return cast("_Item", known[1])
+        return cast("Item", known[1])
 
     def places_in(self, table: Mapping[str, int]) -> Codes:
         """Return each node's row in another table, or -1."""
@@ -507,7 +506,7 @@ class Occupancy:
         if "attached" in self.__dict__:
             self.attached.add_alike(self.rows.row[node], coming)
 
-    def vacated_by(self, pods: Iterable[Pod]) -> "Occupancy":
+    def vacated_by(self, pods: Iterable[Pod]) -> Occupancy:
         """Return a read-only copy in which the resources requested by these bound pods are free.
 
         The pods still count for everything else, such as affinity and host ports.
@@ -521,7 +520,7 @@ class Occupancy:
         vacated.__dict__ |= {"_used": used, "_free": {}}
         return vacated
 
-    def without(self, uids: Collection[str]) -> "Occupancy":
+    def without(self, uids: Collection[str]) -> Occupancy:
         """Return a read-only view in which these pods are leaving too. It is valid until this occupancy changes."""
         if not uids:
             return self

@@ -319,7 +319,7 @@ class RemainingNodes:
     reasons: Counter[str]
 
     @staticmethod
-    def over(rows: Mask) -> "RemainingNodes":
+    def over(rows: Mask) -> RemainingNodes:
         """Start a search with the nodes in these rows as candidates."""
         return RemainingNodes(rows.copy(), Counter())
 

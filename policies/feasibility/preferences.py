@@ -9,7 +9,7 @@ import math
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial, reduce
-from typing import Final, Generic, TypeAlias, TypeVar
+from typing import Final
 
 import numpy as np
 
@@ -27,8 +27,7 @@ ZONE: Final = "topology.kubernetes.io/zone"
 NO_PREFERENCES: Final = Preferences()
 _HARD_AFFINITY_WEIGHT: Final = 1  # the default of InterPodAffinity's hardPodAffinityWeight
 
-Term = TypeVar("Term")
-PodFilter: TypeAlias = Callable[[Pod], bool]
+type PodFilter = Callable[[Pod], bool]
 
 
 def preferences_of(pod: Pod) -> Preferences:
@@ -289,7 +288,7 @@ def _spread_terms(pod: Pod) -> Iterator[tuple[tuple[str, SpreadConstraint], Labe
 
 
 @dataclass(slots=True)
-class TermIndex(Generic[Term]):
+class TermIndex[Term]:
     """The terms that pods carry, indexed by a label that each term's selector requires."""
 
     terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
@@ -298,7 +297,7 @@ class TermIndex(Generic[Term]):
     @staticmethod
     def of(
         pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
-    ) -> "TermIndex[Term]":
+    ) -> TermIndex[Term]:
         """Index the terms of these pods, reading those of each template once."""
         templates: dict[tuple[int, str], list[Pod]] = {}
         for pod in pods:

@@ -11,7 +11,7 @@ ignoring Services.
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, lru_cache, reduce
-from typing import Final, TypeVar
+from typing import Final
 
 from policies.model.scheduler_profiles import SchedulerProfile
 from policies.model.scope import Scheduler
@@ -41,8 +41,6 @@ from policies.values.resources import (
 )
 from policies.values.templates import PodTemplate
 from policies.values.workload_kinds import HASH_LABELS
-
-T = TypeVar("T")
 
 NO_SCHEDULER_RULES: Final = Scheduler.model_construct()
 # The taints that DefaultTolerationSeconds and PodTolerationRestriction let every pod tolerate.
@@ -178,7 +176,7 @@ def _is_standard(toleration: Toleration, requests: Resources) -> bool:
     return key in _TOLERATED_BY_ADMISSION or (is_extended(key) and requests[key] > 0)
 
 
-def _union(first: tuple[T, ...], second: Iterable[T]) -> tuple[T, ...]:
+def _union[T](first: tuple[T, ...], second: Iterable[T]) -> tuple[T, ...]:
     return (*first, *(element for element in second if element not in first))
 
 

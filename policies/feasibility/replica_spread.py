@@ -24,7 +24,7 @@ class DomainSpread:
     at_source: int | None
 
     @staticmethod
-    def of(siblings_by_node: Counts, domains: Codes, *, source: int | None) -> "DomainSpread":
+    def of(siblings_by_node: Counts, domains: Codes, *, source: int | None) -> DomainSpread:
         """Sum the siblings by domain. `domains` numbers each node's domain from 0, and `source` is the pod's row."""
         by_domain = np.bincount(domains, siblings_by_node).astype(np.int64)
         siblings = by_domain[domains]

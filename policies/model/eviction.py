@@ -50,7 +50,7 @@ class Limit(Section):
         "of evictions can reach `eviction.maxRecords`.",
     )
 
-    def for_size(self, pods: int) -> "Limit":
+    def for_size(self, pods: int) -> Limit:
         """Return the limit as a plain `max`, for a workload, namespace, node or cluster with this many pods."""
         if self.or_share is None or not self.max:
             return self

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from decimal import Decimal
-from typing import Annotated, Final, Literal, Self, TypeAlias
+from typing import Annotated, Final, Literal, Self
 from urllib.parse import urlsplit
 
 from pydantic import (
@@ -300,8 +300,8 @@ HeaderName = Annotated[
 ]
 HeaderValue = Annotated[str, AfterValidator(Matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))]
 
-OnlyWith: TypeAlias = Literal["other-schedulers"]
-Location: TypeAlias = tuple[str | int, ...]
+type OnlyWith = Literal["other-schedulers"]
+type Location = tuple[str | int, ...]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -319,7 +319,7 @@ class Remark:
     chosen: bool = False
     only_with: OnlyWith | None = None
 
-    def within(self, prefix: Location) -> "Remark":
+    def within(self, prefix: Location) -> Remark:
         """Return the remark with its locations relative to the parent section."""
         about = tuple((*prefix, *place) for place in self.about)
         return replace(self, at=(*prefix, *self.at), about=about)

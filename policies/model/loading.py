@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from types import NoneType
-from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
+from typing import Annotated, Any, Final, get_args, get_origin
 
 import yaml
 from pydantic import ValidationError
@@ -57,7 +57,6 @@ _TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a boolean", int: "a number", fl
 
 _NUMBER: Final = re.compile(r"-?[0-9]{0,18}\.[0-9]+|-?[0-9]{1,18}")
 
-_Root = TypeVar("_Root", bound=Section)
 
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 
@@ -209,7 +208,7 @@ class LoadedPolicy:
         """A line on what a single run leaves out."""
         return single_runs.describe_left_out(self.policy)
 
-    def for_single_run(self) -> "LoadedPolicy":
+    def for_single_run(self) -> LoadedPolicy:
         """Return the policy as a single run follows it. The hash stays the file's, which the other services report."""
         return replace(self, policy=single_runs.for_single_run(self.policy))
 
@@ -276,7 +275,7 @@ def _is_patched(at: Location, merged: MergedPolicy) -> bool:
     return any(at[:end] in merged.patched for end in range(len(at) + 1))
 
 
-def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
+def validate_document[Root: Section](document: YamlDocument, root: type[Root]) -> Root:
     """Return a document as the model `root`, or raise `PolicyErrors` with all its errors."""
     if document.data is None:
         raise PolicyErrors(document.problems)
@@ -298,7 +297,7 @@ def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyPr
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
 
-def _validated(document: YamlDocument, root: type[_Root]) -> tuple[_Root | None, list[PolicyProblem]]:
+def _validated[Root: Section](document: YamlDocument, root: type[Root]) -> tuple[Root | None, list[PolicyProblem]]:
     problems = list(document.problems)
     mended = _RepairedCopy(copy.deepcopy(document.data), root)
     while True:

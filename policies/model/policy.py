@@ -212,7 +212,7 @@ class Policy(Section):
         """Whether Prometheus may be asked: for load, or for objectives beside another source of load."""
         return self.signals.source == "prometheus" or (self.signals.source != "none" and self.has_objectives)
 
-    def without_load(self) -> "Policy":
+    def without_load(self) -> Policy:
         """Return the policy by which only the objectives are read, from Prometheus."""
         signals = self.signals.model_copy(update={"source": "prometheus", "resources": {}})
         return self.model_copy(update={"signals": signals})

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.values.formatting import format_alternatives
 
-Schema: TypeAlias = Mapping[str, Any]
+type Schema = Mapping[str, Any]
 NAME: Final = "NAME"  # stands in a path for a key that the user chooses
 _KUBERNETES: Final = "https://kubernetes.io/docs/concepts"
 # Sections that are described in another place, and the link that stands for their type.

@@ -8,7 +8,7 @@ import math
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from policies.buoyancy.ranking import Ratings, rate_node
 from policies.eviction.context import EvictionContext
@@ -27,7 +27,7 @@ from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 
-StandingOf: TypeAlias = Callable[[str], NodeStanding | None]
+type StandingOf = Callable[[str], NodeStanding | None]
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from itertools import compress
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -148,7 +148,7 @@ TEXTS: Final = {
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
 
 # An ordered set of node names, in request order.
-Names: TypeAlias = Mapping[str, None]
+type Names = Mapping[str, None]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -216,7 +216,7 @@ class CandidateNodes:
     safe: bool
 
 
-Check: TypeAlias = Callable[[Pod, CandidateNodes, PlacementView], tuple[Reason, Sequence[str]]]
+type Check = Callable[[Pod, CandidateNodes, PlacementView], tuple[Reason, Sequence[str]]]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -35,7 +35,7 @@ class FullestFirst:
     def __init__(self) -> None:
         self._known: _Order | None = None
 
-    def of(self, packing: "Packing", ranking: RiskRanking) -> _Order:
+    def of(self, packing: Packing, ranking: RiskRanking) -> _Order:
         """Return the order, sorting anew if the ranking has other rows."""
         if (known := self._known) is None or known.row is not ranking.row:
             # Another thread changes these two mappings, so work on copies.

@@ -1,7 +1,7 @@
 """Keeps track of the nodes that are pinned by pods that can never move, one change at a time."""
 
 from collections.abc import Iterable
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from policies.consolidation.immovable import ImmovablePods
 from policies.consolidation.nodes import may_attract_pods, why_never_emptied
@@ -14,7 +14,6 @@ from policies.values.cluster import Node
 from policies.values.node_sizes import count_accelerators
 from policies.values.pods import Pod
 
-T = TypeVar("T")
 _PROTECTED_WEIGHT: Final = 1000  # more than the pods of any node
 
 
@@ -95,7 +94,7 @@ class PinnedNodes:
         _set(self.weights, node, own + sum(pins.values()) if own is not None and (own or pins) else None)
 
 
-def _set(entries: dict[str, T], key: str, value: T | None) -> None:
+def _set[T](entries: dict[str, T], key: str, value: T | None) -> None:
     if value is None:
         entries.pop(key, None)
     else:

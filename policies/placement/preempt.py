@@ -196,7 +196,7 @@ def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[Preempti
     return [option for option in options if not option.priorities or option.violations == fewest]
 
 
-def _weighed(group: Sequence[PreemptionOption], scales: "_GainScorer") -> dict[str, float | None]:
+def _weighed(group: Sequence[PreemptionOption], scales: _GainScorer) -> dict[str, float | None]:
     """Return the buoyancy that each node in a group would gain, or None for a node that would stay congested.
 
     The nodes are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
@@ -268,7 +268,7 @@ class _GainScorer:
     include_slack: bool
 
     @staticmethod
-    def of(view: PlacementView) -> "_GainScorer":
+    def of(view: PlacementView) -> _GainScorer:
         least = None if view.hold_over else view.buoyancy.filter_below
         return _GainScorer(least, include_slack=view.buoyancy.include_slack == "filter")
 

@@ -7,7 +7,7 @@ The preferences of other pods and cached images count only within the sample.
 
 from collections.abc import Collection, Iterable
 from itertools import islice
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 from numpy.typing import NDArray
@@ -23,7 +23,7 @@ from policies.values.cluster import why_unusable
 from policies.values.pods import Pod, SpreadConstraint
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 
-_Costs: TypeAlias = NDArray[np.float64]
+type _Costs = NDArray[np.float64]
 
 _HOSTNAME: Final = "kubernetes.io/hostname"
 _TAINT_WEIGHT: Final = 1.5  # kube-scheduler weighs taints by 3, and the other kinds by 2

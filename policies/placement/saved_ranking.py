@@ -1,7 +1,6 @@
 """Saves the history of use in a snapshot, and ranks a snapshot's nodes as the extender would have."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeAlias
 
 import numpy as np
 
@@ -18,8 +17,8 @@ from policies.scope import service_of, workload_of
 from policies.values.pods import Pod
 from policies.values.signals import Freshness, NodeStanding
 
-Use: TypeAlias = Mapping[str, Mapping[str, float]]
-Deviations: TypeAlias = Mapping[str, Mapping[str, tuple[float, ...]]]
+type Use = Mapping[str, Mapping[str, float]]
+type Deviations = Mapping[str, Mapping[str, tuple[float, ...]]]
 
 
 def save_deviations(expected: ExpectedUse, pods: Iterable[Pod]) -> Deviations:

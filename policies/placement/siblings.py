@@ -5,7 +5,7 @@ Siblings are the other pods of its controller. As in kube-scheduler, the pods of
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 import numpy as np
 
@@ -39,7 +39,7 @@ class Siblings(NamedTuple):
         return self.unseen > 0 and len(self.nodes) + self.unseen < _FEW
 
 
-SiblingsOf: TypeAlias = Callable[[Pod], Siblings]
+type SiblingsOf = Callable[[Pod], Siblings]
 
 
 def no_siblings(_pod: Pod) -> Siblings:

@@ -43,7 +43,7 @@ class SlotObservation:
     slot: PlanSlot
     at: float
 
-    def again(self, slot: PlanSlot, *, now: float) -> "SlotObservation":
+    def again(self, slot: PlanSlot, *, now: float) -> SlotObservation:
         """Return the observation updated with a newly read slot.
 
         The time advances only if the slot's renewal, plan or holder has changed.
@@ -71,7 +71,7 @@ class ObeyedPlan:
     since: float
     told_at: float | None = None
 
-    def told(self, now: float) -> "ObeyedPlan":
+    def told(self, now: float) -> ObeyedPlan:
         """Record when this replica's Lease first acknowledged the plan."""
         return self if self.told_at is not None else replace(self, told_at=now)
 

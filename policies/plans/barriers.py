@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history, max_in_flight
@@ -34,7 +34,6 @@ from policies.values.plans import PlanEntry
 from policies.values.workload_kinds import traits_of
 
 _PLENTY: Final = 10**6  # disruptions that a PDB allows once it is lifted
-_Limited = TypeVar("_Limited", Eviction, PlanEviction, RuleSettings)
 
 
 class BarrierKind(StrEnum):
@@ -109,7 +108,9 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
     return replace(context, cluster=cluster, policy=context.policy.model_copy(update=lifted))
 
 
-def _without_limits(section: _Limited, bounds: Collection[BarrierKind]) -> _Limited:
+def _without_limits[Limited: (Eviction, PlanEviction, RuleSettings)](
+    section: Limited, bounds: Collection[BarrierKind]
+) -> Limited:
     return section.model_copy(update={"limits": tuple(limit for limit in section.limits if limit.scope not in bounds)})
 
 

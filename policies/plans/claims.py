@@ -72,13 +72,13 @@ class PlacementClaim:
         """
         return _outcome(pod) != _outcome(self.pod)
 
-    def seen(self, pod: Pod) -> "PlacementClaim":
+    def seen(self, pod: Pod) -> PlacementClaim:
         """Return the claim updated for a watch event that shows its pod still pending."""
         until = math.inf if self.awaits(pod) else self.at + LIVES_FOR
         behind = self.behind and self.differs(pod)
         return self if (until, behind) == (self.until, self.behind) else replace(self, until=until, behind=behind)
 
-    def narrowed(self, pod: Pod) -> "PlacementClaim":
+    def narrowed(self, pod: Pod) -> PlacementClaim:
         """Return the claim narrowed to the node that its pod has been nominated to."""
         return replace(self, pod=pod, nodes=self.nodes & {pod.nominated_node or ""}, behind=False)
 

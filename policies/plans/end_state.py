@@ -82,7 +82,7 @@ class _PlanPods:
     samples: Mapping[PodKind, Pod] = field(default_factory=dict)
 
     @staticmethod
-    def of(plan: Plan, cluster: Cluster, scheduler: Scheduler) -> "_PlanPods":
+    def of(plan: Plan, cluster: Cluster, scheduler: Scheduler) -> _PlanPods:
         controllers = {entry.controller for entry in plan.entries}
         waiting = dict[str, Pod]()
         samples = dict[PodKind, Pod]()

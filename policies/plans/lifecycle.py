@@ -260,7 +260,7 @@ class SolvedStates:
         outdated = load.unknown_uses < lowest.unknown_uses or load.at - lowest.at >= _RETRY_AFTER
         return untried or bool(cooled or (measured_nodes.any() and outdated))
 
-    def after(self, state: str, *, proven: bool, load: SolveLoad | None = None) -> "SolvedStates":
+    def after(self, state: str, *, proven: bool, load: SolveLoad | None = None) -> SolvedStates:
         """Return the counts after a solve that was not cancelled. Pass `load` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
@@ -277,7 +277,7 @@ class SolvedStates:
         since = {other: times for other, times in self._cooler_since.items() if other in kept}
         return SolvedStates({**kept, state: tries}, lowest, since)
 
-    def after_skip(self, state: str, *, load: SolveLoad) -> "SolvedStates":
+    def after_skip(self, state: str, *, load: SolveLoad) -> SolvedStates:
         """Return the counts after a state was not due under this load."""
         if state not in self._lowest_loads:
             return self

@@ -16,7 +16,7 @@ times out. If a planned pod binds and then dies, the plan waits for its replacem
 from collections import Counter
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from policies.feasibility.node_filters import host_ports_conflict
 from policies.values.cluster import Node, WorkloadRef
@@ -86,7 +86,7 @@ class PlanKinds:
             self._by_controller[pod_kind.controller].append(pod_kind)
 
     @staticmethod
-    def of_plan(plan: Plan) -> "PlanKinds":
+    def of_plan(plan: Plan) -> PlanKinds:
         """Collect every `PodKind` that a plan mentions."""
         counted: tuple[Headcount | Quota | PlanEntry, ...] = (*plan.headcounts, *plan.quotas, *plan.entries)
         sizes = {(part.controller, part.requests) for part in counted}
@@ -229,9 +229,9 @@ def unbound_pins(plan: Plan, pods: Iterable[Pod]) -> Mapping[str, PlanEntry]:
     return {uid: entry for uid, entry in pins.items() if uid not in settled}
 
 
-Amounts: TypeAlias = Mapping[str, int]
+type Amounts = Mapping[str, int]
 # How a plan identifies pods: by kind, or by UID for a bare pod.
-PlannedPodKey: TypeAlias = PodKind | str
+type PlannedPodKey = PodKind | str
 NO_AMOUNTS: Final[Amounts] = {}
 
 

@@ -262,7 +262,7 @@ def _gains(plan: Plan, loss: PlanLoss) -> Iterator[PlanEntry]:
         yield entry
 
 
-def _reached(plan: Plan, ways: "_MoveGraph") -> set[str]:
+def _reached(plan: Plan, ways: _MoveGraph) -> set[str]:
     """Return the target nodes of the plan's placements and of the moves that have already started.
 
     A step that evicts from any other node may be clearing a topology domain.
@@ -303,7 +303,7 @@ class _MoveGraph:
     all: Counter[str]
 
     @staticmethod
-    def of(plan: Plan, cluster: Cluster) -> "_MoveGraph":
+    def of(plan: Plan, cluster: Cluster) -> _MoveGraph:
         standing = tuple(entry for entry in plan.disruptions if victim_is_running(entry, cluster))
         first = dict[str, int]()
         onward = dict[str, list[str]]()

@@ -7,7 +7,6 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from typing import TypeAlias, TypeVar
 
 import numpy as np
 
@@ -37,8 +36,7 @@ from policies.values.pods import Pod
 from policies.values.signals import Floats, Grid, SignalHistory
 from policies.values.workload_kinds import keeps_running
 
-Key = TypeVar("Key")
-PodMatcher: TypeAlias = Callable[[Pod], bool]
+type PodMatcher = Callable[[Pod], bool]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -53,7 +51,7 @@ class LiveBoundPods:
     workload_of: Mapping[str, WorkloadRef]
 
     @staticmethod
-    def of(cluster: Cluster) -> "LiveBoundPods":
+    def of(cluster: Cluster) -> LiveBoundPods:
         """Index the bound pods of a cluster that have not ended."""
         by_name: dict[str, Pod] = {}
         for named in summarise(cluster.pods, bound_node, _by_name).values():
@@ -373,7 +371,7 @@ def _samples(
     )
 
 
-def _last(evicted_at: Mapping[Key, float], key: Key | None) -> float:
+def _last[Key](evicted_at: Mapping[Key, float], key: Key | None) -> float:
     """Return the time of the last eviction for a key, or minus infinity if there was none."""
     return -math.inf if key is None else evicted_at.get(key, -math.inf)
 

@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from policies.model.objectives import LatencyGoal, parse_goal
 from policies.model.policy import Policy
@@ -32,7 +32,7 @@ class WorkloadGoal:
 
 _NO_KIND: Final = ""
 _FEW: Final = 5  # one workload in so many; the pods of more take longer to look up than all summaries
-Goals: TypeAlias = Mapping[str, WorkloadGoal]
+type Goals = Mapping[str, WorkloadGoal]
 
 
 class _Claim(NamedTuple):

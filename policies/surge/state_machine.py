@@ -6,7 +6,7 @@ and in GivingBack it returns that pod to its ReplicaSet.
 
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, replace
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
@@ -50,7 +50,7 @@ What to do: Wait for the plan to end.
 """
 _TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
 
-_Reason: TypeAlias = tuple[Cause, str]
+type _Reason = tuple[Cause, str]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -3,13 +3,13 @@
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.values.formatting import format_duration, format_number
 from policies.values.totals import DAY, Figure, Totals
 
 USUAL_DAYS: Final = 30
-Figures: TypeAlias = Mapping[Figure, int | None]  # None is "not known"
+type Figures = Mapping[Figure, int | None]  # None is "not known"
 _HOUR: Final = 3600
 _UNITS: Final = {"d": "day", "h": "hour", "min": "minute", "s": "second", "ms": "millisecond"}
 _NEEDS_ACTING: Final = (Figure.MOVES_IN_VAIN, Figure.GAP_SECONDS)

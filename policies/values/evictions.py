@@ -88,7 +88,7 @@ class Urgency(IntEnum):
         """Whether such a move leaves part of the limits to others."""
         return self > Urgency.LOAD
 
-    def ends(self, plan: "Urgency") -> bool:
+    def ends(self, plan: Urgency) -> bool:
         """Return whether such a move ends a running plan that is in its way."""
         return self < plan and not self.can_wait
 
@@ -99,7 +99,7 @@ class _Flag:
 
     key: str
 
-    def __get__(self, owner: "_Facts", _: type) -> bool:
+    def __get__(self, owner: _Facts, _: type) -> bool:
         return self.key in owner.evidence
 
 
@@ -109,7 +109,7 @@ class _Figure:
 
     key: str
 
-    def __get__(self, owner: "_Facts", _: type) -> float | None:
+    def __get__(self, owner: _Facts, _: type) -> float | None:
         return owner.evidence.get(self.key)
 
 
@@ -119,7 +119,7 @@ class _Figures:
 
     key: str
 
-    def __get__(self, owner: "_Facts", _: type) -> dict[str, float]:
+    def __get__(self, owner: _Facts, _: type) -> dict[str, float]:
         return {
             name.removeprefix(self.key): figure for name, figure in owner.evidence.items() if name.startswith(self.key)
         }

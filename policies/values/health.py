@@ -2,9 +2,9 @@
 
 from collections.abc import Container
 from dataclasses import dataclass
-from typing import Final, Literal, TypeAlias
+from typing import Final, Literal
 
-Role: TypeAlias = Literal["main", "init", "ephemeral"]
+type Role = Literal["main", "init", "ephemeral"]
 OOM_KILLED: Final = "OOMKilled"
 STANDARD_CONDITIONS: Final = frozenset(
     {"PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget"}

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, Final, TypeVar, cast
+from typing import Any, Final, cast
 
 from policies.values.cluster import PLATFORM_LABELS, Cluster, Node, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
@@ -14,8 +14,6 @@ from policies.values.records import as_records, evicted_uid, replacement_uid
 from policies.values.resources import Label
 from policies.values.volumes import Claim
 
-Key = TypeVar("Key", bound=Hashable)
-Item = TypeVar("Item")
 WITH_AFFINITY: Final = "affinity"
 _SPREADING: Final = "spread"
 
@@ -50,7 +48,7 @@ class _PodGroups:
 
     def after(
         self, changes: Changes[Pod], key_of: Callable[[Pod], Hashable], tags_of: Callable[[Pod], Iterable[Hashable]]
-    ) -> "_PodGroups":
+    ) -> _PodGroups:
         """Return the next version. Pods with equal keys have equal tags, and those with the key None are left out."""
         copies, moved = self._changed_groups(changes, key_of)
         if not copies:
@@ -152,13 +150,13 @@ class ClusterIndex:
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
         self._memos: dict[Hashable, Any] = {}
 
-    def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
+    def memo[Item](self, key: Hashable, compute: Callable[[], Item]) -> Item:
         """Compute a value once per snapshot and ledger; `key` must include everything else that it depends on."""
         if key not in self._memos:
             self._memos[key] = compute()
         return cast("Item", self._memos[key])
 
-    def derive(self, compute: Callable[..., Item], *arguments: Hashable) -> Item:
+    def derive[Item](self, compute: Callable[..., Item], *arguments: Hashable) -> Item:
         """Return `compute(pods, *arguments)`. Later snapshots reuse it until a pod changes."""
         return self._pods.derive(compute, *arguments)
 
@@ -391,7 +389,7 @@ def _has_claims(pod: Pod) -> bool:
     return bool(pod.claims) and not pod.ended
 
 
-def _or_none(by_node: Mapping[str, Item]) -> Mapping[str | None, Item]:
+def _or_none[Item](by_node: Mapping[str, Item]) -> Mapping[str | None, Item]:
     found = dict(cast("Mapping[str | None, Item]", by_node))
     if "" in found:
         found[None] = found.pop("")
@@ -415,7 +413,7 @@ def _as_if_bound(pod: Pod) -> Pod:
     return pod if pod.node is not None or pod.nominated_node is None else replace(pod, node=pod.nominated_node)
 
 
-def _grouped(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
+def _grouped[Item, Key: Hashable](items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
     groups: dict[Key, list[Item]] = defaultdict(list)
     for item in items:
         groups[key(item)].append(item)

@@ -11,18 +11,15 @@ from dataclasses import dataclass, field
 from functools import cache, wraps
 from itertools import compress
 from operator import is_not
-from typing import Any, Generic, TypeAlias, TypeVar, cast
+from typing import Any, cast
 
-Key = TypeVar("Key", bound=Hashable)
-Value = TypeVar("Value")
-Summary = TypeVar("Summary")
-_Groups: TypeAlias = Mapping[Any, Mapping[str, Value]]
-Changes: TypeAlias = Iterable[tuple[Value | None, Value | None]]
+type _Groups[Value] = Mapping[Any, Mapping[str, Value]]
+type Changes[Value] = Iterable[tuple[Value | None, Value | None]]
 """Objects before and after. None stands for one that is new, or gone."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Index(Generic[Value]):
+class _Index[Value]:
     """The groups under one key, and their summaries by function.
 
     All versions of an index share the summaries, which therefore keep the groups that they were made of.
@@ -32,7 +29,7 @@ class _Index(Generic[Value]):
     summaries: dict[Callable[..., Any], tuple[_Groups[Value], Mapping[Any, Any]]] = field(default_factory=dict)
 
 
-class Indexer(dict[str, Value]):
+class Indexer[Value](dict[str, Value]):
     """Immutable objects by name or UID, with every index that has been asked of them. It must not be changed.
 
     Threads may share one: at worst an index is built twice.
@@ -51,7 +48,7 @@ class Indexer(dict[str, Value]):
     def __reduce__(self) -> tuple[Any, ...]:
         return Indexer, (dict(self),)
 
-    def updated(self, changes: Mapping[str, Value | None]) -> "Indexer[Value]":
+    def updated(self, changes: Mapping[str, Value | None]) -> Indexer[Value]:
         """Return a copy with objects added, replaced or, for None, removed. Unchanged groups are shared."""
         if not changes:
             return self
@@ -67,14 +64,14 @@ class Indexer(dict[str, Value]):
                 updated._followed[advance] = result, {**before, **earlier}
         return updated
 
-    def derive(self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
+    def derive[Summary](self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
         """Return `compute(self, *arguments)`, which is computed once for this version."""
         key = _lasting(compute), arguments
         if key not in self._derived:
             self._derived[key] = compute(self, *arguments)
         return cast("Summary", self._derived[key])
 
-    def follow(self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
+    def follow[Summary](self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
         """Return a result that `advance` makes from an earlier one, which it must not change, or at first from None."""
         known = self._followed.get(advance)
         if (known is None or known[1]) and self._origin and (origin := self._origin[0]()) is not None:
@@ -82,7 +79,7 @@ class Indexer(dict[str, Value]):
             self._followed[advance] = Indexer._catch_up(origin, advance), self._origin[1]
         return self._catch_up(advance)
 
-    def _catch_up(self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
+    def _catch_up[Summary](self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
         if (known := self._followed.get(advance)) is None:
             result = _lasting(advance)(None, ((None, value) for value in self.values()))
         else:
@@ -107,27 +104,31 @@ class Indexer(dict[str, Value]):
         return self._indexes[key]
 
 
-def as_indexer(objects: Mapping[str, Value]) -> Indexer[Value]:
+def as_indexer[Value](objects: Mapping[str, Value]) -> Indexer[Value]:
     """Return the objects as an `Indexer`, which they may already be."""
     return objects if isinstance(objects, Indexer) else Indexer(objects)
 
 
-def derive(objects: Mapping[str, Value], compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
+def derive[Value, Summary](
+    objects: Mapping[str, Value], compute: Callable[..., Summary], *arguments: Hashable
+) -> Summary:
     """Return `compute(objects, *arguments)`, which is kept until an object changes, and must not be changed."""
     return objects.derive(compute, *arguments) if isinstance(objects, Indexer) else compute(objects, *arguments)
 
 
-def changed_keys(now: Mapping[Key, object], before: Mapping[Key, object]) -> Iterator[Key]:
+def changed_keys[Key: Hashable](now: Mapping[Key, object], before: Mapping[Key, object]) -> Iterator[Key]:
     """Return the keys of `now` whose value is another object than `before`."""
-    return compress(now, map(is_not, now.values(), map(before.get, now)))
+    return compress(now, map(is_not, now.values(), map(before.get, now), strict=False))
 
 
-def index_by(objects: Mapping[str, Value], key: Callable[[Value], Key | None]) -> Mapping[Key, Mapping[str, Value]]:
+def index_by[Value, Key: Hashable](
+    objects: Mapping[str, Value], key: Callable[[Value], Key | None]
+) -> Mapping[Key, Mapping[str, Value]]:
     """Return the objects in groups, without those whose key is None. `key` must depend on nothing but its argument."""
     return as_indexer(objects).index(key).groups
 
 
-def summarise(
+def summarise[Value, Key: Hashable, Summary](
     objects: Mapping[str, Value],
     key: Callable[[Value], Key | None],
     summary: Callable[[Collection[Value]], Summary],
@@ -148,24 +149,24 @@ def summarise(
     return known
 
 
-def select(objects: Mapping[str, Value], test: Callable[[Value], bool]) -> Collection[Value]:
+def select[Value](objects: Mapping[str, Value], test: Callable[[Value], bool]) -> Collection[Value]:
     """Return the objects that pass a test, which should be few. `test` must depend on nothing but its argument."""
     return index_by(objects, _as_key(test)).get(True, {}).values()
 
 
 @cache
-def _as_key(test: Callable[[Value], bool]) -> Callable[[Value], bool | None]:
+def _as_key[Value](test: Callable[[Value], bool]) -> Callable[[Value], bool | None]:
     return wraps(_lasting(test))(lambda value: test(value) or None)
 
 
-def _lasting(function: Callable[..., Summary]) -> Callable[..., Summary]:
+def _lasting[Summary](function: Callable[..., Summary]) -> Callable[..., Summary]:
     """Refuse a function that is made anew for each call: its indexes would be passed on for ever, and never found."""
     if "<" in getattr(function, "__qualname__", "<"):
         raise TypeError(f"expected a function of a module, got {function!r}")
     return function
 
 
-def _group(objects: Mapping[str, Value], key: Callable[[Value], Any]) -> _Groups[Value]:
+def _group[Value](objects: Mapping[str, Value], key: Callable[[Value], Any]) -> _Groups[Value]:
     groups: dict[Any, dict[str, Value]] = defaultdict(dict)
     for name, value in objects.items():
         if (found := key(value)) is not None:
@@ -173,7 +174,7 @@ def _group(objects: Mapping[str, Value], key: Callable[[Value], Any]) -> _Groups
     return dict(groups)
 
 
-def _regroup(
+def _regroup[Value](
     groups: _Groups[Value],
     key: Callable[[Value], Any],
     before: Mapping[str, Value],
@@ -196,7 +197,7 @@ def _regroup(
     return regrouped
 
 
-def _store(objects: dict[str, Value], name: str, value: Value | None) -> None:
+def _store[Value](objects: dict[str, Value], name: str, value: Value | None) -> None:
     if value is None:
         objects.pop(name, None)
     else:

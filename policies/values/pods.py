@@ -409,7 +409,7 @@ class ExpectedPod(Pod):
     replaces: str
 
     @staticmethod
-    def like(pod: Pod, *, node: str, replaces: str) -> "ExpectedPod":
+    def like(pod: Pod, *, node: str, replaces: str) -> ExpectedPod:
         """Return a copy of a pod on a node, with a UID that no real pod has."""
         values = {declared.name: getattr(pod, declared.name) for declared in fields(Pod)}
         return ExpectedPod(**values | {"uid": f"{replaces}+", "node": node}, replaces=replaces)

@@ -16,15 +16,13 @@ from collections.abc import Callable, Container, Hashable, Iterable, Iterator, M
 from functools import cache, cached_property, wraps
 from itertools import filterfalse
 from operator import attrgetter
-from typing import Any, Final, TypeAlias, TypeVar
+from typing import Any, Final
 
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.indexer import Changes, Indexer, changed_keys, index_by
 
-_Key = TypeVar("_Key", bound=Hashable)
-_Summary = TypeVar("_Summary")
-_Test: TypeAlias = Callable[[EvictionRecord], bool]
-_Ordered: TypeAlias = tuple[EvictionRecord, ...]
+type _Test = Callable[[EvictionRecord], bool]
+type _Ordered = tuple[EvictionRecord, ...]
 
 _NAME: Final = attrgetter("name")
 _TIME: Final = attrgetter("at")
@@ -84,19 +82,19 @@ class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot ha
         """Return the records that are dated later than a time, and also the older ones that pass a test."""
         return self.until(after, among=besides) + self.after(after)
 
-    def grouped(self, key: Callable[[EvictionRecord], _Key]) -> Mapping[_Key, _Ordered]:
+    def grouped[Key: Hashable](self, key: Callable[[EvictionRecord], Key]) -> Mapping[Key, _Ordered]:
         """Return the records in groups, for example by node."""
         return self.derive(_grouped, key)
 
-    def derive(self, compute: Callable[..., _Summary], *arguments: Hashable) -> _Summary:
+    def derive[Summary](self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
         """Return `compute(self, *arguments)`, which is computed once for this version and must not be changed."""
         key = compute, arguments
         if key not in self._derived:
             self._derived[key] = compute(self, *arguments)
-        summary: _Summary = self._derived[key]
+        summary: Summary = self._derived[key]
         return summary
 
-    def replaced_by(self, records: Iterable[EvictionRecord]) -> "Records":
+    def replaced_by(self, records: Iterable[EvictionRecord]) -> Records:
         """Return the next version, which has exactly these records. It is this one if nothing has changed."""
         newer = Records(records)
         if newer == self:
@@ -108,16 +106,16 @@ class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot ha
         newer._indexer = known.updated(changes)
         return newer
 
-    def updated(self, changed: Iterable[EvictionRecord]) -> "Records":
+    def updated(self, changed: Iterable[EvictionRecord]) -> Records:
         """Return the next version. Each changed record replaces the one of its name, or else comes last."""
         newer = {record.name: record for record in changed}
         if not newer:
             return self
-        kept = map(newer.get, map(_NAME, self), self)
+        kept = map(newer.get, map(_NAME, self), self, strict=False)
         added = [record for name, record in newer.items() if name not in self._indexer]
         return self.replaced_by((*kept, *added))
 
-    def without(self, names: Container[str]) -> "Records":
+    def without(self, names: Container[str]) -> Records:
         """Return the next version, which lacks the records of these names."""
         return self.replaced_by([record for record in self if record.name not in names])
 
@@ -171,34 +169,34 @@ def _keeping_order(test: _Test) -> Callable[[_Ordered | None, Changes[EvictionRe
     return advance
 
 
-class _Groups(Mapping[_Key, _Ordered]):
+class _Groups[Key: Hashable](Mapping[Key, _Ordered]):
     """Groups of records, each of which is sorted when it is first asked for."""
 
-    def __init__(self, groups: Mapping[tuple[_Key], Mapping[str, EvictionRecord]]) -> None:
+    def __init__(self, groups: Mapping[tuple[Key], Mapping[str, EvictionRecord]]) -> None:
         self._groups = groups
-        self._sorted: dict[_Key, _Ordered] = {}
+        self._sorted: dict[Key, _Ordered] = {}
 
-    def __getitem__(self, key: _Key) -> _Ordered:
+    def __getitem__(self, key: Key) -> _Ordered:
         if key not in self._sorted:
             self._sorted[key] = _oldest_first(self._groups[(key,)].values())
         return self._sorted[key]
 
-    def get(self, key: _Key, default: Any = None) -> Any:  # noqa: ANN401  # `Mapping.get` has several signatures
+    def get(self, key: Key, default: Any = None) -> Any:  # noqa: ANN401  # `Mapping.get` has several signatures
         """Most pods have no record, and the inherited method would raise and catch a `KeyError` for each."""
         return self[key] if (key,) in self._groups else default
 
-    def __iter__(self) -> Iterator[_Key]:
+    def __iter__(self) -> Iterator[Key]:
         return (key for (key,) in self._groups)
 
     def __len__(self) -> int:
         return len(self._groups)
 
 
-def _grouped(records: Records, key: Callable[[EvictionRecord], _Key]) -> _Groups[_Key]:
+def _grouped[Key: Hashable](records: Records, key: Callable[[EvictionRecord], Key]) -> _Groups[Key]:
     return _Groups(index_by(records._indexer, _wrapped(key)))  # noqa: SLF001  # a part of `Records`
 
 
 @cache
-def _wrapped(key: Callable[[EvictionRecord], _Key]) -> Callable[[EvictionRecord], tuple[_Key]]:
+def _wrapped[Key: Hashable](key: Callable[[EvictionRecord], Key]) -> Callable[[EvictionRecord], tuple[Key]]:
     """Put a key into a tuple. An `Indexer` would leave out the group None, such as the records of bare pods."""
     return wraps(key)(lambda record: (key(record),))

@@ -93,25 +93,25 @@ class Resources(_Hashed):
         """Return the amount of a resource, or 0 if it is absent."""
         return self.amounts.get(name, 0)
 
-    def __add__(self, other: "Resources") -> "Resources":
+    def __add__(self, other: Resources) -> Resources:
         return total((self, other))
 
-    def __sub__(self, other: "Resources") -> "Resources":
+    def __sub__(self, other: Resources) -> Resources:
         names = self.amounts.keys() | other.amounts.keys()
         return Resources({name: self[name] - other[name] for name in names})
 
-    def largest_with(self, other: "Resources") -> "Resources":
+    def largest_with(self, other: Resources) -> Resources:
         """Return the larger amount of each resource (the rule for init containers)."""
         names = self.amounts.keys() | other.amounts.keys()
         return Resources({name: max(self[name], other[name]) for name in names})
 
-    def without(self, names: Collection[str]) -> "Resources":
+    def without(self, names: Collection[str]) -> Resources:
         """Return a copy without the named resources."""
         if not names:
             return self
         return Resources({name: amount for name, amount in self.amounts.items() if name not in names})
 
-    def lacking(self, room: "Resources") -> tuple[str, ...]:
+    def lacking(self, room: Resources) -> tuple[str, ...]:
         """Return the sorted names of the resources for which these requests exceed `room`.
 
         A request of 0 always fits, even on a node that is over its capacity.
@@ -231,7 +231,7 @@ class Requirement:
         try:
             seen = int(value or "")
             bound = int(self.values[0])
-        except (ValueError, IndexError):
+        except ValueError, IndexError:
             return False
         return seen > bound if self.operator is Operator.GREATER else seen < bound
 

@@ -2,13 +2,12 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from policies.values.indexer import derive
 from policies.values.pods import Pod
 
-Labels: TypeAlias = tuple[tuple[str, str], ...]
-ServiceKey: TypeAlias = tuple[str, tuple[str, str]]
+type Labels = tuple[tuple[str, str], ...]
+type ServiceKey = tuple[str, tuple[str, str]]
 """A namespace, and one label with its value."""
 
 
@@ -29,7 +28,7 @@ class Service:
 
 
 # By namespace, by the keys of a selector, and by its values. A namespace has few different sets of keys.
-_Index: TypeAlias = dict[str, dict[tuple[str, ...], dict[tuple[str | None, ...], list[Service]]]]
+type _Index = dict[str, dict[tuple[str, ...], dict[tuple[str | None, ...], list[Service]]]]
 
 
 def key_of(service: Service) -> ServiceKey | None:

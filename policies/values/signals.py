@@ -8,13 +8,12 @@ values are stale, because `rate()` outlives a dead exporter.
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum, StrEnum
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 
-Floats: TypeAlias = NDArray[np.float64]
-States: TypeAlias = NDArray[np.uint8]
+type Floats = NDArray[np.float64]
+type States = NDArray[np.uint8]
 
 
 class Freshness(IntEnum):
@@ -50,14 +49,14 @@ class Grid:
     carried: Floats | float = 0.0
 
     @staticmethod
-    def of(objects: tuple[str, ...], *, values: Floats, states: States, ages: Floats, verified: bool) -> "Grid":
+    def of(objects: tuple[str, ...], *, values: Floats, states: States, ages: Floats, verified: bool) -> Grid:
         """Build a grid with its row index; values that are not fresh become NaN."""
         fresh_only = np.where(states == Freshness.FRESH, values, np.nan)
         row = dict(zip(objects, range(len(objects)), strict=True))
         return Grid(objects=objects, values=fresh_only, states=states, ages=ages, verified=verified, row=row)
 
     @staticmethod
-    def empty(columns: int = 1, *, verified: bool = False) -> "Grid":
+    def empty(columns: int = 1, *, verified: bool = False) -> Grid:
         """Return the grid of a query with no results: every object is missing."""
         nothing = np.empty((0, columns))
         return Grid(values=nothing, states=np.empty((0, columns), np.uint8), ages=nothing, verified=verified)

@@ -29,7 +29,7 @@ class WorkloadKind:
     watched: bool = False
     replicas: Replicas = Replicas.INDIRECT
 
-    through: "WorkloadKind | None" = None
+    through: WorkloadKind | None = None
     """The kind of the controllers that create its pods, if it creates none itself."""
     delegate: bool = False
     """If it has an owner, that owner is its pods' workload."""

@@ -33,17 +33,17 @@ class Move:
 class Strategy:
     """A way of placing and moving pods. This base class is the stock kube-scheduler, which moves nothing."""
 
-    def act(self, cluster: "ModelCluster") -> None:
+    def act(self, cluster: ModelCluster) -> None:
         """Read the newest measurements and move pods, once per slot."""
 
-    def pod_moved(self, cluster: "ModelCluster", pod: int, destination: int) -> None:
+    def pod_moved(self, cluster: ModelCluster, pod: int, destination: int) -> None:
         """Take note that a pod is about to leave `cluster.node[pod]`."""
 
-    def filter(self, cluster: "ModelCluster", pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # for subclasses
+    def filter(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # for subclasses
         """Return the feasible nodes that may take a new pod; at least one must remain."""
         return feasible
 
-    def score(self, cluster: "ModelCluster", pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # for subclasses
+    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # for subclasses
         """Return each node's points for a new pod, in kube-scheduler's units and without those for spreading."""
         return cluster.least_allocated(pod)
 

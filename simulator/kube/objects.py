@@ -3,11 +3,11 @@
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import lru_cache
-from typing import Any, TypeAlias
+from typing import Any
 
 import orjson
 
-Raw: TypeAlias = dict[str, Any]
+type Raw = dict[str, Any]
 _LAST_SECOND = 253_402_300_799  # of the year 9999; a pod's grace period may be longer
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
 from operator import itemgetter
-from typing import Any, Final, Protocol, TypeVar, cast
+from typing import Any, Final, Protocol, cast
 
 from policies.values.resources import LabelSelector, Operator, Requirement
 from simulator.kube.objects import KINDS, Raw, ServedKind, Target, bad_request, copied, expired, timestamp
@@ -76,9 +76,6 @@ class Index(Protocol):
         ...
 
 
-_Index = TypeVar("_Index", bound=Index)
-
-
 class Store:
     """Objects by kind and key. Stored objects are never modified in place; each write gets a new resource version.
 
@@ -120,12 +117,12 @@ class Store:
         """Return the number of objects of a kind."""
         return len(self._objects[kind])
 
-    def index(self, build: "Callable[[Store], _Index]") -> _Index:
+    def index[Kind: Index](self, build: Callable[[Store], Kind]) -> Kind:
         """Return the index that `build` makes. It is built on first use, and kept up to date from then on."""
         if build not in self._indexes:
             self._indexes[build] = build(self)
             self.listeners.append(self._indexes[build].update)
-        return cast("_Index", self._indexes[build])
+        return cast("Kind", self._indexes[build])
 
     def _span(self, kind: ServedKind, namespace: str | None) -> slice:
         if namespace is None:
@@ -311,7 +308,7 @@ class Lister:
 
     store: Store
     _open: dict[str, ListContinuation] = field(default_factory=dict)
-    _tokens: "itertools.count[int]" = field(default_factory=itertools.count)
+    _tokens: itertools.count[int] = field(default_factory=itertools.count)
 
     def page(self, target: Target, query: dict[str, str]) -> Raw:
         """Return one page as a List object."""

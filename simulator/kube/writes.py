@@ -75,7 +75,7 @@ class DeleteOptions:
     dry_run: bool = False
 
     @staticmethod
-    def of(body: object, query: dict[str, str]) -> "DeleteOptions":
+    def of(body: object, query: dict[str, str]) -> DeleteOptions:
         """Parse a DeleteOptions body; `dryRun` may be in the body or in the query."""
         raw: Raw = body if isinstance(body, dict) else {}
         preconditions = raw.get("preconditions") or {}

@@ -243,7 +243,7 @@ class Cache:
     _renewed: bool = False  # nodes have changed; the index is rebuilt lazily, once for many changes
 
     @staticmethod
-    def empty() -> "Cache":
+    def empty() -> Cache:
         """Return the cache of an empty cluster."""
         nodes: dict[str, Node] = {}
         pods: dict[str, Pod] = {}

@@ -98,7 +98,7 @@ class DeviceAllocator:
                     selectors = self._objects[DEVICE_CLASSES.name][selection.device_class].selectors
                     required = selectors + selection.selectors
                     found = [device for part in slices for device in select_devices(part, required)]
-                except (KeyError, UncountableError):
+                except KeyError, UncountableError:
                     return None
                 own = {device for devices in chosen for device in devices}
                 free = [device.id for device in found if not (device.problem or device.id in taken or device.id in own)]

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from io import BytesIO
-from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import numpy as np
 import orjson
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from _typeshed.wsgi import WSGIApplication
 
 TIMEOUT: Final = 5.0  # DefaultExtenderTimeout
-T = TypeVar("T")
 _SCALE: Final = 10  # MaxNodeScore / MaxExtenderPriority
 _HEAD: Final = frozenset({"apiVersion", "kind"})  # objects from an informer's cache have none
 
@@ -75,7 +74,7 @@ class WsgiExtender:
     A call times out if `latency` exceeds `timeout`. While `down` is set, every call fails at once.
     """
 
-    app: "WSGIApplication"
+    app: WSGIApplication
     name: str = "http://bayplan-extender/v1"
     path: str = "/v1/"
     verbs: frozenset[str] = frozenset({"filter", "prioritize", "preempt"})
@@ -202,7 +201,7 @@ class ExtenderChain:
     def _asked(self, verb: str, info: PodInfo) -> Iterator[Extender]:
         return (extender for extender in self._extenders if verb in extender.verbs and _interested(extender, info))
 
-    def _try(self, extender: Extender, ask: Callable[[Extender], T]) -> T | None:
+    def _try[T](self, extender: Extender, ask: Callable[[Extender], T]) -> T | None:
         """Return the result of a call, or None if it fails and the extender is ignorable."""
         try:
             return ask(extender)

@@ -72,7 +72,7 @@ class Pareto:
         """Return the mean of the square."""
         return self._moment(2.0) / self._moment(0.0)
 
-    def length_biased(self) -> "Pareto":
+    def length_biased(self) -> Pareto:
         """Return this distribution weighted by length.
 
         It describes the lifetimes of the workloads running at a given moment, where long lifetimes are more common.

@@ -18,7 +18,7 @@ from email.utils import parsedate_to_datetime
 from functools import partial
 from http.client import HTTPException
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 from urllib.parse import urlencode
 
 import orjson
@@ -69,7 +69,6 @@ _MOST_RETRIES: Final = 10  # of a read that is answered with Retry-After, as in 
 _LONGEST_WAIT: Final = 60.0  # the API server asks for 32 s at most
 _CONNECT_WITHIN: Final = 10.0  # for a watch, which has no deadline as a whole
 _MIN_TIMEOUT: Final = 0.001  # urllib3 refuses a timeout of 0
-R = TypeVar("R")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -270,7 +269,7 @@ def _delay(text: str | None) -> float | None:
     return float(text) if text and text.isascii() and text.isdigit() else None
 
 
-def connect(kubeconfig: Path | None = None, *, trim: bool = False, context: str | None = None) -> "KubeClient":
+def connect(kubeconfig: Path | None = None, *, trim: bool = False, context: str | None = None) -> KubeClient:
     """Create a client from a kubeconfig file or the pod's ServiceAccount, without sending a request.
 
     With `trim`, lists of pods, nodes and controllers keep only the fields that the decoders read.
@@ -429,7 +428,7 @@ class KubeClient:
             with contextlib.suppress(RuntimeError, ValueError, OSError):  # it has just closed by itself
                 response.shutdown()
 
-    def _with_fresh_credentials(self, once: Callable[[_ApiSession], R], *, repeatable: bool) -> R:
+    def _with_fresh_credentials[R](self, once: Callable[[_ApiSession], R], *, repeatable: bool) -> R:
         link = self._link
         try:
             return once(link)

@@ -8,7 +8,7 @@ import json
 import math
 from collections.abc import Mapping
 from enum import StrEnum
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from policies.model.plan import MOST_ENTRIES
 from policies.values.cluster import WorkloadRef
@@ -36,7 +36,6 @@ from sources.kube.rollbacks import decode_rollback, encode_rollback
 GROUP: Final = "bayplan.dev"
 VERSION: Final = "v1alpha1"
 API_VERSION: Final = f"{GROUP}/{VERSION}"
-E = TypeVar("E", bound=StrEnum)
 
 SLOT_NAME: Final = "active"
 MOST_BYTES: Final = 256 * 1024  # etcd takes 1.5 MiB; every status write and every watch carries the whole object
@@ -48,7 +47,7 @@ def custom_path(namespace: str, plural: str, name: str | None) -> str:
     return base if name is None else f"{base}/{name}"
 
 
-def decode_enum(kind: type[E], text: str | None, otherwise: E) -> E:
+def decode_enum[E: StrEnum](kind: type[E], text: str | None, otherwise: E) -> E:
     """Decode an enum value, or return `otherwise` if it is missing or unknown.
 
     A newer version of Bayplan may have written a value that this one does not know.

@@ -139,7 +139,7 @@ class ReplicaLease:
         words = self._word.words()
         try:
             answer = self._write(spec, words)
-        except (Unanswered, ServerError):
+        except Unanswered, ServerError:
             self._word.told(words, {}, at=began)
             raise
         self._renewed = began

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from itertools import chain
-from typing import Any, Final, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, Final, NamedTuple, Protocol
 
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
@@ -51,7 +51,6 @@ _MIN_WATCH_DURATION: Final = 1.0  # a watch that ends sooner counts as a failure
 _USUAL_THROTTLES: Final = 3
 # Seconds without news, after which a list no longer pauses. A cache is stale after 150, a continue token lasts 300.
 _PAUSES_END_AFTER: Final = 30.0
-T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
 NOT_LISTED: Final = "not listed yet"  # the first list is under way, and has not failed
@@ -75,7 +74,7 @@ class ReflectorTiming:
     seed: int | None = None
 
 
-class Reflector(Generic[T]):
+class Reflector[T]:
     """A cache of the objects of one kind. One thread calls `run`; any thread may read.
 
     A broken watch resumes from the last resource version. If that has expired (410), the kind is listed again, and only

@@ -101,7 +101,7 @@ def replicas_without_reservation(api: KubeApi, namespace: str, record: str, *, n
         live = (raw["metadata"] for raw in response.body["items"] or () if is_live(raw, now))
         known = {metadata["name"]: (metadata.get("annotations") or {}).get(RESERVATIONS) for metadata in live}
         return [name for name, records in known.items() if records is not None and record not in records.split(",")]
-    except (ApiError, KeyError, TypeError, ValueError, AttributeError):
+    except ApiError, KeyError, TypeError, ValueError, AttributeError:
         return []
 
 

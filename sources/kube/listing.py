@@ -6,7 +6,7 @@ The RBAC rules in `deploy/` allow listing and watching exactly these kinds, whic
 import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any, Final, Generic, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple
 
 from policies.values import cluster
 from policies.values.cluster import Cluster
@@ -71,17 +71,15 @@ _LOG = logging.getLogger(__name__)
 
 # The Lease that the acting descheduler holds.
 LEADER: Final = "bayplan-descheduler"
-T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
 _LIST_ATTEMPTS: Final = 3  # a list restarts if its continue token expires, which takes minutes
 _PAGE_WITHIN: Final = 30.0
 _FATAL_ERRORS: Final = (Unreachable, Misconfigured, Unauthorized)  # the next kind would fail in the same way
-R = TypeVar("R")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class WatchedKind(Generic[T]):
+class WatchedKind[T]:
     """How to list and decode one kind. `page` is the page size; `key` identifies an object within the kind.
 
     `select` holds selectors (`fieldSelector`) for lists and watches. `older` are paths of older API versions, tried if
@@ -242,7 +240,7 @@ DESCHEDULER_KINDS: Final[tuple[WatchedKind[Any], ...]] = (
 LEAN_PODS: Final = WatchedKind(name=cluster.PODS, path=PODS.path, decode=decode_lean_pod, key=by_uid, page=200)
 
 
-def remembering(kind: WatchedKind[T]) -> WatchedKind[T]:
+def remembering[T](kind: WatchedKind[T]) -> WatchedKind[T]:
     """Wrap a kind so that each version of an object is decoded only once.
 
     The cache grows without limit, so use this only in short-lived commands.
@@ -313,7 +311,7 @@ class RawList(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class DecodedList(Generic[T]):
+class DecodedList[T]:
     """A list of decoded objects, by key, at one resource version.
 
     `skipped` maps the names of malformed objects to their errors.
@@ -373,13 +371,13 @@ def path_of(api: KubeApi, kind: WatchedKind[Any]) -> str | None:
     for path in (kind.path, *kind.older):
         try:
             api.request("GET", path, query={"limit": "1"}, timeout=_PAGE_WITHIN)
-        except (NotFound, Forbidden):
+        except NotFound, Forbidden:
             continue
         return path
     return None
 
 
-def list_kind(
+def list_kind[T](
     api: KubeApi, kind: WatchedKind[T], *, path: str | None = None, select: Mapping[str, str] | None = None
 ) -> DecodedList[T]:
     """Return every object of a kind, decoded page by page so that few raw objects are in memory at a time.
@@ -395,7 +393,7 @@ def list_kind(
     return _retry_if_expired(lambda: _collect(raw_pages(api, where, limit=kind.page, select=select), kind))
 
 
-def list_first_page(api: KubeApi, kind: WatchedKind[T], *, limit: int, select: Mapping[str, str]) -> DecodedList[T]:
+def list_first_page[T](api: KubeApi, kind: WatchedKind[T], *, limit: int, select: Mapping[str, str]) -> DecodedList[T]:
     """Return up to `limit` of the selected objects, with a single request.
 
     Raises:
@@ -404,7 +402,7 @@ def list_first_page(api: KubeApi, kind: WatchedKind[T], *, limit: int, select: M
     return _collect([next(raw_pages(api, kind.path, limit=limit, select=select))], kind)
 
 
-def _retry_if_expired(list_once: Callable[[], R]) -> R:
+def _retry_if_expired[R](list_once: Callable[[], R]) -> R:
     for _ in range(_LIST_ATTEMPTS - 1):
         try:
             return list_once()
@@ -413,7 +411,7 @@ def _retry_if_expired(list_once: Callable[[], R]) -> R:
     return list_once()
 
 
-def _collect(pages: Iterable[RawList], kind: WatchedKind[T]) -> DecodedList[T]:
+def _collect[T](pages: Iterable[RawList], kind: WatchedKind[T]) -> DecodedList[T]:
     values: dict[str, T] = {}
     skipped: dict[str, str] = {}
     version = ""

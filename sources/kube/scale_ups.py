@@ -90,9 +90,9 @@ class ScaleUpReader:
             try:
                 if (buying := read()) is not None:
                     yield buyer, buying
-            except (NotFound, Forbidden):
+            except NotFound, Forbidden:
                 continue
-            except (ApiError, MalformedObject):
+            except ApiError, MalformedObject:
                 if buyer in self._found:
                     yield buyer, None
 

@@ -57,7 +57,7 @@ def assemble_cluster(
     now: float,
     unreadable: Mapping[str, str],
     skipped: Mapping[str, Mapping[str, str]],
-    resolver: "WorkloadResolver | None" = None,
+    resolver: WorkloadResolver | None = None,
 ) -> Cluster:
     """Build a `Cluster` from `stores`, which holds the decoded objects by kind and key.
 
@@ -224,7 +224,7 @@ class WorkloadResolver:
         for name in dict.fromkeys(name for kind in kinds for name in kind):
             known = self._last.namespaces.get(name)
             controllers = [kind.get(name) for kind in kinds]
-            if known is None or not all(map(is_, controllers, known.controllers)):
+            if known is None or not all(map(is_, controllers, known.controllers, strict=False)):
                 own = {kind: some for kind, some in zip(_CONTROLLERS, controllers, strict=True) if some}
                 known = _Namespace(controllers, workloads_of(own))
             found[name] = known

@@ -7,7 +7,7 @@ import math
 import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
-from typing import Final, TypeAlias
+from typing import Final
 
 import msgspec
 
@@ -17,7 +17,7 @@ from sources.kube.client import KubeClient
 from sources.kube.decode.fields import unix_seconds
 
 # A node's name or a pod's `namespace/name`, the sample's time, cores, bytes, and the seconds that the rate covers.
-Usage: TypeAlias = tuple[str, float, float, float, float]
+type Usage = tuple[str, float, float, float, float]
 
 _ROOT: Final = "/apis/metrics.k8s.io/v1beta1"
 NODES_PATH: Final = f"{_ROOT}/nodes"

@@ -65,7 +65,7 @@ class _Batch:
     cells: Floats
 
     @staticmethod
-    def of(usages: Iterable[Usage], at: float) -> "_Batch":
+    def of(usages: Iterable[Usage], at: float) -> _Batch:
         keys = array("q")
         cells = array("d")
         for name, taken, cores, memory, _ in usages:

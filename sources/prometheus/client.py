@@ -375,7 +375,7 @@ def _reason(response: requests.Response) -> str:
         return f"redirects to {without_login(response.headers['Location'])}; use the final URL instead"
     try:
         return str(orjson.loads(response.content)["error"])
-    except (LookupError, TypeError, ValueError):
+    except LookupError, TypeError, ValueError:
         return response.content[:120].decode(errors="replace")
 
 

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from concurrent.futures import Future, wait
 from functools import partial
 from importlib import import_module
-from typing import Final, TypeAlias
+from typing import Final
 
 import requests
 from requests.auth import AuthBase
@@ -25,7 +25,7 @@ from policies.model.signals import Prometheus
 from policies.values.formatting import how_to_install
 from sources.prometheus.responses import SourceUnreachable
 
-_Signer: TypeAlias = Callable[[requests.PreparedRequest], None]
+type _Signer = Callable[[requests.PreparedRequest], None]
 
 _INSTALL: Final = {
     "aws": how_to_install("botocore>=1.34"),

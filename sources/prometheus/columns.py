@@ -38,7 +38,7 @@ class ColumnarSeries(UserList[Series]):
     columns: Columns | None = None
 
     @staticmethod
-    def of(columns: Columns) -> "ColumnarSeries":
+    def of(columns: Columns) -> ColumnarSeries:
         """Return a list of series backed by `columns`."""
         made = ColumnarSeries.__new__(ColumnarSeries)
         made.columns = columns
@@ -121,7 +121,7 @@ def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> Column
         response = _DECODER.decode(body)
         data = response.data
         labels = _LABELS.of([series.metric for series in data.result])
-    except (msgspec.DecodeError, UnicodeDecodeError):
+    except msgspec.DecodeError, UnicodeDecodeError:
         return None
     if without_annotations(response.warnings or ()) or response.is_partial or data.__struct_config__.tag != expected:
         return None

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
-from typing import Final, TypeAlias
+from typing import Final
 from urllib.parse import quote, urlencode
 
 from policies.model.signals import Prometheus
@@ -40,7 +40,7 @@ from sources.prometheus.service import PrometheusService, find_service
 from sources.runtime import SystemClock
 
 # Takes the endpoint, its parameters and a timeout.
-_Route: TypeAlias = Callable[[str, Mapping[str, str], float], ApiResponse]
+type _Route = Callable[[str, Mapping[str, str], float], ApiResponse]
 _OF_PROMETHEUS: Final = frozenset({400, 422, 503})  # a bad query, too many samples, its own timeout
 _FIRST_WAIT: Final = 2.0  # a firewall drops the proxy's packets, so only a timeout reveals it
 _LATER_WAIT: Final = 5.0
@@ -69,7 +69,7 @@ class ProxiedPrometheus:
         self.dated: DateHeader | None = None
 
     @staticmethod
-    def find(api: KubeApi, settings: Prometheus, *, own_namespace: str) -> "ProxiedPrometheus | None":
+    def find(api: KubeApi, settings: Prometheus, *, own_namespace: str) -> ProxiedPrometheus | None:
         """Create a proxied client, or return None if the URL's host is not a Service in this cluster."""
         service = find_service(api, settings, own_namespace=own_namespace)
         if service is None:

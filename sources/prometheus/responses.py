@@ -33,7 +33,7 @@ class QueryError(Exception):
     If it was sent in parts by node and only a few failed, `answered` has the complete series of the other nodes.
     """
 
-    answered: "Sequence[Series]" = ()
+    answered: Sequence[Series] = ()
 
 
 class SourceUnreachable(QueryError):
@@ -77,8 +77,8 @@ class Series(NamedTuple):
     """
 
     labels: Mapping[str, str]
-    times: "Sequence[float] | Floats" = ()
-    values: "Sequence[float] | Floats" = ()
+    times: Sequence[float] | Floats = ()
+    values: Sequence[float] | Floats = ()
     fault: str | None = None
 
     def __str__(self) -> str:
@@ -97,8 +97,8 @@ class Span:
 class PackedSamples(NamedTuple):
     """Times and values of one series."""
 
-    times: "array[float] | Floats"
-    values: "array[float] | Floats"
+    times: array[float] | Floats
+    values: array[float] | Floats
 
 
 def label_name(name: str) -> str:
@@ -149,7 +149,7 @@ def _instant_series(raw: Mapping[str, Any]) -> Series:
     try:
         at, value = raw["value"]
         return Series(raw["metric"], [float(at)], [float(value)])
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return Series(raw["metric"], fault=_fault(raw))
 
 
@@ -169,7 +169,7 @@ def _packed(pairs: list[Any]) -> PackedSamples | list[Any]:
         return PackedSamples(
             array("d", [float(at) for at, _ in pairs]), array("d", [float(value) for _, value in pairs])
         )
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return pairs
 
 

@@ -21,11 +21,11 @@ class QueryUsage(NamedTuple):
     uncounted: int = 0
 
     @staticmethod
-    def total(parts: "Iterable[QueryUsage]") -> "QueryUsage":
+    def total(parts: Iterable[QueryUsage]) -> QueryUsage:
         """Add up several counts."""
         return QueryUsage(*(sum(column) for column in zip(*parts, strict=True)))
 
-    def since(self, earlier: "QueryUsage") -> "QueryUsage":
+    def since(self, earlier: QueryUsage) -> QueryUsage:
         """Return by how much each count has grown."""
         return QueryUsage(*(now - then for now, then in zip(self, earlier, strict=True)))
 

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, Final, NoReturn, TypeVar
+from typing import Any, Final, NoReturn
 
 import numpy as np
 import orjson
@@ -35,7 +35,6 @@ SNAPSHOT_DURATION: Final = 600.0  # how long a snapshot is replayed: enough for 
 _SNAPSHOT_STEP: Final = 15.0
 _MAX_PROBLEMS: Final = 50
 _HEADER: Final = re.compile(rb'\s*[^\n]*"kind"\s*:\s*"Recording"')
-_Line = TypeVar("_Line", bound=RecordingLine)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -245,7 +244,7 @@ def _snapshot(raw: object, place: str) -> Snapshot:
         _refuse(place, "nested too deeply to be a snapshot")
 
 
-def _validated(model: type[_Line], raw: object, place: str) -> _Line:
+def _validated[Line: RecordingLine](model: type[Line], raw: object, place: str) -> Line:
     try:
         return model.model_validate(raw)
     except ValidationError as invalid:

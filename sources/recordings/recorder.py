@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from threading import Event
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 import numpy as np
 import orjson
@@ -52,7 +52,6 @@ from sources.signals.slo.latency_readings import in_force
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 
-_T = TypeVar("_T")
 _STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
 _LONGEST_WAIT: Final = 300.0  # seconds; the source has a timeout of its own
 Rows = Mapping[str, Floats]
@@ -394,7 +393,7 @@ class ClusterRecorder:
             if self.stop.is_set():
                 return
 
-    def _by_name_in_file(self, query: str, values: Mapping[str, _T]) -> dict[str, _T]:
+    def _by_name_in_file[T](self, query: str, values: Mapping[str, T]) -> dict[str, T]:
         """Rename a query's series. Once masked, a cut name no longer tells its workload, so it is completed first."""
         of_workloads = query.endswith((".workload", ".history"))
         full = full_names(self._workloads, measured=values) if self.masked and of_workloads else {}

@@ -12,7 +12,7 @@ from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
-from typing import Final, NamedTuple, Protocol, TypeAlias, cast
+from typing import Final, NamedTuple, Protocol, cast
 
 import numpy as np
 from numpy.typing import NDArray
@@ -29,9 +29,9 @@ _CADVISOR_POD: Final = f"{_CADVISOR}name"
 CADVISOR_NAMESPACE: Final = f"{_CADVISOR}namespace"
 Labels = Mapping[str, str]
 
-Flags: TypeAlias = NDArray[np.bool_]
-Counts: TypeAlias = NDArray[np.int64]
-_Parts: TypeAlias = Sequence[Sequence[float] | Floats]
+type Flags = NDArray[np.bool_]
+type Counts = NDArray[np.int64]
+type _Parts = Sequence[Sequence[float] | Floats]
 _PACKED: Final = frozenset({array, np.ndarray})
 
 
@@ -177,13 +177,13 @@ class SampleTable:
     present: Flags
     trouble: str | None = None
 
-    def only(self, objects: Container[str]) -> "SampleTable":
+    def only(self, objects: Container[str]) -> SampleTable:
         """Return the rows of some objects."""
         rows = [row for row, name in enumerate(self.objects) if name in objects]
         names = tuple(self.objects[row] for row in rows)
         return replace(self, objects=names, values=self.values[rows], present=self.present[rows])
 
-    def with_rows(self, other: "SampleTable | None", objects: Collection[str]) -> "SampleTable":
+    def with_rows(self, other: SampleTable | None, objects: Collection[str]) -> SampleTable:
         """Return the table with the rows of `objects` from another, which has no other rows."""
         if other is None:
             return self
@@ -195,7 +195,7 @@ class SampleTable:
             trouble=(self.trouble if rest.objects else None) or other.trouble,
         )
 
-    def with_past(self, parts: Sequence[tuple["SampleTable", Floats]], times: Floats) -> "SampleTable":
+    def with_past(self, parts: Sequence[tuple[SampleTable, Floats]], times: Floats) -> SampleTable:
         """Return a table of one column as the last of `times`. The others come from tables with their own times."""
         names = tuple(dict.fromkeys(chain(self.objects, *(part.objects for part, _ in parts))))
         row = {name: at for at, name in enumerate(names)} if parts else {}

@@ -101,7 +101,7 @@ def _decode_history(data: bytes, key: str) -> UseHistory | None:
         row = {name: at for at, name in enumerate(names)}
         packed = np.frombuffer(planes, np.uint8).reshape(_STORED.itemsize, len(names) * len(times)).T.tobytes()
         values = np.frombuffer(packed, _STORED).astype(np.float64).reshape(len(row), len(times))
-    except (msgspec.DecodeError, ValueError):
+    except msgspec.DecodeError, ValueError:
         return None
     return UseHistory(times=np.array(times), row=row, values=values) if found == key else None
 

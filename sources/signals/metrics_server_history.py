@@ -298,5 +298,5 @@ def _with_second_try(read: Callable[[], None]) -> None:
     """Read again after an error that may pass. No pod can move while the usage of pods is unknown."""
     try:
         read()
-    except (ServerError, TimedOut):
+    except ServerError, TimedOut:
         read()

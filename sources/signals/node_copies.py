@@ -23,7 +23,7 @@ class NodeChanges:
     gone: frozenset[str] = frozenset()
 
     @staticmethod
-    def between(sent: Mapping[str, Node], nodes: Mapping[str, Node]) -> "NodeChanges":
+    def between(sent: Mapping[str, Node], nodes: Mapping[str, Node]) -> NodeChanges:
         """Return what a child that was last told of `sent` needs in order to know `nodes`."""
         changed = {name: for_signals(node) for name, node in nodes.items() if _differs(sent.get(name), node)}
         return NodeChanges(changed=changed, gone=frozenset(sent.keys() - nodes.keys()))

@@ -280,7 +280,7 @@ class PresentUse:
         self._node_of = {str(pod): pod.node for pod in live_pods(cluster.pods.values()) if pod.node is not None}
 
     @staticmethod
-    def from_requests(cluster: Cluster) -> "PresentUse":
+    def from_requests(cluster: Cluster) -> PresentUse:
         """Take each pod's requests for its use."""
         pods = live_pods(cluster.pods.values())
         requests = {name: {str(pod): in_base_units(name, pod.requests[name]) for pod in pods} for name in RESOURCES}
@@ -289,7 +289,7 @@ class PresentUse:
         return PresentUse(cluster, requests, dict.fromkeys(RESOURCES, empty))
 
     @staticmethod
-    def by_uid(cluster: Cluster, use: Mapping[str, Mapping[str, float]]) -> "PresentUse":
+    def by_uid(cluster: Cluster, use: Mapping[str, Mapping[str, float]]) -> PresentUse:
         """Take the pods' use by resource and UID, as a snapshot has it."""
         pods = {
             name: {str(cluster.pods[uid]): used for uid, used in use.get(name, {}).items() if uid in cluster.pods}
@@ -300,7 +300,7 @@ class PresentUse:
     @staticmethod
     def from_metrics(
         cluster: Cluster, *, nodes: Iterable[Mapping[str, Any]], pods: Iterable[Mapping[str, Any]]
-    ) -> "PresentUse":
+    ) -> PresentUse:
         """Read metrics-server's NodeMetrics and PodMetrics.
 
         Raises:
@@ -310,7 +310,7 @@ class PresentUse:
         by_pod = {"{namespace}/{name}".format_map(raw["metadata"]): raw.get("containers") or [] for raw in pods}
         return PresentUse(cluster, _sum_usage(by_pod), _sum_usage(by_node))
 
-    def without_pods(self) -> "PresentUse":
+    def without_pods(self) -> PresentUse:
         """Return only what is known of whole nodes."""
         return PresentUse(self._cluster, {}, self._nodes)
 

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from contextlib import closing
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.model.policy import Policy
 from policies.values.messages import RemarkCause, with_cause
@@ -29,7 +29,7 @@ _TIMEOUT: Final = 600.0  # without progress; the child has a low priority
 _RETRY: Final = 60.0
 _TICK: Final = 0.5
 _NICENESS: Final = 5
-RunProbes: TypeAlias = Callable[[Policy, Targets, threading.Event], Report | None]
+type RunProbes = Callable[[Policy, Targets, threading.Event], Report | None]
 
 
 class Prober:

@@ -75,7 +75,7 @@ class Targets:
     age: float = field(default=0.0, compare=False)  # the seconds that building them took, which are no clock skew
 
     @staticmethod
-    def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
+    def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> Targets:
         """Build the targets for a cluster.
 
         Series are expected for Ready nodes, and for their pods that are in scope and have run for five minutes.
@@ -87,12 +87,12 @@ class Targets:
         targets = targets._without(excluded_nodes(nodes, policy))
         return replace(targets, age=time.monotonic() - began)
 
-    def given(self, history: SignalHistory, policy: Policy) -> "Targets":
+    def given(self, history: SignalHistory, policy: Policy) -> Targets:
         """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out)
 
-    def sampled(self) -> "Targets":
+    def sampled(self) -> Targets:
         """Return the targets with a sample of the pods if a query for all of them might time out."""
         nodes = sample_nodes(self.inventory.nodes)
         pods = self.by_node.get("pod", {})
@@ -113,7 +113,7 @@ class Targets:
         """Whether no query may cover the whole cluster."""
         return self.routine and sample_nodes(self.inventory.nodes) is not self.inventory.nodes
 
-    def _without(self, left_out: Mapping[str, str]) -> "Targets":
+    def _without(self, left_out: Mapping[str, str]) -> Targets:
         ready = {name for name, node in self.inventory.nodes.items() if node.ready and name not in left_out}
         expected = {
             key: {name for node in ready for name in names.get(node, ())} for key, names in self.by_node.items()

@@ -316,7 +316,7 @@ class ThreadedQueryRunner:
         """Stop accepting queries, and let running ones finish."""
         self._pool.shutdown(wait=False, cancel_futures=True)
 
-    def _answer(self, future: "Future[Sequence[Series] | QueryFailure]") -> Sequence[Series] | QueryFailure:
+    def _answer(self, future: Future[Sequence[Series] | QueryFailure]) -> Sequence[Series] | QueryFailure:
         return future.result() if future.done() else QueryFailure(f"no answer within {self._timeout:g} s")
 
     def _one(self, text: str, ask: RunQuery) -> Sequence[Series] | QueryFailure:

@@ -4,7 +4,7 @@ import logging
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Protocol, TypeAlias, runtime_checkable
+from typing import Final, Protocol, runtime_checkable
 
 import numpy as np
 
@@ -145,7 +145,7 @@ class Inventory:
     server_time: Callable[[], float | None] | None = field(default=None, compare=False)
 
 
-InventoryProvider: TypeAlias = Callable[[], Inventory]
+type InventoryProvider = Callable[[], Inventory]
 
 
 class QueryErrorLog:

@@ -1,16 +1,13 @@
 """A history of samples in memory, for the sources that keep none themselves."""
 
 from bisect import bisect_right
-from typing import Generic, TypeVar
 
 import numpy as np
 
 from policies.values.signals import Floats, Freshness, Grid
 
-Sample = TypeVar("Sample")
 
-
-class SampleLog(Generic[Sample]):
+class SampleLog[Sample]:
     """The samples of one node, oldest first."""
 
     def __init__(self) -> None:

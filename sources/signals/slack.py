@@ -64,7 +64,7 @@ class SlackPoller:
         *,
         clock: Clock | None = None,
         decoding: float = _DECODING,
-        open_child: "Callable[[], SlackWorker] | None" = None,
+        open_child: Callable[[], SlackWorker] | None = None,
         by_workload: bool = False,
         start_worker: Callable[[str], WorkerHandle] = Worker,
         windows: _Windows = lambda: None,

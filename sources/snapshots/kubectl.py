@@ -3,14 +3,14 @@
 import re
 from collections import defaultdict
 from pathlib import PurePath
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from policies.values.workload_kinds import WATCHED
 from sources.input_files import InputError
 from sources.snapshots.printed import EXPECTED, Printed, separate
 
-Raw: TypeAlias = dict[str, Any]
-ObjectsByKind: TypeAlias = dict[str, list[Raw]]
+type Raw = dict[str, Any]
+type ObjectsByKind = dict[str, list[Raw]]
 """Objects by `Kind.group`, such as `Pod` or `Deployment.apps`. A kind whose list was empty has an entry too."""
 POD_LISTS: Final = "PodList"
 """The entry of `ObjectsByKind` that has, for each list of pods that was read, the `namespaces` of its pods."""

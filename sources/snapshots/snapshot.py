@@ -55,7 +55,7 @@ class Snapshot:
         """Whether any node has a score."""
         return any(standing.scores for standing in self.standings.values())
 
-    def as_whole(self) -> "Snapshot":
+    def as_whole(self) -> Snapshot:
         """Return it for a user who says that no pod is missing, whatever the signs."""
         return replace(self, partial=None, doubt=None)
 

@@ -32,7 +32,7 @@ class Story:
         self.now[metadata["name"]] = written
         return written
 
-    def workload(self, name: str, replicas: int, *, kind: str = "Deployment", node: str = "n1") -> "Story":
+    def workload(self, name: str, replicas: int, *, kind: str = "Deployment", node: str = "n1") -> Story:
         """Tell of a workload whose pods, `<name>-0` and so on, are all Ready."""
         self.tell(kind, {"metadata": {"name": name}, "spec": {"replicas": replicas}})
         maker = {"kind": kind, "name": name}
@@ -45,18 +45,18 @@ class Story:
             self.tell("Pod", pod(f"{name}-{number}", maker, app=name, node=node))
         return self
 
-    def budget(self, app: str, **spec: Any) -> "Story":
+    def budget(self, app: str, **spec: Any) -> Story:
         """Tell of a budget over the pods of an app."""
         selector = {"matchLabels": {"app": app}}
         self.tell("PodDisruptionBudget", {"metadata": {"name": app}, "spec": {"selector": selector} | spec})
         return self
 
-    def unready(self, name: str) -> "Story":
+    def unready(self, name: str) -> Story:
         """Tell that a pod is no longer Ready."""
         self.tell("Pod", self.now[name] | {"status": {"phase": "Running", "conditions": []}})
         return self
 
-    def evict(self, name: str, *, at: float = 100.0, noted_by: str = "", ask: int = 1) -> "Story":
+    def evict(self, name: str, *, at: float = 100.0, noted_by: str = "", ask: int = 1) -> Story:
         """Tell of an eviction as the API server carries it out: budget, condition, deletion."""
         before = self.now[name]
         uid = before["metadata"]["uid"]
@@ -66,7 +66,7 @@ class Story:
         self.end(name, EVICTED)
         return self
 
-    def end(self, name: str, why: Object) -> "Story":
+    def end(self, name: str, why: Object) -> Story:
         """Tell that a pod was marked, went, and is gone."""
         before = self.now[name]
         status = before["status"] | {"conditions": [*before["status"]["conditions"], why]}
@@ -76,7 +76,7 @@ class Story:
         self.tell("Pod", going, how="DELETED")
         return self
 
-    def replace(self, name: str, by: str) -> "Story":
+    def replace(self, name: str, by: str) -> Story:
         """Tell of a pod that came for another one."""
         old = self.now[name]
         metadata = old["metadata"] | {"name": by, "uid": f"uid of {by}, again", "creationTimestamp": LATER}

@@ -49,8 +49,8 @@ def test_packaged_version_takes_them_from_the_newest_if_that_is_built(compiled):
 
 
 @pytest.mark.usefixtures("compiled")
-@pytest.mark.parametrize(("version", "go"), [("1.36", (1, 26, 0)), ("1.38", (1, 27, 0))])
-def test_compiled_version_is_downloaded_with_a_go_that_accepts_it(monkeypatch, version, go):
+@pytest.mark.parametrize("version", ["1.36", "1.38"])
+def test_compiled_version_is_downloaded_with_a_go_that_accepts_it(monkeypatch, version):
     def download(_release, *, go, **_):
         raise build.BuildError(go)
 
@@ -61,4 +61,4 @@ def test_compiled_version_is_downloaded_with_a_go_that_accepts_it(monkeypatch, v
     with pytest.raises(build.BuildError) as raised:
         versions.ensure(versions.chosen())
 
-    assert raised.value.args == (go,)
+    assert raised.value.args == ((1, 27, 0),)

@@ -91,7 +91,7 @@ class ScriptedSignals:
         """Return what failed."""
         return self.failed
 
-    def _grid(self, rows: Mapping[str, float | At], times: "np.ndarray[tuple[int], np.dtype[np.float64]]") -> Grid:
+    def _grid(self, rows: Mapping[str, float | At], times: np.ndarray[tuple[int], np.dtype[np.float64]]) -> Grid:
         values = np.array([[_value(value, float(time)) for time in times] for value in rows.values()], dtype=np.float64)
         values = values.reshape(len(rows), len(times))
         states = np.where(np.isnan(values), np.uint8(Freshness.MISSING), np.uint8(Freshness.FRESH))

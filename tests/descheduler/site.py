@@ -124,7 +124,7 @@ class Site:
             self.signals = demand([*pods, *still])
         return self.signals
 
-    def process(self, name: str = "a", **changes: Any) -> "Process":
+    def process(self, name: str = "a", **changes: Any) -> Process:
         """Start a descheduler process and let it ask for the lease."""
         return Process(self, name, **changes)
 

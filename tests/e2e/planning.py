@@ -124,7 +124,7 @@ class Planning(PlanSights):
         """Create a workload with one replica on each of these nodes, and wait until they are Ready."""
         self.lay_out(Lot(name=name, cpu=cpu, nodes=nodes, kind=kind, spec=spec))
 
-    def lay_out(self, *lots: "Lot") -> None:
+    def lay_out(self, *lots: Lot) -> None:
         """Create workloads with their replicas where they belong, and wait until all are Ready.
 
         The test binds them itself, before any scheduler of ours runs, so nothing in them says where they belong.

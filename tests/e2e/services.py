@@ -68,7 +68,7 @@ class Services:
         on: str = "",
         kubeconfig: Path | None = None,
         options: Sequence[str] = (),
-    ) -> "Extender":
+    ) -> Extender:
         """Return an extender, not started yet.
 
         `on` is the node of its own pod, which it needs in order to wake sleeping pods; without it there is no such pod.

@@ -101,7 +101,7 @@ class Layout:
         )
         return self.pods(component)
 
-    def container(self, workload: str, name: str) -> "Container":
+    def container(self, workload: str, name: str) -> Container:
         """Return a container of a workload, with its ServiceAccount."""
         objects = by_identity(self.manifests).values()
         (owner,) = (one for one in objects if one["kind"] in _WORKLOADS and one["metadata"]["name"] == workload)

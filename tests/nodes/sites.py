@@ -111,7 +111,7 @@ def processes_in(cgroup):
 def _pss_kib(pid):
     try:
         return int(Path(f"/proc/{pid}/smaps_rollup").read_text().partition("Pss:")[2].split()[0])
-    except (OSError, IndexError):  # it has just ended
+    except OSError, IndexError:  # it has just ended
         return 0
 
 

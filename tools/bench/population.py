@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from queue import SimpleQueue
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from controlplane import objects
 from controlplane.api import Api
@@ -23,7 +23,6 @@ _ENVIRONMENT: Final = [{"name": f"SETTING_{number}", "value": "v" * 20} for numb
 
 _CONNECTIONS: Final = 8
 _TEMPLATE_HASH: Final = "7d4f9c6b5d"
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,7 +171,7 @@ class BulkCreator:
         for _ in range(_CONNECTIONS):
             self._idle.put(plane.admin.clone())
 
-    def each(self, things: Iterable[T], act: Callable[[Api, T], object]) -> None:
+    def each[T](self, things: Iterable[T], act: Callable[[Api, T], object]) -> None:
         """Call `act` for each item, eight at a time."""
 
         def one(thing: T) -> None:

@@ -205,7 +205,7 @@ class MetricsSnapshot:
 
     samples: Mapping[_Key, float]
 
-    def since(self, earlier: "MetricsSnapshot") -> "MetricsSnapshot":
+    def since(self, earlier: MetricsSnapshot) -> MetricsSnapshot:
         """Return by how much each sample grew."""
         return MetricsSnapshot({key: value - earlier.samples.get(key, 0.0) for key, value in self.samples.items()})
 

@@ -52,7 +52,7 @@ class Api:
         """Close its connections."""
         self._session.close()
 
-    def clone(self, token: str | None = None) -> "Api":
+    def clone(self, token: str | None = None) -> Api:
         """Return another connection, as the same or as another user."""
         return Api(self.server, ca_file=self.ca_file, token=token or self.token)
 

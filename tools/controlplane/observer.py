@@ -209,7 +209,7 @@ class Observer:
                     if time.monotonic() > self._keeps_until:
                         return
                     version = self._keep(event)
-            except (ApiRefusedError, OSError):
+            except ApiRefusedError, OSError:
                 # The API server is restarting, or the resource version has expired: relist.
                 version = ""
                 self._stop.wait(0.2)

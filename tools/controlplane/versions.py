@@ -29,7 +29,6 @@ _COMPILED: Final = {
     "1.36": ("1.36.8", "h1:qDZI4QYc3t2Uzh7VvNDrTanpG2lw+P6MwpWVZMU8WaA="),
     "1.38": ("1.38.0-rc.0", "h1:dkdj2Tci8RNcmuLRchlWv/6uMDQHeYfmmiw4as5Kg+M="),
 }
-_NEWER_GO: Final = {"1.38": (1, 27, 0)}  # an older Go cannot even download the module
 _UNTESTED: Final = ("1.38",)  # can be chosen, but is not promised to users
 KNOWN: Final = tuple(sorted((*_PACKAGED, *_COMPILED, NEWEST)))
 VERSIONS: Final = tuple(one for one in KNOWN if one not in _UNTESTED)
@@ -108,7 +107,7 @@ def _importing_module(go_mod: str, release: str) -> str:
 def _compile(version: str, work: Path, say: build.Say) -> Path:
     release, checksum = _COMPILED[version]
     say(f"building Kubernetes {release} (first run only; about 5 min on 2 cores)")
-    needed = _NEWER_GO.get(version) or build.go_needed((build.MODULES / "go.mod").read_text())
+    needed = build.go_needed((build.MODULES / "go.mod").read_text())
     go = build.find_go(needed, cache=work.parent, say=say)
     source = build.download_module(f"{_MODULE}@v{release}", checksum=checksum, go=go, cwd=str(work))
     go_mod = _importing_module((source / "go.mod").read_text(), release)

@@ -3,11 +3,9 @@
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 import requests
 
-T = TypeVar("T")
 _SHORTEST_PAUSE, _LONGEST_PAUSE = 0.05, 0.2
 
 
@@ -23,7 +21,7 @@ class UnfinishedError(AssertionError):
     """A test has not reached its end state. After a wait that timed out, that is no second failure."""
 
 
-def wait_until(
+def wait_until[T](
     condition: Callable[[], T],
     what: str,
     *,
@@ -49,7 +47,7 @@ def wait_until(
         time.sleep(interval or min(max(_SHORTEST_PAUSE, passed / 10), _LONGEST_PAUSE))
 
 
-def never(condition: Callable[[], T], what: str, *, during: float, interval: float = 0.1) -> None:
+def never[T](condition: Callable[[], T], what: str, *, during: float, interval: float = 0.1) -> None:
     """Assert that the condition stays falsy for `during` seconds.
 
     Raises:

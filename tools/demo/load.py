@@ -219,7 +219,7 @@ class Feeder:
         while not self._stop.wait(_EVERY_SECONDS):
             try:
                 found = self._api.items(PODS_PATH)
-            except (ApiRefusedError, OSError):
+            except ApiRefusedError, OSError:
                 continue  # the API server is not available: keep the last metrics
             self.feed(running(found), time.time())
 

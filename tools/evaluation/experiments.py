@@ -53,7 +53,7 @@ class Experiment:
     measure: Callable[[ExperimentRun], Figures]
     optional: bool = False
 
-    def first_seeds(self, count: int | None) -> "Experiment":
+    def first_seeds(self, count: int | None) -> Experiment:
         """Return the experiment with its first `count` seeds; None keeps all."""
         seeds = [*dict.fromkeys(run.seed for run in self.runs)][:count]
         return replace(self, runs=[run for run in self.runs if run.seed in seeds])
@@ -82,7 +82,7 @@ class ResultSet:
     def __len__(self) -> int:
         return len(self.finished)
 
-    def where(self, **settings: Setting) -> "ResultSet":
+    def where(self, **settings: Setting) -> ResultSet:
         """Select the runs with these settings."""
 
         def matches(run: ExperimentRun) -> bool:
@@ -90,7 +90,7 @@ class ResultSet:
 
         return ResultSet([one for one in self if matches(one.run)], [*filter(matches, self.remaining)])
 
-    def whole(self) -> "ResultSet":
+    def whole(self) -> ResultSet:
         """Select the seeds of which no run remains, so that all cells of a table have the same seeds."""
         unfinished = {run.seed for run in self.remaining}
         return ResultSet([one for one in self if one.run.seed not in unfinished])

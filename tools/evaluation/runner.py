@@ -58,7 +58,7 @@ def _commit() -> str:
     try:
         changed = _git("status", "--porcelain", "--", "*.py", "*.yaml")
         return _git("rev-parse", "--short=10", "HEAD") + (" with changes" if changed else "")
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return "unknown"
 
 

@@ -227,7 +227,7 @@ class CompletedCycle:
     printed: dict[str, Any]
     log: str
 
-    def checked(self) -> "CompletedCycle":
+    def checked(self) -> CompletedCycle:
         """Return this result if the cycle exited with 0.
 
         Raises:

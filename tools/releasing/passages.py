@@ -12,7 +12,7 @@ class Passage(NamedTuple):
 
 
 _ASSESS: Final = Passage(" --write-values values.yaml --registry REGISTRY\n", " --write-values values.yaml\n")
-_PIPX: Final = Passage("$ pipx install '.[optimiser]'", "$ pipx install 'bayplan[optimiser]'")
+_PIPX: Final = Passage("python3.14 '.[optimiser]'", "python3.14 'bayplan[optimiser]'")
 
 PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
     "README.md": (
@@ -60,7 +60,7 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
         _ASSESS,
     ),
     "docs/setup/metrics-sources.md": (
-        Passage("pipx install --force '.[optimiser,cloud]'", "pipx install --force 'bayplan[optimiser,cloud]'"),
+        Passage("python3.14 '.[optimiser,cloud]'", "python3.14 'bayplan[optimiser,cloud]'"),
         _ASSESS,
     ),
     "docs/testing.md": (

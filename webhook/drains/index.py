@@ -121,7 +121,7 @@ class DrainIndex:
         for pod, apply in ((before, operator.sub), (after, operator.add)):
             if pod is not None and pod.node:
                 self._priorities[pod.priority] = apply(self._priorities[pod.priority], any(demand_of(pod)))
-                used = self._used[pod.node] = tuple(map(apply, self.used_on(pod.node), demand_of(pod)))
+                used = self._used[pod.node] = tuple(map(apply, self.used_on(pod.node), demand_of(pod), strict=False))
                 if not any(used):
                     del self._used[pod.node]
 

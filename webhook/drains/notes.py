@@ -106,7 +106,7 @@ class HoldNotes:
     def _begin(self, new: _NewHold) -> None:
         try:
             self._store.begin(new.hold, over=new.over)
-        except (Conflict, NotFound):
+        except Conflict, NotFound:
             stored = self._store.find(new.hold.pod_uid)
             if _is_earlier(stored, new):  # otherwise another replica was first, and its deadline holds
                 self._store.begin(new.hold, over=stored)

@@ -98,7 +98,7 @@ class GateController:
             return unbound
         try:
             return nominate(self._api, unbound, node)
-        except (Conflict, NotFound):
+        except Conflict, NotFound:
             raise
         except ApiError as error:
             self.failed_writes += 1

@@ -2,13 +2,12 @@
 
 from collections.abc import Iterable, Sequence
 from importlib.resources import files
-from typing import TypeAlias
 
 from bayplan.assess.html.markup import prose, text
 from extender.page.document import csp_hash
 from policies.totals.wording import in_utc
 
-Cell: TypeAlias = tuple[str | float, str]  # the key by which `report.js` sorts, and HTML
+type Cell = tuple[str | float, str]  # the key by which `report.js` sorts, and HTML
 
 
 def render_file(title: str, body: str, *, at: float, intro: str) -> str:
@@ -42,7 +41,7 @@ def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: st
         return f'<td data-head="{head}" data-key="{text(str(content[0]))}">{content[1]}</td>'
 
     head = "".join(f'<th scope="col"><button type="button">{title}</button></th>' for title in heads)
-    body = "".join(f"<tr>{''.join(map(cell, heads, row))}</tr>" for row in rows)
+    body = "".join(f"<tr>{''.join(map(cell, heads, row, strict=False))}</tr>" for row in rows)
     return (
         f'<div class="rows"><input type="search" aria-label="Filter the {of}" placeholder="Filter the {of}" hidden>'
         f" <output></output><table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"

@@ -6,7 +6,7 @@ step. All of a surge's state is in its eviction record and in its pod's labels a
 
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, check_unchanged, last_check_for
 from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable
@@ -38,7 +38,7 @@ from sources.kube.holds import HoldStore
 from sources.kube.surge.related_objects import MoveReader
 from sources.runtime import Clock
 
-LastCheck: TypeAlias = Callable[[Candidate, Ledger], Refusal | None]
+type LastCheck = Callable[[Candidate, Ledger], Refusal | None]
 """Checks the rails against fresh state just before an eviction. The ledger excludes the move's own record."""
 _MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 # Waiting would not help after these answers.

@@ -16,7 +16,7 @@ lets the plan and the eviction cycle take turns, so that the safety checks of ea
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from descheduler.ledger.store import LedgerUnreadable
 from descheduler.plans import end_reasons
@@ -56,7 +56,7 @@ _PHASE_UNWRITTEN: Final = StopReason(
 _BOUND: Final = "every wanted pod is bound"
 
 
-Repair: TypeAlias = Callable[[Plan, EvictionContext, Stop], Plan | None]
+type Repair = Callable[[Plan, EvictionContext, Stop], Plan | None]
 
 
 class PlanExecutor:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -155,7 +155,7 @@ def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
     return moves
 
 
-Posed: TypeAlias = BuiltProblem | ComputedPlan
+type Posed = BuiltProblem | ComputedPlan
 """A problem, or a result that says why there is nothing to solve."""
 
 

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Final, TypeAlias, TypeVar
+from typing import Final
 
 import numpy as np
 from numpy.typing import NDArray
@@ -46,7 +46,7 @@ What to do: Add nodes for the whole group.
 
 _ALWAYS: Final = (CPU, MEMORY)
 
-_Counts: TypeAlias = NDArray[np.int64]
+type _Counts = NDArray[np.int64]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -64,7 +64,7 @@ class ProblemLayout:
     arriving: Mapping[str, Resources] = field(default_factory=dict)
 
     @staticmethod
-    def of(context: EvictionContext, partition: PodPartition) -> "ProblemLayout":
+    def of(context: EvictionContext, partition: PodPartition) -> ProblemLayout:
         """Return the layout of all pods that may be placed or moved."""
         replacements = context.replacements
         pods = []
@@ -82,7 +82,7 @@ class ProblemLayout:
         """Return what an item will request on the node that it is moved to."""
         return self.arriving.get(pod.uid, pod.requests)
 
-    def without(self, left_out: Iterable[str]) -> "ProblemLayout":
+    def without(self, left_out: Iterable[str]) -> ProblemLayout:
         """Return the layout without the pending pods that have these UIDs."""
         gone = set(left_out)
         return replace(self, pods=tuple(pod for pod in self.pods if pod.uid not in gone))
@@ -184,10 +184,7 @@ def _needs(layout: ProblemLayout) -> tuple[GangNeed, ...]:
     return gang_needs((pod for pod in layout.pods if pod.node is None), layout.cluster)
 
 
-Key = TypeVar("Key", bound=Hashable)
-
-
-def grouped(pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tuple[int, ...]]:
+def grouped[Key: Hashable](pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tuple[int, ...]]:
     """Group the numbers by key, keeping the keys in order of first appearance."""
     groups: dict[Key, list[int]] = {}
     for key, number in pairs:
@@ -207,7 +204,7 @@ class Amounts:
     allocatable: tuple[tuple[int, ...], ...]
     room: tuple[tuple[int, ...], ...]
 
-    def plus(self, other: "Amounts") -> "Amounts":
+    def plus(self, other: Amounts) -> Amounts:
         """Return these amounts with the resources of `other` appended."""
         return Amounts(
             resources=self.resources + other.resources,
@@ -344,7 +341,7 @@ class ResourceDemand:
     crowded: Mapping[int, Mask]
 
     @staticmethod
-    def of(layout: ProblemLayout) -> "ResourceDemand":
+    def of(layout: ProblemLayout) -> ResourceDemand:
         """Return the demand for resources and attach slots."""
         amounts = requested(layout).plus(attachment_amounts(layout))
         others = [at for at, name in enumerate(amounts.resources) if name not in {CPU, MEMORY}]

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import tee
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, representative_pod
@@ -54,7 +54,7 @@ What to do: No action is needed.
 """
 _NOT_JUDGED: Final = Refusal(_NOT_JUDGED_REASON, "its node is not among those that this search tried")
 
-PodsToJudge: TypeAlias = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
+type PodsToJudge = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
 """Given the bound and the pending pods, returns those of the bound ones that are put before the rails."""
 
 

@@ -6,7 +6,7 @@ they do without a shortlist: it can miss a plan, but cannot allow a wrong one.
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice, zip_longest
-from typing import Final, TypeVar
+from typing import Final
 
 import numpy as np
 
@@ -26,8 +26,6 @@ from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Floats
-
-_Value = TypeVar("_Value")
 
 # Up to either size, every pod may move.
 _FEW_NODES: Final = 100
@@ -163,9 +161,9 @@ class _Shortlist:
         return self._released[pod.uid]
 
 
-def _in_turn(sources: Iterable[Iterable[_Value]]) -> Iterator[_Value]:
+def _in_turn[Value](sources: Iterable[Iterable[Value]]) -> Iterator[Value]:
     """Yield the next value of each source in turn, without repeats."""
-    seen = set[_Value]()
+    seen = set[Value]()
     for value in chain.from_iterable(zip_longest(*sources)):
         if value is not None and value not in seen:
             seen.add(value)

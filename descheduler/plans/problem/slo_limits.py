@@ -41,13 +41,13 @@ class ServiceLimits:
     ceilings: Floats
     limited_by: Sequence[str]
     brought: Mapping[int, tuple[float, str]]
-    original: "ServiceLimits | None" = None  # before any ceiling was lowered
+    original: ServiceLimits | None = None  # before any ceiling was lowered
     final: bool = False
 
     @staticmethod
     def of(
         problem: Problem, layout: ProblemLayout, *, resource: str, measured: Iterable[str], margin: float = 0.0
-    ) -> "ServiceLimits | None":
+    ) -> ServiceLimits | None:
         """Return the limits for a problem whose room ends at the common limit, or None if no service has one."""
         known = layout.context.tolerances
         common = spare_load(0.0, layout.context.policy)
@@ -124,7 +124,7 @@ class ServiceLimits:
         load = np.maximum(self.load, self.ceilings) if self.final else self.load + use / self.capacity
         return np.asarray(load > limit + _ROUNDING)
 
-    def after(self, problem: Problem, assignment: Sequence[int | None]) -> "ServiceLimits | None":
+    def after(self, problem: Problem, assignment: Sequence[int | None]) -> ServiceLimits | None:
         """Return the limits for another solve if a solution breaks one that a pod brings along, or else None."""
         places = enumerate(zip(problem.items, assignment, strict=True))
         arrivals = {number: site for number, (item, site) in places if site is not None and site != item.node}
@@ -155,7 +155,7 @@ class ServiceLimits:
                 return f"{problem.sites[site].name} would reach {load[site]:.0%} CPU, too much for {service}"
         return None
 
-    def hosting(self, arrivals: Mapping[int, int]) -> "ServiceLimits":
+    def hosting(self, arrivals: Mapping[int, int]) -> ServiceLimits:
         """Return the limits once some items have come to these sites."""
         ceilings = self.ceilings.copy()
         limited_by = [*self.limited_by]

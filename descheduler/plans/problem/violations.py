@@ -29,6 +29,6 @@ def build_for_violations(
     for item in built.problem.items:
         if item.must_leave and item.node is not None:
             site = sites[item.node]
-            sites[item.node] = replace(site, room=tuple(map(add, site.room, item.requests)))
+            sites[item.node] = replace(site, room=tuple(map(add, site.room, item.requests, strict=False)))
     items = tuple(replace(item, tier=0) for item in built.problem.items)
     return replace(built, problem=replace(built.problem, sites=tuple(sites), items=items, tiers=1), priorities=(0,))

@@ -142,7 +142,7 @@ class EntryReasons:
     going: Mapping[int, tuple[int, ...]]
 
     @staticmethod
-    def of(built: BuiltProblem, assignment: Assignment, order: StepOrder) -> "EntryReasons":
+    def of(built: BuiltProblem, assignment: Assignment, order: StepOrder) -> EntryReasons:
         """Group a plan's steps by the nodes that pods arrive on and leave."""
         coming: dict[int, list[int]] = {}
         going: dict[int, list[int]] = {}

@@ -5,7 +5,7 @@ The problem is solved again with a budget for the more important pods, and the a
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from descheduler.plans.problem.builder import BuiltProblem
 from descheduler.solver.problem import Budget
@@ -14,7 +14,7 @@ from policies.values.evictions import Refusal
 from policies.values.plans import Plan
 from policies.values.workload_kinds import traits_of
 
-Solved: TypeAlias = tuple[BuiltProblem, Solution, Plan | Refusal]
+type Solved = tuple[BuiltProblem, Solution, Plan | Refusal]
 _MOST_SOLVES: Final = 8  # arbitrary
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from descheduler.plans.problem.builder import BuiltProblem
 from descheduler.plans.problem.without_headroom import closed_to_moves
@@ -16,7 +16,7 @@ from policies.values.evictions import Refusal
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 
-_Solve: TypeAlias = Callable[[BuiltProblem], Solved]
+type _Solve = Callable[[BuiltProblem], Solved]
 
 _MOST_SOLVES: Final = 3
 _SLOW: Final = 2 * USUAL_GRACE

@@ -7,7 +7,7 @@ eligible nodes, which every solver supports.
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -18,7 +18,7 @@ from policies.plans.failures import without_steps
 from policies.plans.surges import can_surge
 from policies.values.plans import Plan, PlanEntry
 
-_Narrowing: TypeAlias = Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem]
+type _Narrowing = Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem]
 _UNHELD_RETRIES: Final = 4  # arbitrary
 
 

@@ -34,7 +34,7 @@ class Metric:
     terms: tuple[tuple[cp_model.IntVar, int], ...]
     constant: int = 0
 
-    def minus(self, other: "Metric", *, times: int) -> "Metric":
+    def minus(self, other: Metric, *, times: int) -> Metric:
         """Return `self - times * other`."""
         taken = tuple((x, -times * weight) for x, weight in other.terms)
         return Metric(self.terms + taken, self.constant - times * other.constant)
@@ -284,7 +284,7 @@ class _Run:
             index for index, item in enumerate(self.problem.items) if item.tier >= first and model.running(index)
         )
 
-    def _phase(self, model: PodModel, metric: Metric, plan: Assignment, pace: "_Pace") -> Assignment | None:
+    def _phase(self, model: PodModel, metric: Metric, plan: Assignment, pace: _Pace) -> Assignment | None:
         model.hint(plan)
         model.cp.maximize(metric.expression())
         found = released.solve_phase(

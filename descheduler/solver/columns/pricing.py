@@ -208,7 +208,7 @@ class PricedColumns:
     bound: Floats
     complete: Bools
 
-    def some(self, which: Ints) -> "PricedColumns":
+    def some(self, which: Ints) -> PricedColumns:
         """Return a subset of the columns, with no node marked complete."""
         return replace(
             self,

@@ -3,7 +3,7 @@
 import itertools
 from collections import Counter
 from dataclasses import dataclass
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 import numpy as np
 import numpy.typing as npt
@@ -12,7 +12,7 @@ from descheduler.solver.arrays import Bools, Ints, tabulate
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin, Obstacle, ObstacleKind
 from descheduler.solver.limits import rank_within
 
-Reals: TypeAlias = npt.NDArray[np.float64]
+type Reals = npt.NDArray[np.float64]
 _SCARCITY: Final = 4  # a resource that is 84% as full as the fullest gets half its price
 _SEVERAL: Final = -1  # in place of the only node that a pod fits on, if it fits on several
 _NONE: Final = -2  # the same, if it fits on none

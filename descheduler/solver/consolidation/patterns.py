@@ -65,7 +65,7 @@ class Sizes:
         self._list_choices([tuple(kinds[pod] for pod in self.pods[nodes[0]]) for nodes in self.groups])
 
     @staticmethod
-    def of(cluster: Cluster) -> "Sizes | None":
+    def of(cluster: Cluster) -> Sizes | None:
         """Return the cluster by sizes, or None if patterns do not suit it."""
         size_of = cluster.size_of
         samples = cluster.samples

@@ -89,7 +89,7 @@ def _add_cell(layout: ModelVariables, cell: int, region: DomainSums) -> None:
 
 def _add_victims(
     layout: ModelVariables,
-    wanted: "np.ndarray[tuple[int], np.dtype[np.bool_]]",
+    wanted: np.ndarray[tuple[int], np.dtype[np.bool_]],
     domains: Sequence[int],
     found: dict[int, DomainSums],
 ) -> None:

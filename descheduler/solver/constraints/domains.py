@@ -1,14 +1,14 @@
 """Topology domains: their nodes, and counts of pods by domain."""
 
 from collections.abc import Callable, Collection, Hashable
-from typing import Final, Generic, TypeAlias, TypeVar
+from typing import Final
 
 import numpy as np
 
 from descheduler.solver.arrays import Bools, Ints
 from descheduler.solver.problem import Domains
 
-Nodes: TypeAlias = Ints | Bools | slice
+type Nodes = Ints | Bools | slice
 """A set of nodes as a NumPy index: an array of indices, a boolean mask, or a slice for all nodes."""
 
 EVERYWHERE: Final = slice(None)
@@ -16,8 +16,6 @@ EVERYWHERE: Final = slice(None)
 NO_DOMAIN: Final = -1
 """The domain of nodes that lack the topology key."""
 
-Key = TypeVar("Key", bound=Hashable)
-Made = TypeVar("Made")
 _FEW: Final = 16  # most domains whose nodes are returned as indices instead of a mask (arbitrary)
 _NONE: Final[Ints] = np.zeros(0, dtype=np.int64)
 
@@ -61,7 +59,7 @@ class DomainNodes:
         return hit[self._number]
 
 
-class IdentityMemo(Generic[Key, Made]):
+class IdentityMemo[Key: Hashable, Made]:
     """Memoises a function, looking keys up by identity before hashing them.
 
     Hashing is slow because a key has one entry per node, and thousands of constraints share the same few keys.

@@ -21,7 +21,7 @@ class MinimumDomains(NamedTuple):
     named: int
 
     @staticmethod
-    def of(named: tuple[int, ...]) -> "MinimumDomains":
+    def of(named: tuple[int, ...]) -> MinimumDomains:
         """Build from a list of domains, dropping the domain that stands for nodes without the topology key."""
         names = frozenset(named)
         return MinimumDomains(frozenset(domain for domain in names if domain >= 0), len(names))

@@ -5,7 +5,7 @@ A subproblem lets the solver place some pods on some nodes. All other pods stay 
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 import numpy as np
 from ortools.sat.python import cp_model
@@ -13,8 +13,6 @@ from ortools.sat.python import cp_model
 from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, ProblemArrays
 from descheduler.solver.constraints.affinity_order import independent_matches
 from descheduler.solver.problem import Problem
-
-Constraint = TypeVar("Constraint")
 
 Values = list[int]
 Derive = Callable[[Values], int]
@@ -24,7 +22,7 @@ MOST: Final = 2**60
 _PLENTY: Final = 2**40
 
 
-class ByMember(Generic[Constraint]):
+class ByMember[Constraint]:
     """Constraints of one type, indexed by the pods that they involve.
 
     The index saves time because a subproblem of a dozen nodes needs only about a hundred of a large cluster's thousands
@@ -78,7 +76,7 @@ class Sum:
         for variable in variables:
             self.add(variable, coefficient)
 
-    def plus(self, other: "Sum", factor: int = 1) -> "Sum":
+    def plus(self, other: Sum, factor: int = 1) -> Sum:
         """Return `self + factor * other`."""
         return Sum(
             [*self.variables, *other.variables],
@@ -227,7 +225,7 @@ class Subproblem:
         """Each cell's node, as an index into the problem's nodes."""
         return self.sites[self.site]
 
-    def concerned(self, constraints: ByMember[Constraint]) -> list[Constraint]:
+    def concerned[Constraint](self, constraints: ByMember[Constraint]) -> list[Constraint]:
         """Return the constraints that involve a pod of this subproblem. No other constraint can be affected."""
         return constraints.of(self.pods.tolist())
 

@@ -8,7 +8,7 @@ budgets, but no inter-pod constraint.
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -18,7 +18,7 @@ from descheduler.solver.clock import SolveClock
 from descheduler.solver.limits import DisruptionLimits, rank_within
 from descheduler.solver.search import IncumbentSearch
 
-Reals: TypeAlias = npt.NDArray[np.float64]
+type Reals = npt.NDArray[np.float64]
 
 _MAX_SIZES: Final = 128  # pods of rarer sizes are left unchanged
 _MIN_PODS_PER_SIZE: Final = 4  # with fewer pods per size, slots are rarely useful to pods from other nodes
@@ -144,7 +144,7 @@ class _DepartureSets(NamedTuple):
     members: Ints
     free: Ints
 
-    def take(self, rows: Ints | Bools) -> "_DepartureSets":
+    def take(self, rows: Ints | Bools) -> _DepartureSets:
         return _DepartureSets(self.group[rows], self.members[rows], self.free[rows])
 
 

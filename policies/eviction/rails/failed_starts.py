@@ -45,7 +45,7 @@ class LandingTimes:
     timeout: float
 
     @staticmethod
-    def of(policy: Policy) -> "LandingTimes":
+    def of(policy: Policy) -> LandingTimes:
         """Read both durations from a policy."""
         return LandingTimes(ready_for=policy.eviction.ready_for, timeout=policy.eviction.landing_timeout)
 

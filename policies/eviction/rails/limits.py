@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.max_in_flight import is_paced_plan
@@ -20,7 +20,7 @@ from policies.values.pods import Phase, Pod
 from policies.values.records import may_count
 from policies.values.surges import Cause, SurgePhase
 
-LimitKey: TypeAlias = WorkloadRef | str | None
+type LimitKey = WorkloadRef | str | None
 """What a limit is counted by: a workload, the name of a namespace or node, or None for the cluster."""
 
 _URGENT_PLANS: Final = frozenset({RULE, RELIEF, SWAP})

@@ -4,13 +4,13 @@ Both come from one template, so only admission makes them differ. A replacement 
 """
 
 from collections.abc import Container, Iterator, Sequence
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.values.pods import Constraints, Pod, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from policies.values.workload_kinds import HASH_LABELS
 
-_Selection: TypeAlias = frozenset[tuple[str, Operator, frozenset[str]]] | None
+type _Selection = frozenset[tuple[str, Operator, frozenset[str]]] | None
 _ANY_NODE: Final = (NodeSelectorTerm(),)
 
 

@@ -15,7 +15,7 @@ from dataclasses import KW_ONLY, dataclass, replace
 from enum import Flag, IntEnum, auto
 from functools import cache
 from types import MappingProxyType
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import (
@@ -54,7 +54,7 @@ What to do: Run `bayplan plan show` to see why it failed.
 """
 _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter minPodAge
 
-WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
+type WorkloadOnNode = tuple[WorkloadRef | None, str]
 """A workload, and the node from which a plan would have moved one of its pods."""
 _NO_COOL_DOWNS: Final[Mapping[WorkloadOnNode, float]] = MappingProxyType({})
 

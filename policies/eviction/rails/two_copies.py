@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import Flag, auto
 from functools import cache
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import max_in_flight
@@ -44,7 +44,7 @@ from policies.values.surges import SURGE, Strategy
 from policies.values.workload_kinds import HASH_LABELS, MARKS, ROLLOUT, kind_by_hash, traits_of
 
 _NO_REPLICA_SET: Final = "its ReplicaSet is not known"
-_Row: TypeAlias = Callable[[Pod, Workload, EvictionContext], str | None]
+type _Row = Callable[[Pod, Workload, EvictionContext], str | None]
 
 
 class Copies(Flag):

@@ -7,7 +7,7 @@ replacement has started.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.evicts_first import EVICTS_FIRST, why_surge_is_too_slow
@@ -18,7 +18,7 @@ from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, 
 from policies.values.messages import prefixed
 from policies.values.pods import MOVE_FOR_LOAD
 
-Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
+type Check = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""
 
 _LIFTED: Final = frozenset(rail.name for rail in PLAN_RAILS if Trait.LIFTED_BY_SURGE in rail.traits)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from operator import is_
-from typing import Final, Generic, TypeAlias, TypeVar
+from typing import Final
 
 from policies.feasibility.devices.demand import DeviceDemand, read_demand
 from policies.feasibility.devices.selectors import UncountableError
@@ -21,21 +21,20 @@ from policies.values.pods import Constraints, Pod
 from policies.values.resources import Resources
 
 _RELEASED_WITHIN: Final = 60.0  # seconds after a claim's deletion; arbitrary
-_Value = TypeVar("_Value")
-_Count: TypeAlias = Resources | str  # devices, or why they cannot be counted
+type _Count = Resources | str  # devices, or why they cannot be counted
 
 
 @dataclass(frozen=True)
-class _Overlay(Generic[_Value]):
+class _Overlay[Value]:
     """Objects with their counts added. Each version takes over the copies and the indexes of the last."""
 
-    plain: Mapping[str, _Value] = field(default_factory=dict)
+    plain: Mapping[str, Value] = field(default_factory=dict)
     counts: Mapping[str, _Count] = field(default_factory=dict)
-    result: Indexer[_Value] = field(default_factory=lambda: Indexer({}))
+    result: Indexer[Value] = field(default_factory=lambda: Indexer({}))
 
     def updated(
-        self, plain: Mapping[str, _Value], counts: Mapping[str, _Count], add: Callable[[_Value, _Count], _Value]
-    ) -> "_Overlay[_Value]":
+        self, plain: Mapping[str, Value], counts: Mapping[str, _Count], add: Callable[[Value, _Count], Value]
+    ) -> _Overlay[Value]:
         recounted = (key for key in changed_keys(counts, self.counts) if counts[key] != self.counts.get(key))
         due = [*changed_keys(plain, self.plain), *recounted]
         due += sorted((self.plain.keys() - plain.keys()) | (self.counts.keys() - counts.keys()))
@@ -63,7 +62,7 @@ class DeviceCounter:
         inputs = (cluster.nodes, objects.classes, objects.slices, objects.taints, objects.claims, objects.templates)
         state = (*inputs, *pods, *templates, *_stuck_claims(objects, cluster.now))
         known = self._counts
-        if known is None or len(known[0]) != len(state) or not all(map(is_, known[0], state)):
+        if known is None or len(known[0]) != len(state) or not all(map(is_, known[0], state, strict=False)):
             demands = {
                 pod.uid: read_demand(pod, objects, template=template, extended=extended)
                 for pod, template in zip(pods, templates, strict=True)

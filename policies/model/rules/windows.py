@@ -27,7 +27,7 @@ def _zone(name: str) -> tzinfo:
 def _zone_name(name: str) -> str:
     try:
         _zone(name)
-    except (LookupError, ValueError, OSError):
+    except LookupError, ValueError, OSError:
         raise ValueError(f"unknown time zone {shown(name)}: expected a name such as Europe/Berlin") from None
     return name
 

@@ -9,7 +9,6 @@ lands elsewhere is given back.
 """
 
 from collections.abc import Callable, Iterator
-from typing import TypeAlias
 
 import numpy as np
 
@@ -38,7 +37,7 @@ from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.signals import Floats
 from policies.values.workload_kinds import traits_of
 
-NodeTest: TypeAlias = Callable[[Candidate, ClusterForecast], Iterator[RejectedNodes]]
+type NodeTest = Callable[[Candidate, ClusterForecast], Iterator[RejectedNodes]]
 
 
 def may_propose(pod: Pod, given: RuleInput) -> bool:

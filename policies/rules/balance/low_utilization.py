@@ -41,7 +41,7 @@ class _Levels:
     overused: Mask
 
     @staticmethod
-    def of(settings: LowNodeUtilizationRule, occupancy: Occupancy, packed: Iterable[str] = ()) -> "_Levels":
+    def of(settings: LowNodeUtilizationRule, occupancy: Occupancy, packed: Iterable[str] = ()) -> _Levels:
         names = tuple(settings.thresholds)
         usable = ~occupancy.rows.named((*occupancy.view.unusable, *occupancy.view.closed, *packed))
         allocatable = np.array([occupancy.allocatable(name) for name in names])

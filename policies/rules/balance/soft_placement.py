@@ -7,7 +7,7 @@ pods, without any work for each node of the cluster.
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -35,8 +35,8 @@ from policies.values.taints import is_selected
 _MOST_CANDIDATES: Final = 20
 
 # A pod, how badly it is placed (the worst goes first), and the reason in words.
-_Finding: TypeAlias = tuple[Pod, float, str]
-_Finder: TypeAlias = Callable[[RuleInput], Iterable[_Finding]]
+type _Finding = tuple[Pod, float, str]
+type _Finder = Callable[[RuleInput], Iterable[_Finding]]
 
 
 def _propose(aim: Aim, find: _Finder, given: RuleInput) -> Iterator[Proposal]:
@@ -130,7 +130,7 @@ class _Matches:
         self.most = max(self.counts.values(), default=0)
 
     @staticmethod
-    def of(term: PodTerm, occupancy: Occupancy) -> "_Matches":
+    def of(term: PodTerm, occupancy: Occupancy) -> _Matches:
         return occupancy.view.memo((_Matches, term), lambda: _Matches(term, occupancy))
 
 

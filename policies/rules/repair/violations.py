@@ -73,11 +73,11 @@ def _propose(check: Check, given: RuleInput) -> Iterator[Proposal]:
         )
 
 
-def _afterwards(forecast: "ClusterForecast") -> Occupancy:
+def _afterwards(forecast: ClusterForecast) -> Occupancy:
     return forecast.occupancy.without(forecast.departing)
 
 
-def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast", fits: Mask) -> Floats:
+def _rank_nodes(check: Check, candidate: Candidate, forecast: ClusterForecast, fits: Mask) -> Floats:
     """Rank the nodes that end the violation and cause no other, and give the rest 0.
 
     The emptiest spread domains come first, since any other can cost a second move. The scores of kube-scheduler and
@@ -94,7 +94,7 @@ def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast",
     return np.where(fits, (counts.max() - counts) * _PER_POD + scores + 1.0, 0.0)
 
 
-def _advise_plan(candidate: Candidate, forecast: "ClusterForecast") -> str:
+def _advise_plan(candidate: Candidate, forecast: ClusterForecast) -> str:
     if not forecast.context.is_steered(candidate.pod) or forecast.context.policy.steers_by_webhook:
         return "a plan could move other pods too, but needs the extender to serve this pod's scheduler"
     if not forecast.context.policy.plan.violations:
@@ -102,7 +102,7 @@ def _advise_plan(candidate: Candidate, forecast: "ClusterForecast") -> str:
     return "looking for a plan that moves other pods too"
 
 
-def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") -> Refusal | None:
+def _check_landing(check: Check, victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse a move if nothing keeps kube-scheduler from choosing a node on which it would fail or do harm."""
     candidate = victim.candidate
     context = forecast.context

@@ -56,7 +56,7 @@ class _Miss(NamedTuple):
     replica: Replica
     cause: _Cause
 
-    def at_use(self, use: float) -> "_Miss":
+    def at_use(self, use: float) -> _Miss:
         return _Miss(replace(self.replica, use=use), self.cause)
 
 

@@ -49,7 +49,7 @@ class RecentLatency:
     history_begins: float
 
     @staticmethod
-    def of(objective: Objective, index: int) -> "RecentLatency":
+    def of(objective: Objective, index: int) -> RecentLatency:
         """Return the samples of one of an objective's subjects."""
         times, slacks = objective.slack_history(index)
         latencies = log_ratios(slacks - objective.slo.evict_below)

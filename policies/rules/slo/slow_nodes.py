@@ -11,7 +11,7 @@ import math
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Final, TypeAlias
+from typing import Final
 
 from policies.rules.slo.replicas import Replica, unexplained_misses
 from policies.values.cluster import Cluster
@@ -24,7 +24,7 @@ _SUSPECT_FOR: Final = 3 * 3600.0
 _MOST_SUSPECT: Final = 0.1  # of the nodes; more point to a cause that they share
 _HINT_FOR: Final = 3600.0  # seconds; the slow pod may leave, but the node stays as it is
 
-_ReplicasByService: TypeAlias = Mapping[str, Sequence[Replica]]
+type _ReplicasByService = Mapping[str, Sequence[Replica]]
 
 
 def with_slow_nodes(

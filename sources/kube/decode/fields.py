@@ -4,7 +4,7 @@ import sys
 from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
-from typing import Any, Final, Generic, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple
 
 import orjson
 
@@ -30,8 +30,6 @@ from policies.values.resources import (
 )
 from policies.values.volumes import Attachment
 
-T = TypeVar("T")
-
 # Raised by fields of the wrong shape. Any other exception is a bug and must propagate.
 _MALFORMED: Final = (KeyError, TypeError, ValueError, AttributeError, IndexError, OverflowError)
 _EXPECTED: Final = {
@@ -54,7 +52,7 @@ class MalformedObject(Exception):  # noqa: N818  # it says what the object is
     """A Kubernetes object cannot be decoded; the message names it and says why."""
 
 
-def decode_checked(decode: Callable[[Mapping[str, Any]], T], raw: object) -> T:
+def decode_checked[T](decode: Callable[[Mapping[str, Any]], T], raw: object) -> T:
     """Decode an object, translating shape errors into one exception so that the caller can skip it.
 
     Raises:
@@ -84,7 +82,7 @@ def name_of(raw: object) -> str:
     return f"{metadata.get('namespace') or ''}/{metadata.get('name') or '?'}".lstrip("/")
 
 
-class DecodeCache(Generic[T]):
+class DecodeCache[T]:
     """A bounded cache of decoded parts of objects, cleared when full.
 
     Pods of one template have the same resources, constraints and labels. Sharing these values is what lets 150,000 pods
@@ -112,7 +110,7 @@ class DecodeCache(Generic[T]):
         return found
 
 
-class ListDecoder(Generic[T]):
+class ListDecoder[T]:
     """Decodes successive lists of one kind, reusing objects whose resource version has not changed."""
 
     def __init__(self, decode: Callable[[Mapping[str, Any]], T]) -> None:

@@ -317,7 +317,7 @@ def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  #
     template_hash = labels.pop(mark)
     try:
         deadline = unix_seconds(annotations[MOVE_DEADLINE])
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         deadline = 0.0
     pod.detached = Detachment(
         template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline, controlled=controlled

@@ -7,7 +7,7 @@ object. If a decoder starts to read another field, add that field here; `test_tr
 import re
 from collections.abc import Mapping
 from functools import cache
-from typing import Any, Final, TypeAlias, TypedDict
+from typing import Any, Final, TypedDict
 
 import msgspec
 import orjson
@@ -17,7 +17,7 @@ from sources.kube.decode.pods import STORAGE_SOURCES
 
 # The fields to keep of an object, or of each object in an array. None keeps a value whole.
 # `Raw` keeps it as JSON text, which the decoder reads with `parsed`.
-Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | None"
+type Fields = "Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | None"
 
 _KIND: Final = re.compile(rb'\{"kind":"(\w+)List"')
 # A list of custom resources has its keys in alphabetical order, so the first item is the first to name the kind.
@@ -151,7 +151,7 @@ def trimmed_list(payload: bytes) -> dict[str, Any] | None:
         return None
     try:
         return _decoder(kind).decode(payload)
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+    except msgspec.DecodeError, UnicodeDecodeError, RecursionError:
         return None
 
 
@@ -167,7 +167,7 @@ def is_one_cordoned_node(payload: bytes) -> bool:
 
 
 @cache
-def _decoder(kind: str) -> "msgspec.json.Decoder[dict[str, Any]]":
+def _decoder(kind: str) -> msgspec.json.Decoder[dict[str, Any]]:
     return msgspec.json.Decoder(_type_of(_keep("kind apiVersion metadata", items=[KEPT[kind]])))
 
 

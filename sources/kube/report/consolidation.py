@@ -59,5 +59,5 @@ def decode_consolidation(status: Mapping[str, Any]) -> ConsolidationReport | Non
             ),
             waiting=raw.get("waiting", ""),
         )
-    except (KeyError, TypeError, ValueError, AttributeError):
+    except KeyError, TypeError, ValueError, AttributeError:
         return None

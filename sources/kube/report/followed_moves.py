@@ -32,7 +32,7 @@ def decode_followed(stored: Mapping[str, Any]) -> Followed:
             moves={name: _move(move) for name, move in stored["moves"].items()},
             ended={key: _number(at) for key, at in stored["ended"].items()},
         )
-    except (ValueError, TypeError, KeyError, AttributeError, OverflowError):
+    except ValueError, TypeError, KeyError, AttributeError, OverflowError:
         return Followed()
 
 

@@ -16,7 +16,7 @@ def decode_run_usage(report: Mapping[str, Any]) -> dict[int, QueryUsage]:
     try:
         rows = sorted([*map(int, run.split(","))] for run in text.split())
         return {row[0]: QueryUsage._make(row[1:]) for row in rows}
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return {}
 
 

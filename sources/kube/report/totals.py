@@ -55,7 +55,7 @@ def decode_account(text: str) -> Account | None:
             closed=(done, observed),
             followed=decode_followed(stored.get("followed")),
         )
-    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError, zlib.error):
+    except ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError, zlib.error:
         return None
     days = (day_of(account.totals.since), *(row.day for row in rows))
     return account if unpacker.eof and all(abs(day) < _LAST_DAY for day in days) else None

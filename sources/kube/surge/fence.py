@@ -43,5 +43,5 @@ def runs_cilium(api: KubeApi) -> bool:
 def _find(api: KubeApi, path: str) -> Mapping[str, Any] | None:
     try:
         return api.request("GET", path, timeout=_SECONDS).body
-    except (NotFound, Forbidden):
+    except NotFound, Forbidden:
         return None

@@ -22,7 +22,7 @@ def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], A
     try:
         page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
         return dict(decode_checked(_decode, raw) for raw in page.items)
-    except (ApiError, MalformedObject):
+    except ApiError, MalformedObject:
         return {}
 
 

@@ -97,7 +97,7 @@ class QueryRound:
     carried: dict[str, tuple[float, Collection[str]]] = field(default_factory=dict)
     incomplete: set[str] = field(default_factory=set)
 
-    def add(self, other: "QueryRound") -> None:
+    def add(self, other: QueryRound) -> None:
         """Add the results of other queries at the same times."""
         self.texts.update(other.texts)
         self.tables.update(other.tables)
@@ -128,7 +128,7 @@ class QueryRound:
         failed = [self.tables.get(name) for name in names if self.has_failed(name)]
         return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
 
-    def only_complete(self) -> "QueryRound":
+    def only_complete(self) -> QueryRound:
         """Return the results without the tables that lack a part."""
         tables = {name: table for name, table in self.tables.items() if name not in self.incomplete}
         return replace(self, tables=tables, incomplete=set())

@@ -7,7 +7,7 @@ import json
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Final
 from urllib.parse import quote_plus
 
 from policies.model.policy import rate_window, scrape_interval
@@ -19,9 +19,9 @@ from sources.signals.queries import RunQuery, SampleSource, is_overloaded, with_
 _WORKERS: Final = 8
 _LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request line above 8 KiB
 _PART: Final = "bayplan_part"
-_Labels: TypeAlias = Mapping[str, str]
-_Answers: TypeAlias = dict[str, Sequence[Series] | QueryError]
-JobIntervals: TypeAlias = dict[str, float | None]  # None for a job with too few samples
+type _Labels = Mapping[str, str]
+type _Answers = dict[str, Sequence[Series] | QueryError]
+type JobIntervals = dict[str, float | None]  # None for a job with too few samples
 
 
 class IntervalMeasurement:

@@ -32,7 +32,7 @@ def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
     """
     try:
         kept = set(_kept_labels(promql.parse(with_matcher(query, f'{_PROBE}="1"')), labels, kept=labels))
-    except (ValueError, RecursionError, _MixesObjectsError):  # ValueError: a dialect, or newer PromQL
+    except ValueError, RecursionError, _MixesObjectsError:  # ValueError: a dialect, or newer PromQL
         return []
     # In `sum by (pod) (a) or b`, the series of `b` may be named by another of the labels.
     return sorted(kept.pop()) if len(kept) == 1 else []

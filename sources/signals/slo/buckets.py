@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from functools import lru_cache
 from statistics import NormalDist
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 import numpy as np
 
@@ -18,7 +18,7 @@ from policies.model.objectives import LatencyGoal
 from policies.values.signals import Floats
 
 # The finite bounds of a pod's buckets in seconds, in rising order.
-Bounds: TypeAlias = tuple[float, ...]
+type Bounds = tuple[float, ...]
 # The simulator's percentiles are exact, so its answers name no bucket. A real Prometheus is asked only for series
 # that have the label `le`.
 EXACT: Final[Bounds] = ()

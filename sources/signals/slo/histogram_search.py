@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -40,9 +40,9 @@ _SEARCH_MISSING_AGAIN: Final = 60.0
 _FORGET_AFTER: Final = 2 * _SEARCH_AGAIN
 
 # A pod's UID, and since when it is Ready. Its buckets can change only with a restart.
-_PodRun: TypeAlias = tuple[str, float | None]
+type _PodRun = tuple[str, float | None]
 # A metric's name, the labels that name its pod, and whether those are on `target_info`.
-_Sighting: TypeAlias = tuple[str, tuple[str, str], bool]
+type _Sighting = tuple[str, tuple[str, str], bool]
 
 
 @dataclass(slots=True)

@@ -6,12 +6,12 @@ A probe may be slow on any node, and a stream counts as one request that takes m
 import json
 import re
 from collections.abc import Mapping
-from typing import Final, TypeAlias
+from typing import Final
 
 from sources.prometheus.responses import label_name
 
 # By label, a regular expression for the values that are left out.
-LeftOut: TypeAlias = Mapping[str, str]
+type LeftOut = Mapping[str, str]
 
 _API: Final = "((api|v[0-9]+)/)*"
 _INTERNAL: Final = "((internal|management|-|_|q|sys|monitoring|probes?)/)"

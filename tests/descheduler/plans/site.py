@@ -133,7 +133,7 @@ class Site:
         self.extenders[name] = Replica(self.server, name, lambda: self.loaded, deaf=deaf)
         return self.extenders[name]
 
-    def process(self, name: str = "a") -> "Process":
+    def process(self, name: str = "a") -> Process:
         """Start a descheduler process and let it ask for the lease."""
         process = Process(self, name)
         self.processes.append(process)

@@ -76,7 +76,7 @@ def _sites(number: int) -> st.SearchStrategy[Site]:
     )
 
 
-def _items(nodes: int, tiers: int, sets: int) -> st.SearchStrategy["partial[Item]"]:
+def _items(nodes: int, tiers: int, sets: int) -> st.SearchStrategy[partial[Item]]:
     return st.builds(
         lambda **fields: partial(_item, fields),
         requests=st.tuples(st.integers(0, 4), st.integers(1, 4)),

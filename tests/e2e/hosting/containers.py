@@ -101,7 +101,7 @@ class PodSandbox:
                 connection.request("GET", probe["path"])
                 response = connection.getresponse()
                 response.read()
-            except (OSError, HTTPException):
+            except OSError, HTTPException:
                 return False
             return response.status == 200
 

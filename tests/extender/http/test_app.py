@@ -285,7 +285,7 @@ def test_an_answer_holds_no_name_and_no_victim_that_was_not_asked_for(args: dict
 LONGEST = 10
 
 
-def the_long_way(_environ: "WSGIEnvironment", start_response: "StartResponse") -> Iterable[bytes]:
+def the_long_way(_environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
     start_response("404 Not Found", [])
     return [b"long"]
 

@@ -35,6 +35,6 @@ def test_scores_are_written_as_json_whatever_the_names(names: list[str]) -> None
     scores = [*range(len(names))]
 
     written = orjson.loads(prioritize_reply(names, scores))
-    by_line = orjson.loads(lines_reply(map(score_line, names, scores)))
+    by_line = orjson.loads(lines_reply(map(score_line, names, scores, strict=False)))
 
     assert written == by_line == [{"Host": name, "Score": score} for name, score in zip(names, scores, strict=True)]

@@ -1,7 +1,7 @@
 """Grids, histories and saturations for tests, from plain lists: None is missing, NaN is NaN, the rest is fresh."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 
@@ -12,7 +12,7 @@ from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHis
 NOW = 1_800_000_000.0
 STEP = 15.0
 
-Series: TypeAlias = Sequence[float | None]
+type Series = Sequence[float | None]
 
 
 def make_grid(

@@ -88,7 +88,7 @@ def test_scores_rise_with_buoyancy(low: float, high: float) -> None:
 
 def by_buoyancy(*buoyancies: float) -> list[int]:
     names = [f"n{at}" for at in range(len(buoyancies))]
-    view = make_view(*map(make_standing, names, buoyancies))
+    view = make_view(*map(make_standing, names, buoyancies, strict=False))
     return [score * 10 * WEIGHT for score in decide_prioritize(POD, names, view)]
 
 

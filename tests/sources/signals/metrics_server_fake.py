@@ -77,7 +77,7 @@ class Metrics:
 
     def _inventory(self):
         places = dict.fromkeys(self.cores, "n1") | dict.fromkeys(self.elsewhere, "n2")
-        pods, nodes = [*map(pod_on, places, places.values())], {"n1": self.node, "n2": make_node("n2")}
+        pods, nodes = [*map(pod_on, places, places.values(), strict=False)], {"n1": self.node, "n2": make_node("n2")}
         return Inventory(nodes=nodes, pods=self.wanted, bound=lambda: pods, traces=TraceScope(nodes={"n1"}, pods=()))
 
 

@@ -61,7 +61,7 @@ class Pair:
         return reports["old"], reports["new"]
 
     @contextmanager
-    def _worker(self, version: Version, name: str, row: PairedRow, *, goes_first: bool) -> Iterator["_Worker"]:
+    def _worker(self, version: Version, name: str, row: PairedRow, *, goes_first: bool) -> Iterator[_Worker]:
         side = Side(
             bayplan=str(version.bayplan),
             core=self.core if row.shares_core else None,
@@ -119,7 +119,7 @@ def _until_all_wait(workers: Mapping[str, _Worker], reports: Mapping[str, Report
         name, worker = next((name, worker) for name, worker in busy.items() if worker.connection in readable)
         try:
             message = worker.connection.recv()
-        except (EOFError, ConnectionResetError):
+        except EOFError, ConnectionResetError:
             if worker.process.wait():
                 raise PairError(f"the {name} version could not run this row; its error is above") from None
             points[name] = None

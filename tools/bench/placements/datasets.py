@@ -125,7 +125,7 @@ def bytedance_problem(recorded: BytedanceCluster, *, demand: float, seed: int) -
     )
 
 
-def _emptiest(free: "np.ndarray[Any, Any]", capacity: "np.ndarray[Any, Any]", amounts: MachineAmounts) -> int | None:
+def _emptiest(free: np.ndarray[Any, Any], capacity: np.ndarray[Any, Any], amounts: MachineAmounts) -> int | None:
     """Return the fitting host with the largest summed free share once the machine is there; the first of equals."""
     left = free - np.array(amounts, np.int64)
     fits = (left >= 0).all(axis=1)

@@ -41,7 +41,7 @@ class Fleet:
         self.free = self.capacity.copy()
 
     @staticmethod
-    def of(count: int, shape: tuple[int, ...]) -> "Fleet":
+    def of(count: int, shape: tuple[int, ...]) -> Fleet:
         """Return `count` empty nodes of one shape."""
         return Fleet(np.tile(np.array(shape, np.int64), (count, 1)))
 
@@ -93,7 +93,7 @@ class Fleet:
         room: dict[int, list[int]] = {node: self.free[node].tolist() for node in touched}
         placed: list[FleetPod] = []
         for pod in self.pending:
-            fitting = [node for node, free in room.items() if all(map(le, pod.workload.requests, free))]
+            fitting = [node for node, free in room.items() if all(map(le, pod.workload.requests, free, strict=False))]
             if fitting and self.place(pod, among=fitting) and pod.node is not None:
                 room[pod.node] = self.free[pod.node].tolist()
                 placed.append(pod)

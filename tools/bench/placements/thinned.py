@@ -116,7 +116,7 @@ class _Workloads:
     """Draws workloads, and places each pod on the emptiest of a sample of the nodes that its constraints allow."""
 
     chance: np.random.Generator
-    free: "np.ndarray[tuple[int, ...], np.dtype[np.int64]]"
+    free: np.ndarray[tuple[int, ...], np.dtype[np.int64]]
     items: list[Item] = field(default_factory=list)
     budgets: list[Budget] = field(default_factory=list)
     separations: list[PodAntiAffinity] = field(default_factory=list)

@@ -82,4 +82,4 @@ def _copy_release(release: Path, into: Path) -> None:
             text = re.sub(pattern, replacement, text, flags=re.MULTILINE)
         (into / name).parent.mkdir(parents=True, exist_ok=True)
         (into / name).write_text(text)
-    (into / "go.mod").write_text(f"module {MODULE}\n\ngo 1.26.0\n")
+    (into / "go.mod").write_text(f"module {MODULE}\n\ngo 1.27.0\n")

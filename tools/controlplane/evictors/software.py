@@ -64,7 +64,7 @@ def _copy_releases(into: Path, *, go: Path) -> None:
     for module, (version, checksum) in _RELEASES.items():
         release = build.download_module(f"{module}@{version}", checksum=checksum, go=go, cwd=str(into))
         shutil.copytree(release, into / module, copy_function=shutil.copyfile)
-        (into / module / "go.mod").write_text(f"module {module}\n\ngo 1.26.0\n")
+        (into / module / "go.mod").write_text(f"module {module}\n\ngo 1.27.0\n")
     # The only change to their code: it has no flag for the address on which it serves reviews.
     listening = into / _VPA / "pkg/admission-controller/main.go"
     listening.write_text(listening.read_text().replace('":%d"', '"127.0.0.1:%d"'))

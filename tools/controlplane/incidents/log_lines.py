@@ -64,7 +64,7 @@ def _parse(line: str) -> _Entry | None:
     try:
         fields = json.loads(line)
         return _Entry(fields["level"], fields["logger"], fields["message"], fields.get("exception", "").splitlines())
-    except (ValueError, KeyError):  # other output, such as the decisions that a single run prints
+    except ValueError, KeyError:  # other output, such as the decisions that a single run prints
         return None
 
 

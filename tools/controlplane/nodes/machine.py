@@ -1,7 +1,6 @@
 """What real nodes need of the machine: privileges, tools, network namespaces and cgroup v2."""
 
 import contextlib
-import ctypes
 import os
 import shutil
 import subprocess
@@ -12,7 +11,6 @@ from controlplane.processes import ProgramError
 
 NAMESPACES = ("--mount", "--net", "--uts", "--ipc", "--cgroup")
 _TOOLS = ("ip", "iptables", "unshare", "nsenter", "taskset", "apt-get")
-_CLONE_NEWNET = 0x40000000
 
 
 def execute(command: Sequence[str | Path], *, cwd: Path | None = None) -> str:
@@ -80,22 +78,16 @@ def network_namespace() -> Iterator[None]:
 
     The namespace has no name, so it cannot clash with another, and the kernel removes it with its last process.
     """
-    libc = ctypes.CDLL(None, use_errno=True)  # os.unshare needs Python 3.12
     with Path("/proc/thread-self/ns/net").open("rb") as original:
-        _check(libc.unshare(_CLONE_NEWNET))
+        os.unshare(os.CLONE_NEWNET)
         try:
             execute(["ip", "link", "set", "lo", "up"])
             yield
         finally:
-            _check(libc.setns(original.fileno(), _CLONE_NEWNET))
+            os.setns(original, os.CLONE_NEWNET)
 
 
 def enter_network_of(process_id: int) -> None:
     """Move this thread into another process's network namespace, for good."""
     with Path(f"/proc/{process_id}/ns/net").open("rb") as theirs:
-        _check(ctypes.CDLL(None, use_errno=True).setns(theirs.fileno(), _CLONE_NEWNET))
-
-
-def _check(result: int) -> None:
-    if result:
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        os.setns(theirs, os.CLONE_NEWNET)

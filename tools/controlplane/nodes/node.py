@@ -31,7 +31,7 @@ class RealNode(ABC):
         self._plane = plane
 
     @abstractmethod
-    def boot(self, *, peers: Iterable["RealNode"]) -> None:
+    def boot(self, *, peers: Iterable[RealNode]) -> None:
         """Connect it to the bridge and start containerd."""
 
     @abstractmethod
@@ -79,7 +79,7 @@ class RealNode(ABC):
     def _route_pods(self) -> None:
         machine.execute(f"ip route add {self.pod_cidr} via {self.address}".split())
 
-    def _configure(self, peers: Iterable["RealNode"]) -> None:
+    def _configure(self, peers: Iterable[RealNode]) -> None:
         """Write its /etc. The file `network` has a command of `ip` in each line."""
         addresses = {"type": "host-local", "subnet": self.pod_cidr, "routes": [{"dst": "0.0.0.0/0"}]}
         bridge = {"type": "bridge", "isGateway": True, "hairpinMode": True, "ipam": addresses}

@@ -134,7 +134,7 @@ class VirtualNode(RealNode):
     def _has_booted(self) -> bool:
         try:
             self.execute("test", "-S", "/run/containerd/containerd.sock")
-        except (OSError, ProgramError):
+        except OSError, ProgramError:
             return False
         return True
 

@@ -58,7 +58,7 @@ class AuditedMove:
     rule: str
     asked_by: str
     budget: str
-    earlier: "AuditedMove | None"
+    earlier: AuditedMove | None
     plan: Object | None
     meant_for: str | None
     departing: frozenset[str]

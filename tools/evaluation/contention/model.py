@@ -103,7 +103,7 @@ class LoadedService:
     phase: float
 
     @staticmethod
-    def draw(uniform: Callable[[], float]) -> "LoadedService":
+    def draw(uniform: Callable[[], float]) -> LoadedService:
         """Choose service, pattern, period and phase with equal probabilities."""
         return LoadedService(
             service=SERVICES[int(uniform() * len(SERVICES))],

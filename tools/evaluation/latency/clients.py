@@ -37,7 +37,7 @@ def call(address: str, path: str, *, body: bytes | None = None) -> str | None:
             response = connection.getresponse()
             response.read()
             return response.getheader(POD_HEADER, "") if response.status == HTTPStatus.OK else None
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return None
 
 

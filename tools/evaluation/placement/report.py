@@ -24,7 +24,7 @@ class PairedRuns:
     pairs: Sequence[tuple[RunResult, RunResult]]
 
     @staticmethod
-    def of(ours: ResultSet, default: ResultSet) -> "PairedRuns":
+    def of(ours: ResultSet, default: ResultSet) -> PairedRuns:
         """Pair runs by trace, leaving out those without a partner."""
         known = {_trace_of(one): one for one in default}
         return PairedRuns([(one, known[_trace_of(one)]) for one in ours if _trace_of(one) in known])
@@ -32,11 +32,11 @@ class PairedRuns:
     def __len__(self) -> int:
         return len(self.pairs)
 
-    def cell(self, *values: int) -> "PairedRuns":
+    def cell(self, *values: int) -> PairedRuns:
         """Select by nodes, priorities and gap; those not given are pooled."""
         return PairedRuns([pair for pair in self.pairs if _trace_of(pair[0])[: len(values)] == values])
 
-    def with_gap(self, gap: int) -> "PairedRuns":
+    def with_gap(self, gap: int) -> PairedRuns:
         """Select by the time between arrivals."""
         return PairedRuns([pair for pair in self.pairs if pair[0].run.settings["gap"] == gap])
 

@@ -13,11 +13,11 @@ class Size(NamedTuple):
     mib: int
     gpus: int = 0
 
-    def holds(self, other: "Size") -> bool:
+    def holds(self, other: Size) -> bool:
         """Return whether there is at least as much of everything."""
         return self.milli_cpu >= other.milli_cpu and self.mib >= other.mib and self.gpus >= other.gpus
 
-    def less(self, others: Iterable["Size"]) -> "Size":
+    def less(self, others: Iterable[Size]) -> Size:
         """Return what these leave of it, which may be negative."""
         return Size(*(own - sum(taken) for own, *taken in zip(self, *others, strict=True)))
 

@@ -58,7 +58,7 @@ class Covered:
     """The API of a process, which looks around at each eviction that is asked for."""
 
     api: KubeApi
-    scene: "Scene"
+    scene: Scene
     process: Process
 
     def request(self, method: str, path: str, **how: Any) -> ApiResponse:

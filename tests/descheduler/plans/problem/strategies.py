@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 from dataclasses import replace
-from typing import TypeVar
 
 from hypothesis import strategies as st
 
@@ -18,7 +17,6 @@ from tests import strategies
 from tests.builders import make_cluster, make_node, make_pod
 from tests.depth import depth
 
-T = TypeVar("T")
 OPTIONS = Options(evict_for_count=True)
 UNGAINFUL = {ViolationKind.VECTOR, ViolationKind.USAGE}
 SELECTORS = st.sampled_from([LabelSelector((Requirement("app", Operator.IN, (name,)),)) for name in ("web", "api")])
@@ -34,7 +32,7 @@ SPREADS = st.builds(
 )
 
 
-def rarely(items: st.SearchStrategy[T]) -> st.SearchStrategy[tuple[T, ...]]:
+def rarely[T](items: st.SearchStrategy[T]) -> st.SearchStrategy[tuple[T, ...]]:
     """One item, or more often none."""
     return st.one_of(st.just(()), st.just(()), items.map(lambda item: (item,)))
 

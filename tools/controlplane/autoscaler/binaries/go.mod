@@ -1,6 +1,6 @@
 module bayplan.dev/controlplane/autoscaler
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/cenkalti/backoff/v4 v4.3.0 // indirect

@@ -1,6 +1,6 @@
 module bayplan.dev/controlplane/evictors
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/jpillora/backoff v1.0.0 // indirect
