@@ -140,7 +140,7 @@ def _file_for(flags: Flags, distribution: Distribution | None) -> SchedulerFile:
         readable = {**usual, **readable}
     elif "kubeconfig" in relevant:
         readable.setdefault("kubeconfig", usual.get("kubeconfig", _KUBEADM_FLAGS["kubeconfig"]))
-    steps = (distribution.how_to_configure,) if distribution else HOW_TO_LOAD
+    steps: tuple[str, ...] = (distribution.how_to_configure,) if distribution else HOW_TO_LOAD
     if is_guess:
         steps = (*_CHECK_FIRST, *steps)
     return SchedulerFile(path=SCHEDULER_FILE, text=_configuration(readable), steps=steps, is_guess=is_guess)

@@ -78,7 +78,7 @@ def least_within_limits(tables: ProblemArrays, limits: DisruptionLimits, lost: B
         free = _free_after_departures(tables, limits)
         for tier in np.unique(tables.tier[~tables.running]):
             pending = ~tables.running & (tables.tier <= tier)
-            least[tier] = max(0, pending.sum() - _most_placed(tables, pending & ~lost, free, limits.total))
+            least[tier] = max(0, int(pending.sum()) - _most_placed(tables, pending & ~lost, free, limits.total))
     return tuple(np.maximum.accumulate(least).tolist())
 
 

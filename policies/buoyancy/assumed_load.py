@@ -134,7 +134,8 @@ def full_capacity(node: Node | None, resource: str, anchors: Anchors) -> float:
 def newest_samples(saturation: Saturation, k: int) -> Floats:
     """Return the time of each node's newest sample of a resource, or the evaluation time if that is unknown."""
     newest = saturation.newest_sample[k]
-    return np.where(np.isfinite(newest), newest, saturation.now)
+    times: Floats = np.where(np.isfinite(newest), newest, saturation.now)
+    return times
 
 
 def loads_of(saturation: Saturation, signals: Signals, population: PodPopulation) -> Floats:

@@ -73,7 +73,8 @@ def _logistic(x: Floats) -> Floats:
 
 def time_over_limit(load: Floats, model: RiskModel) -> Floats:
     """Return the expected share of time above the limit, over the scenarios on the last axis."""
-    return _logistic(2.0 * (load - model.limit) / model.error) @ model.weights(load.shape[-1])
+    share: Floats = _logistic(2.0 * (load - model.limit) / model.error) @ model.weights(load.shape[-1])
+    return share
 
 
 def expected_overload(load: Floats, model: RiskModel, *, crowding: Floats | float = 1.0) -> Floats:

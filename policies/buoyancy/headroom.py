@@ -127,4 +127,5 @@ def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: i
         source = moves.source[name]
         now = np.fmax(now, np.where(measured, np.maximum(source, moves.destinations[name]), np.nan))
         then = np.fmax(then, np.where(measured, np.maximum(max(0.0, source - moves.pod[name]), after[name]), np.nan))
-    return then < now - 1e-9
+    gains: Flags = then < now - 1e-9
+    return gains

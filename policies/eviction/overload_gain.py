@@ -191,7 +191,7 @@ class OverloadGain:
                 record.pod_uid for record in recent if self._raises_price(record) and context.counts(record)
             )
 
-        return context.view.memo((type(self), context.observing, context.hypothetical), find)
+        return context.view.memo((type(self).__name__, context.observing, context.hypothetical), find)
 
     def _time_over(
         self, candidate: Candidate, forecast: ClusterForecast, node: str, *, sign: int
@@ -250,7 +250,7 @@ class OverloadGain:
         rows = forecast.occupancy.rows
         residents = context.expected.residents or context.view.pods_on
         inputs = self, context.expected, residents, context.policy.signals
-        return rows.last((type(self), self.resource), inputs, lambda: self._measure_anew(forecast, residents))
+        return rows.last((type(self).__name__, self.resource), inputs, lambda: self._measure_anew(forecast, residents))
 
     def _measure_anew(self, forecast: ClusterForecast, residents: Mapping[Any, Sized]) -> _MeasuredNodes:
         context = forecast.context

@@ -107,7 +107,9 @@ def _balanced_allocation(placing: PodToPlace, occupancy: Occupancy) -> Counts:
 
     def balance(used: Amounts) -> Counts:
         cpu, memory = np.minimum(used / np.maximum(allocatable, 1), 1.0)
-        return ((1 - np.where(allocatable.all(axis=0), np.abs(cpu - memory) / 2, 0.0)) * _BEST).astype(np.int64)
+        imbalance = np.where(allocatable.all(axis=0), np.abs(cpu - memory) / 2, 0.0)
+        score: Counts = ((1 - imbalance) * _BEST).astype(np.int64)
+        return score
 
     half = _BEST // 2
     return half + (half + balance(before + np.array([[requests[name]] for name in _SCORED])) - balance(before)) // 2

@@ -82,7 +82,7 @@ class _Loader(yaml.SafeLoader):
 
     depth = 0
 
-    def compose_node(self, parent: yaml.Node | None, index: Any) -> yaml.Node | None:  # noqa: ANN401  # PyYAML's signature
+    def compose_node(self, parent: yaml.Node | None, index: Any) -> yaml.Node:  # noqa: ANN401  # PyYAML's signature
         event = self.peek_event()  # type: ignore[no-untyped-call]  # types-PyYAML leaves it out
         self.depth += 1
         if isinstance(event, yaml.AliasEvent):

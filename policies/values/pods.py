@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, fields
 from enum import StrEnum
-from typing import Final
+from typing import Any, Final
 
 from policies.values.health import PodHealth
 from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
@@ -411,5 +411,6 @@ class ExpectedPod(Pod):
     @staticmethod
     def like(pod: Pod, *, node: str, replaces: str) -> ExpectedPod:
         """Return a copy of a pod on a node, with a UID that no real pod has."""
-        values = {declared.name: getattr(pod, declared.name) for declared in fields(Pod)}
-        return ExpectedPod(**values | {"uid": f"{replaces}+", "node": node}, replaces=replaces)
+        values: dict[str, Any] = {declared.name: getattr(pod, declared.name) for declared in fields(Pod)}
+        values.update(uid=f"{replaces}+", node=node)
+        return ExpectedPod(**values, replaces=replaces)

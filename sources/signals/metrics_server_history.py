@@ -159,7 +159,8 @@ class KeptUsageReader:
         """Return what part of the use of a pod that ran `until` a time is in its node's value at each time."""
         taken = self._past.nodes.at(times, [pod.node or ""]).taken[0]
         part = np.clip(1.0 - (taken - until) / max(1.0, self._window(resource)), 0.0, 1.0)
-        return np.where((part > 0) & (times >= (pod.bound_at or 0.0)), part, np.nan)
+        known: Floats = np.where((part > 0) & (times >= (pod.bound_at or 0.0)), part, np.nan)
+        return known
 
     def clusters(self, resources: Iterable[str], at: float) -> None:
         """Return None, because metrics-server never has data from other clusters."""

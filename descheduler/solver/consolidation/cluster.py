@@ -192,7 +192,8 @@ def _implied(amounts: Reals, requests: Reals, by: int) -> Reals:
     asking = requests[by] > 0
     ratio = (requests[:, asking] / requests[by, asking]).max(axis=1, initial=0)
     most = np.floor(ratio[:, None] * amounts[by] * (1 + 1e-14))
-    return np.where(requests[:, ~asking].any(axis=1, keepdims=True), np.inf, most)
+    implied: Reals = np.where(requests[:, ~asking].any(axis=1, keepdims=True), np.inf, most)
+    return implied
 
 
 def usable_amounts(amounts: Reals, requests: Reals) -> Reals:

@@ -185,7 +185,8 @@ class Placer:
         if len(nodes) <= _NODES:
             return nodes
         missing = self.cluster.price @ np.maximum(request - packing.free.take(nodes, axis=1), 0)
-        return nodes[np.argpartition(missing * self.random.random(len(nodes)), _NODES)[:_NODES]]
+        nearest: Ints = nodes[np.argpartition(missing * self.random.random(len(nodes)), _NODES)[:_NODES]]
+        return nearest
 
     def _cheapest_displacements(self, pod: int, nodes: Ints) -> tuple[Reals, Ints]:
         """Return for each node the cost of making room for a pod, which may be infinite, and the pods to displace."""

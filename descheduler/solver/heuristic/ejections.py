@@ -106,7 +106,8 @@ def _makes_room(state: WorkingPlan, pod: int, index: Ints) -> Ints:
     tables = state.tables
     ours = tables.masks[tables.mask_of[pod]] & ~state.blocked(pod)
     index = index[ours[state.where[index]]]
-    return index[covers(state.free[state.where[index]] + tables.requests[index], tables.requests[pod])]
+    enough: Ints = index[covers(state.free[state.where[index]] + tables.requests[index], tables.requests[pod])]
+    return enough
 
 
 def _fits_elsewhere(state: WorkingPlan, classes: PodClasses, index: Ints) -> Bools:
@@ -146,7 +147,8 @@ def _roomiest(state: WorkingPlan, pod: int) -> Ints:
     tables = state.tables
     nodes = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
     missing = np.maximum(tables.requests[pod] - state.free[nodes], 0) * tables.scale
-    return nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_NODES]
+    roomiest: Ints = nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_NODES]
+    return roomiest
 
 
 def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> list[tuple[int, int]]:

@@ -68,7 +68,8 @@ class FittingNodes:
             known = np.flatnonzero(self._at[banned] >= 0)
             chance[known, self._at[banned[known]]] = 0.0
         best = chance.argmax(axis=1)
-        return np.where(chance[np.arange(len(pods)), best] > 0, self.nodes[best], NOWHERE)
+        drawn: Ints = np.where(chance[np.arange(len(pods)), best] > 0, self.nodes[best], NOWHERE)
+        return drawn
 
 
 @dataclass(frozen=True, slots=True)

@@ -40,7 +40,8 @@ def _nodes(state: WorkingPlan, pod: int) -> Ints:
     possible = tables.masks[tables.mask_of[pod]] & ~state.blocked(pod) & (most >= tables.requests[pod]).all(axis=1)
     nodes = np.flatnonzero(possible)
     missing = np.maximum(tables.requests[pod] - state.free[nodes], 0) * tables.scale
-    return nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_PREEMPTION_NODES]
+    closest: Ints = nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_PREEMPTION_NODES]
+    return closest
 
 
 def _victims(state: WorkingPlan, pod: int, node: int, most: int) -> tuple[tuple[int, int], tuple[int, ...]] | None:

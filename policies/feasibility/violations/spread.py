@@ -114,7 +114,8 @@ class _Skew:
                 after = counts.copy()
                 after[alike[0]] += 1
                 raises[alike] = self._excess(after) > before
-        return raises[self.domains.codes]
+        raising: Mask = raises[self.domains.codes]
+        return raising
 
     def describe(self, pod: Pod, occupancy: Occupancy) -> str:
         constraint = self.constraint

@@ -3,13 +3,13 @@
 import random
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Any, Final
 
 from controlplane import objects
 from controlplane.objects import NodeShape, Object, PodShape
 
 GATE: Final = {"schedulingGates": [{"name": "example.com/wait"}]}
-PRIORITIES: Final = (
+PRIORITIES: Final[tuple[dict[str, Any], ...]] = (
     objects.priority_class("low", 10),
     objects.priority_class("middle", 100),
     objects.priority_class("high", 1000),

@@ -120,7 +120,7 @@ class Player:
     def _ask(self, pod: str, workload: str) -> Request:
         request = Request(self._recorder.now, self._index, workload, pod, "accepted")
         path = f"/api/v1/namespaces/{NAMESPACE}/pods/{pod}/eviction"
-        body = {"metadata": {"name": pod}} | ({"deleteOptions": {}} if self._actor.kind == "kubectl" else {})
+        body: Raw = {"metadata": {"name": pod}} | ({"deleteOptions": {}} if self._actor.kind == "kubectl" else {})
         try:
             self._server.connect(self._actor.user).request("POST", path, body=body)
         except StatusError as error:
