@@ -3,6 +3,7 @@
 from collections import defaultdict
 from dataclasses import dataclass, field
 
+from policies.values.workload_kinds import find_mark
 from simulator.cluster import SimulatedCluster
 from simulator.controllers.replicas import is_active
 from simulator.kube.objects import Raw
@@ -14,7 +15,7 @@ from simulator.kube.writes import PODS
 class Shard:
     """The work of one replica. `pod` does it, or did it last.
 
-    `copies` has the active pods that are there for it, oldest first, each with whether its controller counts it.
+    `copies` has the active pods that are there for it, oldest first, each with whether its ReplicaSet counts it.
     """
 
     pod: str
@@ -48,11 +49,12 @@ class Shards:
     def _follow(self, pod: Raw, *, active: bool) -> None:
         name = "/".join(key_of(pod))
         metadata = pod["metadata"]
-        workload = f"{metadata['namespace']}/{(metadata.get('labels') or {}).get('app')}"
+        labels = metadata.get("labels") or {}
+        workload = f"{metadata['namespace']}/{labels.get('app')}"
         if active:
             shard = self._shards.get(name) or next(reversed(self._vacant[workload]), None) or Shard(name)
             self._shards[name] = shard
-            shard.copies[name] = controller_of(pod) is not None
+            shard.copies[name] = controller_of(pod) is not None and not find_mark(labels)
         elif name in self._shards:
             shard = self._shards.pop(name)
             del shard.copies[name]

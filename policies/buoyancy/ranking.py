@@ -250,8 +250,8 @@ class RiskRanking:
 
     def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
         weights = self._weights
-        # Copying a row costs more than multiplying it.
-        added: NDArray[np.float32] = weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
+        are_few = 3 * len(rows) < len(weights)  # copying a row costs more than multiplying it
+        added: NDArray[np.float32] = weights.take(rows, axis=0) @ use if are_few else (weights @ use).take(rows)
         return added
 
     def room_for_burst(

@@ -76,7 +76,7 @@ class RequestRouter:
         key = _key(target)
         sub = target.subresource
         dry_run = call.query.get("dryRun") == "All"
-        if kind is PODS and not sub and call.method != "GET":
+        if kind is PODS and not sub and call.method in {"PUT", "PATCH", "DELETE"}:
             surge_policy.admit(call, self.writer.require(kind, key), self.writer.store)
         match call.method:
             case "GET":

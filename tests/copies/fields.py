@@ -7,7 +7,7 @@ from enum import Enum
 from functools import cache
 from itertools import count
 from types import NoneType, UnionType
-from typing import Literal, Union, get_args, get_origin, get_type_hints
+from typing import Literal, TypeAliasType, Union, get_args, get_origin, get_type_hints
 
 from policies.values.resources import Resources
 
@@ -30,6 +30,8 @@ class Filler:
 
     def of(self, hint, default=MISSING):
         """Return a value of a type."""
+        if isinstance(hint, TypeAliasType):
+            return self.of(hint.__value__, default)
         origin, parts = get_origin(hint), get_args(hint)
         if is_dataclass(hint) and hint is not Resources:
             return hint(**{one.name: self.of(hints(hint)[one.name], default_of(one)) for one in fields(hint)})

@@ -2,7 +2,9 @@
 
 import pytest
 
+from descheduler.moves.surge.patches import detach
 from evaluation.stage import Stage, make_node
+from simulator.controllers.workloads import reference_to
 from simulator.loads import Profile
 from simulator.shards import Shards
 
@@ -33,6 +35,11 @@ class Web:
         }
         if verb == "scale":
             self.stage.scale("web", int(number))
+        elif verb == "surge":  # as Bayplan detaches a pod: the Deployment becomes its controller
+            (pod,) = (one for one in self.stage.pods() if one["metadata"]["name"] == self.names[int(number)])
+            (deployment,) = self.stage.server.all("deployments", "shop")
+            stand_in = reference_to(deployment)
+            detach(self.stage.server, pod, move="move", deadline=2e9, stand_in=stand_in)
         elif verb == "delete":
             self.stage.server.remove("pods", self.names[int(number)], "shop")
         else:
@@ -47,6 +54,8 @@ class Web:
         ("delete 0", 1),
         ("detach 1", 1),
         ("detach 1, delete 1", 3),
+        ("surge 1", 1),
+        ("surge 1, delete 1", 3),
         ("detach 1, delete 1, detach 3, delete 3, delete 4", 5),
         ("detach 0, detach 1, detach 2, delete 2, delete 1, delete 0", 4),
         ("detach 1, delete 3, delete 1", 4),

@@ -230,7 +230,8 @@ def test_rights_and_fence_are_shown_by_the_list(api):
     text = "preset: recommended-v2\nsignals: {source: kubelet}\nenforce: [shop, blog]"
     fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
     del fence["spec"]["matchConditions"]
-    fence["spec"]["variables"][3]["expression"] = '["shop"]'
+    (enforced,) = (one for one in fence["spec"]["variables"] if one["name"] == "enforced")
+    enforced["expression"] = '["shop"]'
 
     def review(body):
         asked = body["spec"]["resourceAttributes"]

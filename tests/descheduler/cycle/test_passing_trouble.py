@@ -113,8 +113,10 @@ def test_surge_is_undone_if_the_trouble_passes_while_the_replacement_starts(rule
 
     world.run(15, trouble=False)
 
-    assert (layout(world.site), world.site.evictions()) == (["n1", "n3"], [])
+    (evicted,) = world.site.evictions()
+    assert layout(world.site) == ["n1", "n3"]
     assert surge(world.site)["message"].startswith(f"{rule} no longer applies")
+    assert f"the replacement {evicted} was evicted" in surge(world.site)["message"]
 
 
 def test_single_run_notices_that_while_it_waits_for_the_surge():

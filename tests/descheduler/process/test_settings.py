@@ -22,7 +22,7 @@ from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.scripted import At, ScriptedSignals
 from tests.descheduler.site import CPU, EXTENDER, OWN, WIDE, Site
-from tests.raw import raw_claim, raw_stateful_set, raw_volume
+from tests.raw import raw_claim, raw_server, raw_stateful_set, raw_volume
 
 SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}
 BASE: Final[Raw] = {
@@ -99,8 +99,12 @@ def claimed(site: Site) -> None:
 
 
 def rolling(site: Site) -> None:
-    """Give `web` the strategy with which its pods may surge."""
-    edit("deployments", "web", {"spec": {"strategy": {"type": "RollingUpdate"}}})(site)
+    """Let nothing but the lack of a readiness probe keep `web` from surging."""
+    deployment, replica_set, service, *pods = raw_server("web", nodes=("n1", "rest", "rest"))
+    deployment["spec"]["strategy"] = {"type": "RollingUpdate"}
+    for pod in (replica_set["spec"]["template"], *pods):
+        del pod["spec"]["containers"][0]["readinessProbe"]
+    site.server.put(deployment, replica_set, service, *pods)
 
 
 def second_web(site: Site) -> None:
@@ -219,7 +223,7 @@ SCENARIOS: Final = (
         setting="eviction.likeRollingUpdate",
         values=(False, True),
         prepare=rolling,
-        given={"eviction.surge.enabled": True},
+        given={"eviction": {"surge": {"enabled": True}}},
     ),
     Scenario(setting="eviction.onlySafeMoves", values=(False, True)),
     Scenario(setting="eviction.protectedStorageClasses", values=(["fast"], ["disk"]), given=SAME_COST, prepare=claimed),

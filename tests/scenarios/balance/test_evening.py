@@ -13,10 +13,11 @@ from tests.scenarios.settings import LAYOUTS, enforced
 
 pytestmark = pytest.mark.slow
 
-# The pods of martishin/k8s-descheduler-benchmark.
-WEB = {"name": "web", "replicas": 60, "requests": {"cpu": "100m", "memory": "128Mi"}, "readiness": {"probe": False}}
+WEB = {"name": "web", "replicas": 60, "requests": {"cpu": "100m", "memory": "128Mi"}}
 PILED = WEB | {"startOn": ["node-1", "node-3"]}
 FEW = {"replicas": 12}
+# The pods of martishin/k8s-descheduler-benchmark do nothing, and have no Service.
+IDLE_WORKERS = {"readiness": {"probe": False}, "usage": {"cpu": "1m"}}
 
 
 @pytest.fixture(autouse=True)
@@ -48,12 +49,12 @@ def drains(*nodes, every):
 
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_deschedbench_ends_even_and_never_below_60_ready(layout):
-    played = Played(PILED, minutes=7, policy=LAYOUTS[layout])
+    played = Played(PILED | IDLE_WORKERS, minutes=11, policy=LAYOUTS[layout])
 
     assert played.counts[15] == [30, 0, 30]
-    assert played.counts[360] == played.last == [20, 20, 20], str(played.counts)  # docs/is-it-for-you.md
+    assert played.counts[600] == played.last == [20, 20, 20], str(played.counts)  # docs/measurements/methods.md
     assert len(played.records) == 20
-    assert played.gaps[420] == 0
+    assert played.gaps[660] == 0
 
 
 @pytest.mark.parametrize("layout", ["base", "webhook"])

@@ -216,17 +216,9 @@ def test_nothing_is_found_if_bayplan_acts_in_another_namespace(monkeypatch):
 
 @pytest.mark.slow
 # In 17 and 21, an HPA has added replicas. In 24, a drain sends pods of four workloads at once.
-@pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 8, 17, 21, 24])
+@pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 7, 8, 17, 21, 24])
 def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
     assert judge_seed(seed).findings == []
-
-
-@pytest.mark.slow
-def test_seed_7_has_only_its_known_finding():
-    """A fault of the shipped preset. Once it is fixed, the seed belongs in the test above."""
-    (finding,) = judge_seed(7).findings
-
-    assert finding.endswith("which is at risk, but a safe node would have kept a zone")
 
 
 @pytest.mark.slow

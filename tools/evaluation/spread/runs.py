@@ -15,6 +15,7 @@ from evaluation.spread.risks import Risks, count_overloaded_nodes
 from evaluation.spread.scenes import Scene, node_name
 from evaluation.spread.users import Users
 from policies.buoyancy.expected_use import HISTORY_STEP
+from policies.values.workload_kinds import find_mark
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.clock import START
 from simulator.cluster import SimulatedCluster
@@ -139,8 +140,8 @@ def _final_figures(cluster: SimulatedCluster, scene: Scene, *, node_hours: float
     pending = 0
     for pod in cluster.server.all("pods", manifests.NAMESPACE):
         metadata = pod["metadata"]
-        # A detached pod has no owner. Its replacement counts in its place.
-        if "deletionTimestamp" in metadata or not metadata.get("ownerReferences"):
+        # A detached pod's replacement counts in its place.
+        if "deletionTimestamp" in metadata or find_mark(metadata["labels"]):
             continue
         if node := pod["spec"].get("nodeName"):
             nodes_by_workload[metadata["labels"]["app"]].append(node)

@@ -12,8 +12,11 @@ def test_budget_that_forbids_evictions_meanwhile_keeps_the_pod():
     spec = {"maxUnavailable": 0, "selector": {"matchLabels": {"app": "web"}}}
     site.meanwhile = lambda: site.server.put(raw_object("policy/v1", "PodDisruptionBudget", "web", spec=spec))
     site.wait(3)
+    old = site.pods("web")[0]["metadata"]
 
     result = site.process().attempt()
 
-    assert (result.outcome, site.surges(), site.evictions()) == ("Aborted", [("Undone", "refused")], [])
+    assert (result.outcome, site.surges()) == ("Aborted", [("Undone", "refused")])
+    assert old["name"] not in site.evictions()
+    assert site.pods("web")[0]["metadata"]["uid"] == old["uid"]
     assert "PDB default/web never allows an eviction" in result.detail
