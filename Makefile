@@ -350,7 +350,7 @@ prepare: ## make the pages and the command name this version in REGISTRY=ghcr.io
 	$(TOOLS_PYTHON) -m releasing.tag prepare '$(REGISTRY)'
 
 .PHONY: images
-images: ## build both images into build/images, without a container engine or registry (needs root)
+images: ## build both images into build/images, without a container engine or registry (needs root and micromamba)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="buildah:buildah mmdebstrap:mmdebstrap"
 	deploy/images/build
 

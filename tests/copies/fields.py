@@ -31,7 +31,7 @@ class Filler:
     def of(self, hint, default=MISSING):
         """Return a value of a type."""
         if isinstance(hint, TypeAliasType):
-            return self.of(hint.__value__, default)
+            hint = hint.__value__
         origin, parts = get_origin(hint), get_args(hint)
         if is_dataclass(hint) and hint is not Resources:
             return hint(**{one.name: self.of(hints(hint)[one.name], default_of(one)) for one in fields(hint)})

@@ -22,6 +22,7 @@ from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.scripted import At, ScriptedSignals
 from tests.descheduler.site import CPU, EXTENDER, OWN, WIDE, Site
+from tests.descheduler.surging import surge_rights
 from tests.raw import raw_claim, raw_server, raw_stateful_set, raw_volume
 
 SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}
@@ -105,6 +106,7 @@ def rolling(site: Site) -> None:
     for pod in (replica_set["spec"]["template"], *pods):
         del pod["spec"]["containers"][0]["readinessProbe"]
     site.server.put(deployment, replica_set, service, *pods)
+    site.rights = surge_rights()
 
 
 def second_web(site: Site) -> None:

@@ -4,16 +4,13 @@ import base64
 import selectors
 import socket
 import socketserver
-import ssl
 import subprocess
 import threading
 from contextlib import contextmanager, suppress
 
 import pytest
-import urllib3
 import yaml
 
-from sources import connections
 from sources.kube import listing, transport
 from sources.kube.api import Misconfigured, TooManyRequests, Unreachable
 from sources.kube.client import connect
@@ -235,13 +232,7 @@ def test_the_environment_chooses_a_proxy(monkeypatch, url, proxied):
 
 
 @pytest.mark.slow
-def test_certificates_without_key_identifiers_are_accepted_where_python_is_strict(tmp_path, monkeypatch):
-    def strict(**options):
-        context = urllib3.util.create_urllib3_context(**options)
-        context.verify_flags |= ssl.VERIFY_X509_STRICT  # the default from Python 3.13 on
-        return context
-
-    monkeypatch.setattr(connections, "create_urllib3_context", strict)
+def test_certificates_without_key_identifiers_are_accepted_although_python_is_strict(tmp_path, monkeypatch):
     monkeypatch.setattr("tests.sources.http_fake.TLS", tmp_path)
     for name, signer, extension in (
         ("ca", "-signkey ca-key.pem", "basicConstraints=critical,CA:TRUE"),
