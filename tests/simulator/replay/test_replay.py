@@ -117,11 +117,12 @@ def test_a_surge_that_is_given_back_leaves_the_recorded_pod(file):
     with closing(trial.cluster):
         for _ in trial.steps():
             if len(server.all("pods", "default")) == 2:
-                server.put(merged(server.find("nodes", "n1"), {"spec": {"unschedulable": True}}))
+                veto = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
+                server.put(merged(server.find("pods", "web-0"), veto))
 
     (pod,) = active(server.all("pods", "default"))
     assert (pod["metadata"]["name"], pod["metadata"]["ownerReferences"][0]["controller"]) == ("web-0", True)
-    assert [one["status"]["surge"]["cause"] for one in server.all("evictionrecords")] == ["drain"]
+    assert [one["status"]["surge"]["cause"] for one in server.all("evictionrecords")] == ["halted"]
 
 
 def test_a_recorded_strategy_forbids_the_surge(file):

@@ -144,8 +144,8 @@ def test_the_default_policy_makes_room_on_full_nodes_without_a_gap():
 
     outcome = run(trial)
 
-    # The scenario starts both replicas of `search` on one node, which is evenOut's business.
-    assert [one.rule for one in outcome.evictions if one.workload.name != "search"] == ["plan", "plan"]
+    # `search` and `web` start on one node. A plan moves a pod of one, and evenOut a pod of the other.
+    assert sorted(one.rule for one in outcome.evictions) == ["evenOut", "plan", "plan"]
     assert 0 < outcome.measures["deferredResizePodSeconds"] <= 90
     assert trial.cluster.server.find("pods", "logs-node-2", "kube-system")  # runs are compared by pod name
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0

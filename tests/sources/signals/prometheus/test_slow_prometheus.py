@@ -171,6 +171,12 @@ def test_a_service_checks_a_large_cluster_by_a_few_names(proxy):
         assert [one for one in wide if source.instant(one, NOW)] == []
 
 
+def opted_in():
+    site = hot()
+    site.edit("deployments", "web", {"metadata": {"annotations": {"bayplan.dev/move-for-load": "true"}}})
+    return site
+
+
 def run_once(site, policy):
     def open_reader(opened, inventory):
         return NarrowingReader(opened, Undated(opened.signals.prometheus), inventory)
@@ -180,9 +186,9 @@ def run_once(site, policy):
 
 
 def test_single_runs_read_each_moment_once_and_decide_the_same(proxy):
-    site, policy = hot(), proxy.policy()
+    site, policy = opted_in(), proxy.policy()
     first, first_counts = run_once(site, policy), proxy.take_counts()
-    left, site = site.server.all("planslots"), hot()
+    left, site = site.server.all("planslots"), opted_in()
     site.server.put(*left)
 
     second, second_counts = run_once(site, policy), proxy.take_counts()
@@ -195,7 +201,7 @@ def test_single_runs_read_each_moment_once_and_decide_the_same(proxy):
 
 
 def test_a_single_run_moves_a_pod_before_its_deadline_if_every_query_takes_nearly_the_timeout(proxy):
-    site, policy = hot(), proxy.policy("5s", enforce=["*"], eviction={"surge": {"enabled": False}})
+    site, policy = opted_in(), proxy.policy("5s", enforce=["*"], eviction={"surge": {"enabled": False}})
 
     class Slow(ThreadedQueryRunner):
         def ask(self, queries, ask):
