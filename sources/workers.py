@@ -21,7 +21,7 @@ from typing import Any, Final, Protocol
 from sources.progress import PROGRESS
 from sources.prometheus.usage import METER
 
-type WorkerPopen = "subprocess.Popen[bytes]"
+type WorkerPopen = subprocess.Popen[bytes]
 
 _IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
 START_UP_FACTOR: Final = 4  # of the timeout of a first request: on a busy node, imports alone can use it up

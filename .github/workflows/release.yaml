@@ -19,6 +19,8 @@ jobs:
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       with: {persist-credentials: false}
+    - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+      with: {python-version-file: .python-version}
     - name: Check the tag, the versions and the pages
       env:
         TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
@@ -78,6 +80,8 @@ jobs:
       with: {init-shell: none}
     - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
       with: {name: sbom, path: build/release/sbom}
+    - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+      with: {python-version-file: .python-version}
     - run: make scan
 
   push:

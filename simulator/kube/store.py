@@ -308,7 +308,7 @@ class Lister:
 
     store: Store
     _open: dict[str, ListContinuation] = field(default_factory=dict)
-    _tokens: itertools.count[int] = field(default_factory=itertools.count)
+    _tokens: Iterator[int] = field(default_factory=itertools.count)
 
     def page(self, target: Target, query: dict[str, str]) -> Raw:
         """Return one page as a List object."""

@@ -320,6 +320,7 @@ def fetch(url: str) -> tuple[int, str]:
         with opener.open(url, timeout=5) as answer:
             return answer.status, answer.read().decode()
     except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
+        with error:
+            return error.code, error.read().decode()
     except OSError:
         return 0, ""

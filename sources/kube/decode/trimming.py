@@ -17,7 +17,7 @@ from sources.kube.decode.pods import STORAGE_SOURCES
 
 # The fields to keep of an object, or of each object in an array. None keeps a value whole.
 # `Raw` keeps it as JSON text, which the decoder reads with `parsed`.
-type Fields = "Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | None"
+type Fields = Mapping[str, Fields] | list[Fields] | type[msgspec.Raw] | None
 
 _KIND: Final = re.compile(rb'\{"kind":"(\w+)List"')
 # A list of custom resources has its keys in alphabetical order, so the first item is the first to name the kind.
