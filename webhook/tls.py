@@ -49,8 +49,8 @@ class ServerTls:
 
 
 def _load_chain(context: ssl.SSLContext, pem: bytes) -> None:
-    """Load a key and its certificates. `ssl` reads only files, and the container can write to no directory."""
-    in_memory = hasattr(os, "memfd_create")
+    """Load a key and its certificates. `ssl` reads only files, and the key should reach no disk."""
+    in_memory = hasattr(os, "memfd_create")  # conda-forge's Python lacks it
     with os.fdopen(os.memfd_create("tls"), "wb") if in_memory else tempfile.NamedTemporaryFile() as file:
         file.write(pem)
         file.flush()

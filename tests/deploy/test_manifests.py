@@ -143,12 +143,13 @@ def test_policy_is_mounted_where_the_command_looks(container: Container) -> None
     assert DEFAULT_NAMESPACE == NAMESPACE
 
 
-@every_container
-def test_files_go_where_the_container_may_write(container: Container) -> None:
+@with_webhooks
+def test_files_go_where_the_container_may_write(layout: str) -> None:
     writable = "/dev/shm"  # noqa: S108  # the path in the container; nothing is opened here
 
-    assert {"name": "TMPDIR", "value": writable} in container.raw["env"]
-    assert container.arguments.get("--failed-solves", writable).startswith(writable)
+    for container in containers(layout):
+        assert {"name": "TMPDIR", "value": writable} in container.raw["env"]
+        assert container.arguments.get("--failed-solves", writable).startswith(writable)
 
 
 @every_container

@@ -39,6 +39,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
+        - {name: TMPDIR, value: /dev/shm}  # writable without an emptyDir, which would stop `kubectl drain`
         ports:
         - {name: webhook, containerPort: 10250}  # the kubelet's, so firewalls let the control plane through
         - {name: admin, containerPort: 8080}
