@@ -109,6 +109,10 @@ def panel(page, name):
     return page.get_by_role("region", name=name, exact=name in {"Warnings", "Moves"})
 
 
+def tile(page, node):
+    return page.locator(f'.nodes button[value="{node}"]')
+
+
 def button(within, name):
     return within.get_by_role("button", name=name).first
 
@@ -124,7 +128,7 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
     page.get_by_role("slider").press("Home")
     expect(page.get_by_role("slider")).to_have_attribute("aria-valuetext", "0:15")
     expect(panel(page, re.compile(r"\b[Pp]lan"))).to_have_count(0)
-    expect(button(page, "n0, cpu")).to_contain_text("overloaded")
+    expect(tile(page, "n0")).to_contain_text("overloaded")
     button(page, "alone").click()
     expect(panel(page, "Moves")).to_have_count(0)
     button(page, "Play").click()
@@ -143,12 +147,12 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
         page.goto(url)
         for name, scores in (measured | {"new": {"cpu": 0.3}}).items():
             label = f"{name}, {describe_load(scores, full_shares(policy))}{', overloaded' * (name == 'full')}"
-            expect(button(page, f"{name},")).to_have_attribute("aria-label", label)
-        expect(button(page, "idle,")).to_contain_text(re.compile(r"6\.5% cpu.*3\.8% memory"))
-        expect(button(page, "full,")).to_have_class("heat-0")
-        expect(button(page, "edge,")).to_have_class("heat-2")
+            expect(tile(page, name)).to_have_attribute("title", label)
+        expect(tile(page, "idle")).to_contain_text(re.compile(r"6\.5% cpu.*3\.8% memory"))
+        expect(tile(page, "full")).to_have_class("heat-0")
+        expect(tile(page, "edge")).to_have_class("heat-2")
         expect(panel(page, "Key figures")).to_contain_text(re.compile(r"Busiest node97%\s*1 of 4 nodes overloaded"))
-        button(page, "new,").click()
+        tile(page, "new").click()
         expect(page.get_by_role("row", name="cpu").get_by_role("cell")).to_have_text(["cpu", "30%", "90%"])
 
 
@@ -260,7 +264,7 @@ def test_a_file_lists_what_needs_attention_then_the_nodes_then_the_totals(page, 
     expect(panel(page, "Whole run")).not_to_contain_text("plans")
     expect(panel(page, "Warnings about the run")).to_contain_text("io is not simulated")
     expect(panel(page, "Moves for load")).to_contain_text("Helped")
-    button(page, "n1, cpu").click()
+    tile(page, "n1").click()
     expect(page.get_by_role("dialog")).to_contain_text("below the threshold of 90%")
 
 
@@ -294,7 +298,7 @@ def test_a_node_lists_an_eviction_that_landed_on_it_unexpectedly(page, show, rec
     run = recording["runs"][0]
     evicted = next(one for one in run["decisions"] if one["kind"] == "evicted")
     show(recording | {"runs": [run | {"decisions": [evicted | {"destination": "other"}]}]})
-    button(panel(page, "Nodes"), f"{evicted['outcome']['node']},").click()
+    tile(page, evicted["outcome"]["node"]).click()
     expect(button(page.get_by_role("dialog"), "Evicted")).to_be_visible()
 
 
@@ -324,7 +328,8 @@ def test_stale_signals_give_no_headroom_and_a_silent_descheduler_is_named(page):
             re.compile(r"stale for 3 of 3 nodes.*last reported 1\d min ago")
         )
         expect(page.get_by_role("main")).not_to_contain_text("Nothing needs attention")
-        expect(button(page, "n0, stale")).to_have_class("heat-none")
+        expect(tile(page, "n0")).to_contain_text("stale")
+        expect(tile(page, "n0")).to_have_class("heat-none")
 
 
 def test_the_keyboard_is_enough(page, show, recording):
@@ -334,11 +339,11 @@ def test_the_keyboard_is_enough(page, show, recording):
         page.keyboard.press(key)
     expect(page.get_by_role("heading", name="Node n1")).to_be_focused()
     page.keyboard.press("Escape")
-    expect(button(page, "n1, cpu")).to_be_focused()
+    expect(tile(page, "n1")).to_be_focused()
     page.keyboard.press("Tab")
     expect(button(panel(page, "Nodes"), "All")).to_be_focused()
     page.keyboard.press("Shift+Tab")
-    expect(button(page, "n1, cpu")).to_be_focused()
+    expect(tile(page, "n1")).to_be_focused()
 
 
 @pytest.mark.parametrize(
@@ -351,7 +356,7 @@ def test_both_colour_schemes_are_accessible(page, show, recording, scheme, other
     assert_accessible(page)
     page.get_by_role("button", name=other, exact=True).click()
     expect(page.locator("body")).not_to_have_css("background-color", f"rgb({background})")
-    button(page, "n0, cpu").click()
+    tile(page, "n0").click()
     expect(page.get_by_role("dialog")).to_contain_text("shop/hog")
     assert_accessible(page)
 
@@ -388,7 +393,7 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
         expect(panel(page, "Active plan")).to_contain_text("0 of 1 moved")
     page.clock.fast_forward(5000)
     expect(page.get_by_role("alert")).to_contain_text("Outdated: showing the state at")
-    button(page, "n1, no data").click()
+    tile(page, "n1").filter(has_text="no data").click()
     expect(page.get_by_role("dialog")).to_contain_text("Pods cannot be read")
 
 

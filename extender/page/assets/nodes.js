@@ -98,12 +98,13 @@ function NodeGrid({ nodes, size, label }) {
     const cell = event.target.closest("button");
     if (cell) open("node", cell.value);
   };
+  const isTile = size === "tiles"; // a tile is named by its visible text, as voice control needs
   const cell = (node) => {
     const text = nodeLabel(node);
     // Thousands of cells are recoloured in place: matching them by key after a sort takes quadratic time.
     const key = nodes.length <= MAX_LARGE_CELLS ? node.name : undefined;
     return html`<button key=${key} value=${node.name} class=${node.heat + (node.closed ? " closed" : "")} tabindex="-1"
-      title=${text} aria-label=${text}>${size === "tiles" && tileContent(node)}</button>`;
+      title=${text} aria-label=${isTile ? undefined : text}>${isTile && tileContent(node)}</button>`;
   };
   const cells = useMemo(() => nodes.map(cell), [nodes, size]);
   return html`<div class="nodes ${size}" role="toolbar" aria-label=${label} ref=${ensureTabStop}
