@@ -163,7 +163,8 @@ def test_use_and_pressure_are_two_figures(page, monkeypatch):
     monkeypatch.setattr(memory.scores, "standing", lambda _: hot)
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
-        expect(button(page, describe_load(hot.scores, pressure=hot.pressure))).to_contain_text("92% cpu + 19% pressure")
+        found = page.get_by_title(describe_load(hot.scores, pressure=hot.pressure))
+        expect(found).to_contain_text("92% cpu + 19% pressure")
         expect(panel(page, "Key figures")).to_contain_text("92% + 19% pressure")
 
 

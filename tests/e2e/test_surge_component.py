@@ -151,7 +151,9 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
 
     assert result.exit_code == 0, result.output
     wait_until(lambda: len(ready()) == 2, "the surplus pod to go")
-    assert (ready(), admin.get(path)["metadata"]["ownerReferences"]) == (before, pod["metadata"]["ownerReferences"])
+    owners = pod["metadata"]["ownerReferences"]
+    wait_until(lambda: admin.get(path)["metadata"]["ownerReferences"] == owners, "the ReplicaSet to adopt the pod")
+    assert ready() == before
 
 
 def test_fence_admits_the_deletion_of_only_a_detached_pod_without_a_replica_set(cluster):
