@@ -30,6 +30,8 @@ from tests.nodes import guide
 pytestmark = [pytest.mark.alone, pytest.mark.timeout(600)]
 
 GREETING = "this is the released code"
+# The release's webhooks need what the Python of its image has, and conda-forge's lacks.
+MEMFD = "import ctypes, os; os.memfd_create = lambda name: ctypes.CDLL(None).memfd_create(name.encode(), 1)\n"
 RELEASED = "released"  # its folder, and its images' tag
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
 DRAINED = "checkout"
@@ -55,6 +57,7 @@ def release(tmp_path):
     subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)  # noqa: S607
     with (folder / "bayplan/__init__.py").open("a") as source:
         source.write(f"import sys; print({GREETING!r}, file=sys.stderr)\n")
+        source.write(MEMFD)
     chart = folder / "deploy/chart/Chart.yaml"
     chart.write_text(yaml.safe_dump(yaml.safe_load(chart.read_text()) | {"appVersion": RELEASED}))
     return folder

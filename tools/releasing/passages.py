@@ -60,7 +60,7 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
         _ASSESS,
     ),
     "docs/setup/metrics-sources.md": (
-        Passage("python3.14 '.[optimiser,cloud]'", "python3.14 'bayplan[optimiser,cloud]'"),
+        Passage("--force '.[optimiser,cloud]'", "--force 'bayplan[optimiser,cloud]'"),
         _ASSESS,
     ),
     "docs/testing.md": (
