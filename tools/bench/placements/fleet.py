@@ -74,7 +74,8 @@ class Fleet:
         fits = (left >= 0).all(axis=1)
         if not fits.any():
             return False
-        shares = (left / np.maximum(self.capacity[nodes], 1)).sum(axis=1)
+        capacity = self.capacity[nodes].clip(min=1)
+        shares = np.divide(left, capacity).sum(axis=1)
         best = int(np.argmax(np.where(fits, shares, -np.inf)))
         pod.node = best if among is None else among[best]
         self.free[pod.node] -= pod.workload.requests
