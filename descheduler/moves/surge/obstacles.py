@@ -78,6 +78,7 @@ class ObstacleFinder:
         raw = patches.read_pod(self._api, pod)
         if raw is None or not patches.is_attached(raw):
             return with_cause(f"{pod} has changed or is gone", CheckCause.API_ERROR)
+        self._autoscalers_in(pod.namespace)  # an error must make the surge wait, and not pass for "no autoscaler"
         return self.look_around(pod, raw) or (self._try_patch(pod, raw) if patching else None)
 
     def look_around(self, pod: Pod, raw: patches.RawPod) -> str | None:
@@ -104,13 +105,18 @@ class ObstacleFinder:
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
+        try:
+            return self._autoscalers_in(ref.namespace).get((ref.kind, ref.name))
+        except ApiError, MalformedObject:
+            return None
+
+    def _autoscalers_in(self, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
         now = self._clock.monotonic()
-        namespace = ref.namespace
         found = {other: cached for other, cached in self._autoscalers.items() if now - cached[0] < _CACHED_FOR}
         if namespace not in found:
             found[namespace] = now, read_autoscalers(self._api, namespace)
         self._autoscalers = found
-        return found[namespace][1].get((ref.kind, ref.name))
+        return found[namespace][1]
 
     def _check_foreign_kind(self, pod: Pod) -> str | None:
         kind = kind_by_hash(pod.labels)

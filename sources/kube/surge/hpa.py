@@ -6,8 +6,8 @@ from typing import Any
 from policies.values.resources import parse_quantity
 from policies.values.surges import Autoscaler
 from sources.kube import listing
-from sources.kube.api import ApiError, KubeApi, may
-from sources.kube.decode.fields import MalformedObject, decode_checked
+from sources.kube.api import KubeApi
+from sources.kube.decode.fields import decode_checked
 
 _Raw = Mapping[str, Any]
 
@@ -15,15 +15,11 @@ _Raw = Mapping[str, Any]
 def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
     """Return a namespace's autoscalers by the kind and name of their target.
 
-    Those that cannot be read are left out: a surge notices by itself that its workload grows.
+    Raises:
+        ApiError, MalformedObject: they could not be read.
     """
-    if may(api, namespace=namespace, verb="list", group="autoscaling", resource="horizontalpodautoscalers") is False:
-        return {}
-    try:
-        page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
-        return dict(decode_checked(_decode, raw) for raw in page.items)
-    except ApiError, MalformedObject:
-        return {}
+    page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
+    return dict(decode_checked(_decode, raw) for raw in page.items)
 
 
 def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:

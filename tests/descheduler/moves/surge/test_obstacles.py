@@ -96,6 +96,16 @@ def test_answers_are_kept_for_a_minute(server, clock, seconds, reads):
     assert len(server.calls.of("get", "pods")) == len(server.calls.of("list", "horizontalpodautoscalers")) == reads
 
 
+@pytest.mark.parametrize("status", [403, 429, 500])
+def test_surge_waits_while_the_autoscalers_cannot_be_read(server, clock, status):
+    server.put(raw_pod(labels=POD.labels))
+    server.faults.add(Fail(Failure(status, "Error", "no")), path="*/horizontalpodautoscalers", times=9)
+
+    why = ObstacleFinder(server, clock=clock, namespace="own").find(POD, patching=False)
+
+    assert cause_of(why) is CheckCause.API_ERROR
+
+
 def test_quota_is_not_taken_for_free_if_a_read_fails(server, clock):
     finder = ObstacleFinder(server, clock=clock, namespace="own")
     assert finder.check_quotas(POD, copies=1) == "default/web-0 is gone"
