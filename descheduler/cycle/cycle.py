@@ -124,7 +124,7 @@ class Cycle:
             last_measured=deps.reporter.read_last_measured,
             server_time=partial(ask_server_time, deps.api, leases_path(deps.own_namespace), clock=deps.clock),
         )
-        self.moves = CycleSurges(deps, measure_again=self._signals.measure_again)
+        self.moves = CycleSurges(deps, measure_again=self._signals.measure_again, is_idle=self._is_idle)
         self.shared = SharedSignals(self._signals, deps)
         self._requester = PlanRequester(deps, self._signals, self.shared)
         self._chooser = MoveChooser(deps, self._signals, timed=self._timed)
@@ -204,6 +204,9 @@ class Cycle:
             )
         except LedgerUnreadable as error:
             return error
+
+    def _is_idle(self, pod: Pod, now: float) -> bool:
+        return not self._deps.stopping() and self._signals.is_idle(pod, self._deps.policy(), now=now)
 
     def _clean_up_pods(self, cluster: Cluster, policy: Policy) -> None:
         """Reattach the detached pods, and lift the scheduling gates, that an interrupted move has left behind."""

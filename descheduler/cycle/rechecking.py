@@ -126,7 +126,7 @@ class Recheck:
             if not _proposes(proposals, victim):
                 return _no_longer_proposed(victim, age=age, needs_signals=needs_signals)
         context = self.measure_again(victim.candidate.pod, replace(context, victims=done))
-        return recheck(victim, context, state.standings, state.troubled) or evicting.noting_gap(victim, context)
+        return recheck(victim, context, state.standings, state.troubled) or evicting.noting_risks(victim, context)
 
     def _recent_signals(
         self,

@@ -38,7 +38,7 @@ from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.eviction import benefit
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import Samples
-from policies.eviction.rails.work_in_progress import find_workers, may_be_worker
+from policies.eviction.rails.work_in_progress import find_workers, is_idle, may_be_worker
 from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
@@ -247,6 +247,13 @@ class CycleSignals:
         nodes = self._all_nodes or context.cluster.nodes
         with self.turn():
             return context.with_recent_cpu(self._work_meter.measure([pod], nodes, loaded, now=context.now))
+
+    def is_idle(self, pod: Pod, loaded: LoadedPolicy, *, now: float) -> bool:
+        """Measure whether a worker is idle. Before the first cycle, none is."""
+        if not self._all_nodes:
+            return False
+        with self.turn():
+            return is_idle(pod, self._work_meter.measure([pod], self._all_nodes, loaded, now=now).get(pod.uid))
 
     def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
         """Find the surges whose destination has become overloaded. Only doubtful replacements are queried."""

@@ -18,6 +18,7 @@ from policies.rules.registry import rules_for
 from policies.surge import state_machine
 from policies.surge.needless import may_become_needless, needless_surges
 from policies.surge.state_machine import surge_of
+from policies.surge.undo import IdleCheck
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.indexer import select
@@ -46,6 +47,7 @@ class CycleSurges:
         deps: CycleDependencies,
         *,
         measure_again: Callable[[Pod, EvictionContext, LoadedPolicy], EvictionContext] | None = None,
+        is_idle: IdleCheck = lambda _pod, _now: False,
     ) -> None:
         self._measure_again = measure_again
         self.surge_runner = SurgeRunner(
@@ -57,6 +59,7 @@ class CycleSurges:
             leads=deps.leads,
             stopping=deps.stopping,
             pause=deps.pause,
+            is_idle=is_idle,
         )
         self.load = KnownLoad()
         self._deps = deps

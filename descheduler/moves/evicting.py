@@ -19,6 +19,7 @@ from descheduler.moves.surge.runner import SurgeRunner
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.rails.work import moves_only_while_idle
 from policies.eviction.slow_starts import time_to_start
 from policies.plans.purposes.base import PlanPurpose
 from policies.surge import state_machine
@@ -351,12 +352,14 @@ class _PendingEviction:
         return EvictionAttempt(victim=self._victim, record=record, answer=answer)
 
 
-def noting_gap(victim: Victim, context: EvictionContext) -> Victim:
-    """Note for the record if a victim is its workload's last Ready pod, which cannot be told afterwards."""
+def noting_risks(victim: Victim, context: EvictionContext) -> Victim:
+    """Note for the record what cannot be told afterwards: that a worker surges, or that the last Ready pod goes."""
     candidate = victim.candidate
-    if candidate.surge or not candidate.pod.ready or context.ready_siblings(candidate):
-        return victim
-    return replace(victim, candidate=candidate.noting(has_gap=True))
+    if candidate.surge:
+        candidate = candidate.noting(is_worker=moves_only_while_idle(candidate, context))
+    else:
+        candidate = candidate.noting(has_gap=candidate.pod.ready and not context.ready_siblings(candidate))
+    return replace(victim, candidate=candidate)
 
 
 def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:

@@ -20,6 +20,7 @@ from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
 from policies.eviction.rails.two_copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.eviction.rails.versions import runs_other_version
+from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.slow_starts import extra_wait, is_on_its_way, time_in_init_containers, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.eviction.verdict.nodes import nodes_left_lately
@@ -27,7 +28,7 @@ from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.scope import sick_nodes
-from policies.surge.undo import choose_replacement
+from policies.surge.undo import IdleCheck, choose_replacement
 from policies.values.cluster import Workload, why_unusable
 from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
 from policies.values.pods import Phase, Pod
@@ -66,6 +67,7 @@ class MoveState:
     failure: str | None = None
     troubled: Container[str] = ()
     rules: Container[str] | None = None
+    is_idle: IdleCheck | None = None
 
 
 def surge_of(record: EvictionRecord) -> Surge:
@@ -165,9 +167,18 @@ def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) ->
     context = state.context
     if (drain := _drain(record, context)) is not None:
         return giving_back(record, *drain)
-    if refusal.rail in _TEMPORARY and context.now < _gives_up_at(record, context):
+    may_pass = refusal.rail in _TEMPORARY or (refusal.rail == WORK_IN_PROGRESS and _both_may_work(record, state))
+    if may_pass and context.now < _gives_up_at(record, context):
         return in_phase(record, surge.phase, message=f"waiting for {refusal}")
     return giving_back(record, Cause.REFUSED, f"the eviction was refused by {refusal}")
+
+
+def _both_may_work(record: EvictionRecord, state: MoveState) -> bool:
+    """Return whether a busy worker's replacement may have a task too, so that the first to be idle should go."""
+    new = state.context.cluster.pods.get(record.verification.replacement_uid or "")
+    if new is None or state.is_idle is None or not record.is_worker or surge_of(record).plan:  # others wait for a plan
+        return False
+    return not state.is_idle(new, state.context.now)
 
 
 def cause_of_ending(record: EvictionRecord, policy: Policy, *, now: float) -> Cause:

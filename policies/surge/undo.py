@@ -5,7 +5,7 @@ has a pod without a node. So the replacement is evicted by name first, and the R
 """
 
 import math
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from typing import Final
@@ -18,6 +18,9 @@ from policies.values.steering import STEERED_TO
 from policies.values.surges import Cause
 
 LAST_RESORT_AFTER: Final = 300.0  # seconds after the deadline; arbitrary: enough for a failing sibling to recover
+
+type IdleCheck = Callable[[Pod, float], bool]
+"""Measures whether a worker is idle at a time."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -76,8 +79,17 @@ class FailedEviction:
     may_cheapen: bool = True
 
 
-def next_step(state: ReplicaSetState, record: EvictionRecord | None, failed: FailedEviction | None = None) -> Step:
-    """Return how to go on with a rollback. `record` is the surge's, as it is stored."""
+def next_step(
+    state: ReplicaSetState,
+    record: EvictionRecord | None,
+    failed: FailedEviction | None = None,
+    *,
+    is_idle: IdleCheck | None = None,
+) -> Step:
+    """Return how to go on with a rollback. `record` is the surge's, as it is stored.
+
+    Without `is_idle`, a rollback does not wait for tasks to end.
+    """
     if _is_orphan(state.old):
         return _next_step_of_orphan(state, record)
     if (settled := _without_surplus(state)) is None:
@@ -89,6 +101,8 @@ def next_step(state: ReplicaSetState, record: EvictionRecord | None, failed: Fai
     if new is None or state.wanted == 0 or settled.surplus <= 0:
         return Step(Verb.ATTACH)
     step = _choose_eviction(settled, new, record)
+    if is_idle is not None and (worker := _worker_at_risk(step, settled, record)) and not is_idle(worker, state.now):
+        step = Step(Verb.WAIT, f"{worker.name} may have taken a task, and is not yet measured to be idle")
     if step.verb is not Verb.WAIT and failed is not None:
         step = _without_eviction(settled, new, record, failed)
     # A named replacement goes in any case: it may be the reason for the rollback, or be about to get a node.
@@ -156,6 +170,17 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
         unsettled = FailedEviction("its own eviction may still arrive", lasting=True, may_cheapen=False)
         return _without_eviction(state, new, record, unsettled)
     return Step(Verb.EVICT_NEW, new=new)
+
+
+def _worker_at_risk(step: Step, state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
+    """Return the worker that a step would evict, if the rollback has time to wait for its task."""
+    if record is None or record.surge is None or not record.is_worker or _overdue_by(state, record) >= 0:
+        return None
+    if step.verb is Verb.EVICT_OLD:
+        return state.old
+    # One that runs another version has just started, and should take no task at all.
+    may_work = step.new is not None and step.new.ready and record.surge.cause is not Cause.OTHER_VERSION
+    return step.new if step.verb is Verb.EVICT_NEW and may_work else None
 
 
 def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | None, failed: FailedEviction) -> Step:

@@ -156,6 +156,7 @@ class _Facts:
     grace = _Figure("grace")  # the pod's grace period, in seconds
     start_seconds = _Figure("startSeconds")  # how long its replacement may take to start, unless that is quick
     outstanding = _Figure("set.outstanding")  # the load that the rest of a set of evictions must still remove
+    is_worker = _Flag("worker")  # it surges only because it is idle, and its replacement may take a task
     is_backup = _Flag("backup")  # a pod that is already surging off its node would relieve it too
     for_services = _Figures("forService.")  # the service whose miss the move is to cure, as `service_keys` names it
     sufferers = _Figures("sufferer.")  # the UID of the pod that misses, if a neighbour moves; `slack` is that pod's

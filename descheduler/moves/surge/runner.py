@@ -26,6 +26,7 @@ from policies.eviction.slow_starts import time_to_start
 from policies.model.loading import LoadedPolicy
 from policies.surge import state_machine
 from policies.surge.state_machine import EVICTION_API, MoveState, surge_of
+from policies.surge.undo import IdleCheck
 from policies.values.cluster import Workload, WorkloadRef
 from policies.values.drains import mark_of
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, RecordState, Refusal
@@ -64,9 +65,16 @@ class SurgeRunner(Undoer):
         leads: Callable[[], bool],
         stopping: Callable[[], bool],
         pause: Callable[[float], object],
+        is_idle: IdleCheck = lambda _pod, _now: False,  # a plan leaves a worker's rollback to the cycles
     ) -> None:
         super().__init__(
-            api, ledger_store=ledger_store, clock=clock, namespace=controls.namespace, leads=leads, pause=pause
+            api,
+            ledger_store=ledger_store,
+            clock=clock,
+            namespace=controls.namespace,
+            leads=leads,
+            pause=pause,
+            is_idle=is_idle,
         )
         self._controls = controls
         self._policy = policy
@@ -293,4 +301,4 @@ class SurgeRunner(Undoer):
             load=KnownLoad(measured=cluster.nodes),
             lookups=self,
         )
-        return MoveState(context=context, failure=failure, troubled=troubled)
+        return MoveState(context=context, failure=failure, troubled=troubled, is_idle=self._is_idle)

@@ -16,7 +16,7 @@ from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge import patches
 from policies.surge import state_machine
 from policies.surge.state_machine import surge_of
-from policies.surge.undo import FailedEviction, ReplicaSetState, Step, Verb, next_step
+from policies.surge.undo import FailedEviction, IdleCheck, ReplicaSetState, Step, Verb, next_step
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import ROLLBACK_LASTS, Cause, Detachment, Rollback, SurgePhase
@@ -67,6 +67,7 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
     now: Callable[[], float],
     leads: Callable[[], bool],
     asks_first: bool = False,
+    is_idle: IdleCheck | None = None,
 ) -> Reattachment:
     """Evict the replacement of a pod that the surge `move` has detached, and give that pod back.
 
@@ -82,7 +83,7 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
         if (raw := patches.read_detached(api, pod, move=move)) is None:
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
-        step = _prepare_step(api, state, record, failed)
+        step = _prepare_step(api, state, record, failed, is_idle)
         if step.verb is Verb.WAIT:
             return Reattachment(obstacle=step.why, evicted=evicted)
         attaches = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
@@ -106,11 +107,15 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
 
 
 def _prepare_step(
-    api: KubeApi, state: ReplicaSetState, record: EvictionRecord | None, failed: FailedEviction | None
+    api: KubeApi,
+    state: ReplicaSetState,
+    record: EvictionRecord | None,
+    failed: FailedEviction | None,
+    is_idle: IdleCheck | None,
 ) -> Step:
     """Return the next step that Bayplan is allowed to take. If that needs a deletion cost, set it."""
     namespace = state.old.namespace
-    step = next_step(state, record, failed)
+    step = next_step(state, record, failed, is_idle=is_idle)
     if step.verb in {Verb.EVICT_NEW, Verb.EVICT_OLD} and may_evict(api, namespace) is False:
         why = f"the right to evict pods in {namespace} is missing; run `bayplan give-back`"
         failed = FailedEviction(why, lasting=True)
@@ -155,10 +160,11 @@ def is_acknowledged(api: KubeApi, namespace: str, pod_uid: str, *, now: float) -
 class Undoer:
     """Undoes surges and updates their eviction records, which are in `namespace`.
 
-    `stalled` says, by a pod's UID, why the last attempt left it detached.
+    `stalled` says, by a pod's UID, why the last attempt left it detached. With `is_idle`, a rollback waits for a
+    worker's task.
     """
 
-    def __init__(  # its collaborators
+    def __init__(  # noqa: PLR0913  # its collaborators
         self,
         api: KubeApi,
         *,
@@ -167,7 +173,9 @@ class Undoer:
         namespace: str,
         leads: Callable[[], bool],
         pause: Callable[[float], object] = time.sleep,
+        is_idle: IdleCheck | None = None,
     ) -> None:
+        self._is_idle = is_idle
         self._pause = pause
         self._server_time = ServerTime(clock)
         self._api = TimedApi(api, self._server_time)
@@ -295,9 +303,15 @@ class Undoer:
             return None
         self._next_attempts.pop(pod.uid, None)
         try:
-            clock = self._server_time.now
             result = reattach(
-                self._api, pod, move=move, record=record, now=clock, leads=self._leads, asks_first=asks_first
+                self._api,
+                pod,
+                move=move,
+                record=record,
+                now=self._server_time.now,
+                leads=self._leads,
+                asks_first=asks_first,
+                is_idle=self._is_idle,
             )
         except Forbidden as error:
             result = Reattachment(obstacle=f"a request was refused: {error}")

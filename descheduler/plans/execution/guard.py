@@ -402,7 +402,7 @@ class PlanEvictions:
         if step.surge and (refusal := self._check_guard()) is not None:
             return refusal
         victim = replace(victim, candidate=with_own_use(replace(victim.candidate, pod=pod), context))
-        return evicting.noting_gap(victim, context)
+        return evicting.noting_risks(victim, context)
 
     def _check_guard(self) -> Refusal | None:
         """Run the `PlanGuard` checks before detaching a pod, since detaching bypasses `GuardedEvictor`."""

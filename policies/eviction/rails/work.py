@@ -5,7 +5,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.stateful import is_single, opts_in
 from policies.eviction.rails.surge import name_opt_ins
-from policies.eviction.rails.work_in_progress import can_be_seen_idle, describe_work
+from policies.eviction.rails.work_in_progress import can_be_seen_idle, describe_work, may_be_worker
 from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.pods import MOVE_FOR_LOAD
 
@@ -32,6 +32,13 @@ def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Re
         return None
     advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
     return Refusal(WORK_IN_PROGRESS, f"{candidate.pod}: {work}; {advice}")
+
+
+def moves_only_while_idle(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether `onlySafeMoves` would keep a pod if it had a task."""
+    if not (context.policy.eviction.only_safe_moves and may_be_worker(candidate.pod, context.cluster, context.policy)):
+        return False
+    return check_work_in_progress(candidate, context.with_recent_cpu({})) is not None
 
 
 def _namespace_opts_in(candidate: Candidate, context: EvictionContext) -> bool:

@@ -96,6 +96,11 @@ def is_busy(pod: Pod, recent: RecentCpu) -> bool:
     return recent.peak >= _busy_from(pod)
 
 
+def is_idle(pod: Pod, recent: RecentCpu | None) -> bool:
+    """Return whether a pod is measured to have had no work for long enough."""
+    return recent is not None and recent.is_complete and not is_busy(pod, recent)
+
+
 def describe_work(pod: Pod, context: EvictionContext) -> str | None:
     """Say why a pod may be in the middle of its work. Return None if it is no worker, or is idle."""
     if _lacks_service(pod, context.cluster, context.policy):
@@ -121,8 +126,7 @@ def _describe_activity(pod: Pod, recent: RecentCpu | None, *, on_device: bool) -
         return f"it used up to {recent.peak:.2f} cores in the last {span} (idle is below {_busy_from(pod):.2f})"
     if on_device:
         return "the usage of its device is not measured"
-    is_idle = recent is not None and recent.is_complete
-    return None if is_idle else f"no measurement shows that it has been idle for {span}"
+    return None if is_idle(pod, recent) else f"no measurement shows that it has been idle for {span}"
 
 
 def _busy_from(pod: Pod) -> float:

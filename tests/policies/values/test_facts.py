@@ -20,6 +20,7 @@ READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evid
         ("is_clean_up", True, {"action.cleanUp": 1.0}),
         ("is_optional", True, {"optional": 1.0}),
         ("is_swap", True, {"swap": 1.0}),
+        ("is_worker", True, {"worker": 1.0}),
         ("has_gap", True, {"gap": 1.0}),
         ("was_unready", True, {"unready": 1.0}),
         ("for_rules", {"memory": 1.0}, {"forRule.memory": 1.0}),

@@ -133,27 +133,75 @@ def test_a_plan_is_undone_if_the_worker_takes_a_task_while_its_replacement_start
         add_large_pod(shop)
         assert shop.until(shop.records, 90)
 
-        shop.uses("worker", BUSY)
-        shop.wait(120)
+        keep_busy(shop, f"shop/{original[0]}")
+        shop.wait(420)
 
         (record,) = shop.records()
         assert (record.surge.phase, RAIL in record.surge.message) == (SurgePhase.UNDONE, True)
         assert pod_names(shop, "worker") == original
 
 
+def start_moving_idle_worker(shop):
+    """Return the name of the pod whose replacement has just been asked for."""
+    shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec(), annotations=TWICE)
+    shop.edit("n1", spec={"taints": [{"key": "old", "effect": "PreferNoSchedule"}]})
+    (original,) = pod_names(shop, "worker")
+    shop.enforce(rules={"preferNoSchedule": {}})
+    assert shop.until(shop.records, 900)
+    return original
+
+
 @pytest.mark.parametrize("takes_task", [False, True])
 def test_a_single_move_ends_only_if_the_worker_is_still_idle(takes_task):
     with RecommendedShop(nodes=2) as shop:
-        shop.deploy("worker", "n1", uses=IDLE, spec=pod_spec(), annotations=TWICE)
-        shop.edit("n1", spec={"taints": [{"key": "old", "effect": "PreferNoSchedule"}]})
-        original = pod_names(shop, "worker")
-        shop.enforce(rules={"preferNoSchedule": {}})
-        assert shop.until(shop.records, 900)
+        original = start_moving_idle_worker(shop)
 
-        shop.uses("worker", BUSY if takes_task else IDLE)
+        keep_busy(shop, f"shop/{original}" if takes_task else "")
+        shop.wait(420)
+
+        assert len(pod_names(shop, "worker")) == 1
+        assert (pod_names(shop, "worker") == [original]) == takes_task
+
+
+@pytest.mark.parametrize("stays_busy", ["old", "new"])
+def test_if_both_copies_take_a_task_the_first_to_be_idle_goes(stays_busy):
+    with RecommendedShop(nodes=2) as shop:
+        original = start_moving_idle_worker(shop)
+        shop.uses("worker", BUSY)
         shop.wait(120)
+        (replacement,) = {*pod_names(shop, "worker")} - {original}
+        busy = original if stays_busy == "old" else replacement
 
-        assert (pod_names(shop, "worker") == original) == takes_task
+        shop.uses("worker", IDLE)
+        keep_busy(shop, f"shop/{busy}")
+
+        assert shop.until(lambda: pod_names(shop, "worker") == [busy], 420)
+
+
+def test_a_rollback_for_any_other_cause_waits_for_the_task_of_the_replacement():
+    with RecommendedShop(nodes=2) as shop:
+        original = start_moving_idle_worker(shop)
+        shop.uses("worker", BUSY)
+        shop.wait(20)
+        shop.server.put(merged(shop.server.find("pods", original, "shop"), {"metadata": {"annotations": PINNED}}))
+
+        shop.wait(120)
+        assert len(pod_names(shop, "worker")) == 2
+        assert "may have taken a task" in shop.records()[0].surge.message
+        shop.uses("worker", IDLE)
+
+        assert shop.until(lambda: pod_names(shop, "worker") == [original], 420)
+
+
+def test_a_rollback_waits_for_a_task_no_longer_than_the_move_may_last():
+    with RecommendedShop(nodes=2) as shop:
+        original = start_moving_idle_worker(shop)
+        shop.uses("worker", BUSY)
+
+        assert shop.until(lambda: shop.records()[0].surge.phase is SurgePhase.UNDONE, 720)
+        (record,) = shop.records()
+        assert 0 <= record.ended_at - record.surge.deadline <= 30
+        assert pod_names(shop, "worker") == [original]
 
 
 @pytest.mark.parametrize("only_safe_moves", [True, False])
