@@ -16,7 +16,12 @@ from sources.kube.surge.fence import CILIUM_PATH, FENCE, REACH
 from sources.signals.reader import first_and_count
 
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
-_LISTED: Final = ("services", "resourcequotas", "networkpolicies.networking.k8s.io")
+_LISTED: Final = (
+    "services",
+    "resourcequotas",
+    "networkpolicies.networking.k8s.io",
+    "horizontalpodautoscalers.autoscaling",
+)
 _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
 
 

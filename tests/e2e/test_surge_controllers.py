@@ -114,7 +114,8 @@ def test_a_node_drains_and_an_autoscaler_is_foreseen(stage):
 def test_observing_says_that_admission_would_refuse_the_surge(stage):
     plane = stage.plane
     with stage.case(plane) as case, component(plane, "surge"):
-        plane.kubectl("patch", "clusterrolebinding", "bayplan-surge-extended", '--patch={"subjects": null}')
+        no_deleting = '--patch=[{"op": "replace", "path": "/rules/0/verbs", "value": ["get"]}]'
+        plane.kubectl("patch", "clusterrole", "bayplan-surge-extended", "--type=json", no_deleting)
         wait_until(lambda: not is_allowed(plane, "bayplan-descheduler", verb="delete", resource="pods"), "no deleting")
         case.scene.expose(case.app)
         taint(case.deploy())
