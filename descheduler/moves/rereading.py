@@ -12,10 +12,12 @@ destination's pods and the recent records are read again. Everything else comes 
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import filterfalse
 from typing import Any, Final, Protocol
 
 from descheduler.ledger.store import Ledger, on_one_clock
+from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import NO_EXTENDER, READABLE
@@ -304,7 +306,7 @@ class ContextReader:
         if policy.enrols:
             cluster = EnrolmentReader(controls.api, controls.namespace, controls.clock).add_to(cluster, policy)
         cluster, ledger = on_one_clock(cluster, ledger)
-        return live_context(
+        context = live_context(
             cluster,
             policy,
             own_namespace=controls.namespace,
@@ -314,3 +316,7 @@ class ContextReader:
             load=load,
             lookups=None,  # `SurgeRunner.prepare` asks anew before a surge starts
         )
+        # A pod that has opted in is evicted first only if no passing error keeps it from surging.
+        obstacles = ObstacleFinder(controls.api, clock=controls.clock, namespace=controls.namespace)
+        patching = not observing and policy.acts_in(victim.candidate.pod.namespace)
+        return replace(context, surge_obstacle=partial(obstacles.find, patching=patching))

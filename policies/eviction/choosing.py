@@ -18,6 +18,7 @@ from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rails.order import waived_for
 from policies.eviction.rails.work import describe_work_at_risk, is_repair
 from policies.eviction.spreading import noting_lost_spread
+from policies.eviction.verdict.advice import with_whole_advice
 from policies.eviction.verdict.destinations import weighs_spread
 from policies.eviction.verdict.intents import check_needed, gain_of
 from policies.eviction.verdict.judging import judge
@@ -161,6 +162,8 @@ def _check_candidate(
         if group in group_refusals:
             return group_refusals[group]
     answer = judge(candidate, forecast)
+    if isinstance(answer, Refusal):
+        answer = with_whole_advice(answer, candidate, forecast.context)
     if isinstance(answer, Refusal) and answer.scope is not Scope.POD:
         refused_group = next(group for group in groups if group.scope is answer.scope)
         group_refusals[refused_group] = answer

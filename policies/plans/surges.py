@@ -15,13 +15,14 @@ from dataclasses import replace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import max_in_flight
 from policies.eviction.rails.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
+from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.plans.reservations import place_for, place_of, remaining_counts, scale_requests, unbound_pins
 from policies.plans.trimming import victim_is_running
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.evictions import Candidate, Refusal, Scope, Victim
 from policies.values.plans import RULE, SWAP, Plan, PlanEntry
 from policies.values.pods import Pod
 from policies.values.resources import Resources
@@ -84,6 +85,8 @@ def order_surges(
         if can_surge(step, context)
         if step.uid in surge_only or not why_evict_instead(_candidate_of(step, context), context)
     }
+    evictable = {step.uid for step in plan.disruptions if step.uid not in able and _may_go_first(step, context)}
+    surge_only = {*surge_only} - evictable
     if not able and not tight:
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
     order = _Order(plan, context, able=able, surge_only=surge_only)
@@ -168,6 +171,14 @@ def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
     """Return whether a step could surge if its target had room."""
     candidate = _candidate_of(step, context)
     return step.target is not None and not (why_no_surge(candidate, context) or ask_for_obstacle(candidate, context))
+
+
+def _may_go_first(step: PlanEntry, context: EvictionContext) -> bool:
+    """Return whether the rails let a pod be evicted outright, once the API has shown why it cannot surge."""
+    if not context.policy.eviction.only_safe_moves:  # then a pod surges only if they do not
+        return False
+    answer = release_for_plan(_candidate_of(step, context), context, asking=True)
+    return isinstance(answer, Victim) and not answer.candidate.surge
 
 
 def _candidate_of(step: PlanEntry, context: EvictionContext) -> Candidate:

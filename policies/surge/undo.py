@@ -8,7 +8,6 @@ import math
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum, auto
-from typing import Final
 
 from policies.eviction.rails.pod import veto_since_decision
 from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecord
@@ -16,8 +15,6 @@ from policies.values.formatting import format_count
 from policies.values.pods import Phase, Pod
 from policies.values.steering import STEERED_TO
 from policies.values.surges import Cause
-
-LAST_RESORT_AFTER: Final = 300.0  # seconds after the deadline; arbitrary: enough for a failing sibling to recover
 
 type IdleCheck = Callable[[Pod, float], bool]
 """Measures whether a worker is idle at a time."""
@@ -157,7 +154,7 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
     old = state.old
     surge = None if record is None else record.surge
     overdue = _overdue_by(state, record) >= 0
-    if new.ready and not old.ready:
+    if new.ready and not old.ready and not (surge and surge.cause is Cause.OTHER_VERSION):
         goes = not _has_veto(old) and (overdue or (surge is not None and surge.cause is Cause.POD_ENDED))
         return Step(Verb.EVICT_OLD if goes else Verb.WAIT, f"it is not Ready, and {new.name} serves in its place", new)
     if _has_veto(new) and not (surge and _has_veto(old)):  # if both have one, it does not say which should stay
@@ -184,18 +181,18 @@ def _worker_at_risk(step: Step, state: ReplicaSetState, record: EvictionRecord |
 
 
 def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | None, failed: FailedEviction) -> Step:
-    """Leave the choice to the ReplicaSet if it can only take one of the move's own pods, or as a last resort."""
+    """Leave the choice to the ReplicaSet only if it would take one of the move's own pods."""
     pods = (state.old, *state.members)
     lowest = min(map(_standing, pods))
-    overdue_by = _overdue_by(state, record)
-    is_due = failed.lasting or overdue_by >= 0
-    if is_due and failed.may_cheapen and _standing(new) == lowest and not _has_veto(new):
-        return Step(Verb.CHEAPEN_NEW, new=new)  # among pods of equal standing, the ReplicaSet goes by the cost
     exposed = [pod for pod in pods if _standing(pod) == lowest and pod is not new]
-    harmless = all(pod is state.old for pod in exposed) and is_due
-    vetoed = any(map(_has_veto, exposed)) or (new.ready and _has_veto(new) and not _has_veto(state.old))
-    attaches = (harmless or overdue_by >= LAST_RESORT_AFTER) and not vetoed
-    return Step(Verb.ATTACH) if attaches else Step(Verb.WAIT, failed.why)
+    is_due = failed.lasting or _overdue_by(state, record) >= 0
+    # A pod that fails its probe at that moment would go instead. If the old pod has a veto too, all pods may have one.
+    risks_veto = any(map(_has_veto, state.members)) and not _has_veto(state.old)
+    if is_due and failed.may_cheapen and _standing(new) == lowest and not (_has_veto(new) or risks_veto):
+        return Step(Verb.CHEAPEN_NEW, new=new)  # among pods of equal standing, the ReplicaSet goes by the cost
+    harmless = is_due and all(pod is state.old for pod in exposed)
+    vetoed = any(map(_has_veto, exposed)) or (new.ready and risks_veto)
+    return Step(Verb.ATTACH) if harmless and not vetoed else Step(Verb.WAIT, failed.why)
 
 
 def choose_replacement(

@@ -295,8 +295,8 @@ class Pod:
     `devices` names the pod's ResourceClaims and the extended resources that DRA serves. Once counted, the devices are
     among the `requests`. `device_problem` says why they could not be.
 
-    `floating_tag` is the member of `FLOATING_TAGS` that one of its images without a digest has, if any. `version` is a
-    hash of the digests that its containers run. It is empty until all of them are known.
+    `floating_tag` is the member of `FLOATING_TAGS` that one of its images without a digest has, if any. `version` has a
+    hash of each container's digest, with commas between them. One that is not known yet is empty.
 
     `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
     covers static and mirror pods. `preempts` is False for `preemptionPolicy: Never`. `soft_spread` means that the pod

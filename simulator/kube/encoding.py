@@ -169,7 +169,8 @@ def _command_name(pod: Pod) -> str:
 
 def _pod_spec(pod: Pod) -> Raw:
     container: Raw = {"name": "main", "image": f"example.invalid/{_image_name(pod)}:{pod.floating_tag or 1}"}
-    if pod.version and not pod.floating_tag:  # the decoder hashes it again, so only equal versions stay equal
+    # The decoder hashes it again, so only equal versions stay equal.
+    if all(pod.version.split(",")) and not pod.floating_tag:
         container["image"] += f"@sha256:{pod.version}"
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
     if pod.start_allowance:

@@ -74,7 +74,8 @@ def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObs
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return why a pod that can surge is better evicted outright, where the rails allow that. This may ask the API."""
     workload = context.workload(candidate)
-    why = None if workload is None else why_never_finished(workload, context.view)
+    may_give_up = not context.policy.eviction.only_safe_moves  # passing errors count there too
+    why = why_never_finished(workload, context.view) if workload and may_give_up else None
     return why or why_replica_is_added(candidate, context)
 
 

@@ -30,7 +30,7 @@ from policies.eviction.rails import max_in_flight
 from policies.eviction.rails.no_probe import find_sign, waits_instead_of_probe
 from policies.eviction.rails.stateful import find_second_writer, opts_in, why_store_runs_alone
 from policies.eviction.rails.surge_history import why_grown, why_leader_only, why_waited_in_vain
-from policies.eviction.rails.workers import why_worker_runs_alone
+from policies.eviction.rails.workers import why_service_loses_pod, why_worker_runs_alone
 from policies.eviction.rails.workload import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.slow_starts import explained_start, last_start, quickest_start
 from policies.values.cluster import Pdb, Workload
@@ -85,6 +85,11 @@ class Copies(Flag):
     """Bayplan could not read the pod's ReplicaSet.
 
     What to do: Run `bayplan doctor`.
+    """
+    OWN_LABEL = auto()
+    """A Service selects the pod by a label that is not in the pod template, so it would not select the replacement.
+
+    What to do: Put the label in the template if every replica may have it.
     """
     SINGLE_WORKER = auto()
     """The pod is a single replica that no Service selects, or whose name suggests a worker or a scheduler.
@@ -385,6 +390,7 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
         None if kind_by_hash(pod.labels) is traits_of(workload.ref) else _NO_REPLICA_SET
     ),
     Copies.NO_TEMPLATE: _no_template,
+    Copies.OWN_LABEL: lambda pod, _, context: why_service_loses_pod(pod, context),
     Copies.SINGLE_WORKER: _single_worker,
     Copies.NO_PROBE: _no_probe,
     Copies.GROUPS_AND_DISKS: lambda pod, _, context: next(pod_objections(pod, context), None),

@@ -58,5 +58,8 @@ def _other_versions(candidate: Candidate, context: EvictionContext) -> Iterator[
 
 
 def runs_other_version(pod: Pod, other: Pod) -> bool:
-    """Return whether two pods are known to run different images."""
-    return bool(pod.version and other.version) and pod.version != other.version
+    """Return whether two pods are known to run different images, though not all containers may have started."""
+    if not pod.version or not other.version or pod.version == other.version:
+        return False
+    ours, theirs = pod.version.split(","), other.version.split(",")
+    return len(ours) != len(theirs) or any(one and two and one != two for one, two in zip(ours, theirs, strict=True))

@@ -32,6 +32,19 @@ def has_probe(pod: Pod, cluster: Cluster) -> bool:
     return template is not None and template.probed
 
 
+def why_service_loses_pod(pod: Pod, context: EvictionContext) -> str | None:
+    """Name a Service that selects a pod, but would not select its replacement."""
+    cluster = context.cluster
+    template = cluster.templates.get(pod.owner.uid) if pod.owner else None
+    if not (context.policy.eviction.only_safe_moves and template and template.labels and cluster.services):
+        return None
+    for service in selecting(pod, cluster.services):
+        for key, value in service.selector:
+            if template.labels.get(key) != value:
+                return f"Service {service} selects it by the label {key}, which its replacement would not start with"
+    return None
+
+
 def why_worker_runs_alone(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
     """Return a message if a single replica might do its work twice in a surge."""
     if not context.policy.eviction.only_safe_moves or not is_single(workload) or opts_in(SURGE, pod, workload):

@@ -17,17 +17,19 @@ def decode_version(spec: _Raw, status: _Raw) -> tuple[str, str]:
     statuses = (*(status.get("containerStatuses") or ()), *(status.get("initContainerStatuses") or ()))
     images = [(container.get("name"), container.get("image") or "") for container in containers]
     pulled = [(container.get("name"), container.get("imageID") or "") for container in statuses]
-    return _VERSIONS.of(images, pulled)
+    mounted = [volume["image"].get("reference") or "" for volume in spec.get("volumes") or () if volume.get("image")]
+    return _VERSIONS.of(images, pulled, mounted)
 
 
-def _find_version(images: list[tuple[str, str]], pulled: list[tuple[str, str]]) -> tuple[str, str]:
-    floating_tag = next(filter(None, (_floating_tag_of(image) for _, image in images)), "")
+def _find_version(images: list[tuple[str, str]], pulled: list[tuple[str, str]], mounted: list[str]) -> tuple[str, str]:
+    references = (*(image for _, image in images), *mounted)
+    floating_tag = next(filter(None, map(_floating_tag_of, references)), "")
     image_ids = dict(pulled)
+    by_name = sorted(images, key=lambda image: image[0] or "")
     # A digest in the spec goes first: for one such image, runtimes may report either the index or one platform.
-    digests = sorted(_digest_in(image if "@" in image else image_ids.get(name, "")) for name, image in images)
-    if not digests or not all(digests):
-        return floating_tag, ""
-    return floating_tag, hashlib.blake2b(" ".join(digests).encode(), digest_size=8).hexdigest()
+    digests = [_digest_in(image if "@" in image else image_ids.get(name, "")) for name, image in by_name]
+    hashes = (digest and hashlib.blake2b(digest.encode(), digest_size=8).hexdigest() for digest in digests)
+    return floating_tag, ",".join(hashes) if any(digests) else ""
 
 
 def _floating_tag_of(image: str) -> str:

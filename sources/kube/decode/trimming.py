@@ -49,7 +49,7 @@ _STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exit
 _CONTAINER_STATUS: Final = _keep(
     "name imageID allocatedResources restartCount", resources=_REQUESTS, state=_STATE, lastState=_STATE
 )
-_VOLUME: Final = _keep("name", **dict.fromkeys(STORAGE_SOURCES))
+_VOLUME: Final = _keep("name", image=_keep("reference"), **dict.fromkeys(STORAGE_SOURCES))
 _POD: Final = {
     "metadata": _METADATA,
     "spec": _keep(

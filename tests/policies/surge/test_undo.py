@@ -5,7 +5,7 @@ from dataclasses import replace
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.surge.undo import LAST_RESORT_AFTER, FailedEviction, ReplicaSetState, Verb, next_step
+from policies.surge.undo import FailedEviction, ReplicaSetState, Verb, next_step
 from policies.values.evictions import SETTLES_AFTER, Verification
 from policies.values.pods import NO_EVICT, Phase
 from policies.values.surges import DELETION_COST, Cause, Detachment, Surge, SurgePhase
@@ -26,7 +26,7 @@ NEXT = make_pod("next", created_at=NOW, node=None, phase=Phase.PENDING, ready=Fa
 BUDGET = FailedEviction("429")
 NO_RIGHT = FailedEviction("403", lasting=True)
 NO_COST = replace(NO_RIGHT, may_cheapen=False)
-LATE = DEADLINE + LAST_RESORT_AFTER
+LATE = DEADLINE + 86_400
 
 
 def unready(pod):
@@ -64,6 +64,10 @@ CASES = {
     "unready": ({"old": unready(OLD)}, "WAIT"),
     "unready, and given up": ({"old": unready(OLD), "record": record_of(cause=Cause.POD_ENDED)}, "EVICT_OLD new"),
     "unready, overdue": ({"old": unready(OLD), "now": DEADLINE}, "EVICT_OLD new"),
+    "unready, beside another version": (
+        {"old": unready(OLD), "now": DEADLINE, "record": record_of(cause=Cause.OTHER_VERSION)},
+        "EVICT_NEW new",
+    ),
     "unready, with a veto": ({"old": vetoed(unready(OLD)), "now": LATE}, "WAIT"),
     "both unready": ({"old": unready(OLD), "members": (SIBLING, unready(NEW))}, "EVICT_NEW new"),
     "a veto": ({"members": (SIBLING, vetoed(NEW))}, "WAIT"),
@@ -78,14 +82,18 @@ CASES = {
     "a budget": ({"failed": BUDGET, "now": DEADLINE - 1}, "WAIT"),
     "a budget, overdue": ({"failed": BUDGET, "now": DEADLINE}, "CHEAPEN_NEW new"),
     "a budget, and an unready sibling": (
-        {"failed": BUDGET, "now": LATE - 1, "members": (unready(SIBLING), NEW)},
+        {"failed": BUDGET, "now": LATE, "members": (unready(SIBLING), NEW)},
         "WAIT",
     ),
     "a budget, unready": ({"failed": BUDGET, "members": (SIBLING, unready(NEW))}, "WAIT"),
     "a budget, and an unbound pod": ({"failed": BUDGET, "members": (NEW, NEXT)}, "ATTACH"),
-    "the last resort": ({"failed": NO_COST, "now": LATE}, "ATTACH"),
-    "the last resort spares a veto": ({"failed": NO_COST, "now": LATE, "members": (vetoed(SIBLING), NEW)}, "WAIT"),
-    "the last resort spares a new veto": ({"failed": BUDGET, "now": LATE, "members": (SIBLING, vetoed(NEW))}, "WAIT"),
+    "no right and no cost, overdue": ({"failed": NO_COST, "now": LATE}, "WAIT"),
+    "no right, and a sibling's veto": ({"failed": NO_RIGHT, "now": LATE, "members": (vetoed(SIBLING), NEW)}, "WAIT"),
+    "no right, and all had a veto": (
+        {"failed": NO_RIGHT, "old": vetoed(OLD), "members": (vetoed(SIBLING), NEW)},
+        "CHEAPEN_NEW new",
+    ),
+    "a budget, and a new veto": ({"failed": BUDGET, "now": LATE, "members": (SIBLING, vetoed(NEW))}, "WAIT"),
     "no right": ({"failed": NO_RIGHT}, "CHEAPEN_NEW new"),
     "no right, and no cost": ({"failed": NO_COST}, "WAIT"),
     "no right, unready": ({"failed": NO_COST, "members": (vetoed(SIBLING), unready(NEW))}, "ATTACH"),

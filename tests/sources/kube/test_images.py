@@ -2,7 +2,9 @@
 
 import pytest
 
+from policies.eviction.rails.versions import runs_other_version
 from sources.kube.decode.images import decode_version
+from tests.builders import make_pod
 
 ONE, TWO = (f"sha256:{digit * 64}" for digit in "12")
 
@@ -31,8 +33,22 @@ def test_a_tag_floats_without_a_digest(image, tag):
     assert version(image)[0] == tag
 
 
-def test_an_init_containers_tag_counts_and_its_digest_is_awaited():
-    assert version("shop:1", f"shop@{ONE}", initContainers=[{"name": "migrate", "image": "shop"}]) == ("latest", "")
+def test_the_tags_of_init_containers_and_image_volumes_count():
+    assert version("shop:1", initContainers=[{"name": "migrate", "image": "shop"}]) == ("latest", "")
+    assert version("shop:1", volumes=[{"name": "plugins", "image": {"reference": "plugins:main"}}]) == ("main", "")
+
+
+@pytest.mark.parametrize(("pulled", "differs"), [("", False), (ONE, False), (TWO, True)])
+def test_a_container_is_compared_before_the_others_have_started(pulled, differs):
+    spec = {"containers": [{"name": "main", "image": "shop:1"}]}
+    spec["initContainers"] = [{"name": "migrate", "image": "shop:1"}]
+
+    def pod(main, migrate):
+        status = {"containerStatuses": [{"name": "main", "imageID": main}]}
+        status["initContainerStatuses"] = [{"name": "migrate", "imageID": migrate}]
+        return make_pod("shop", version=decode_version(spec, status)[1])
+
+    assert runs_other_version(pod(ONE, ONE), pod("", pulled)) == differs
 
 
 def test_the_digest_decides_and_not_the_repository():
