@@ -134,10 +134,8 @@ def test_without_the_right_to_evict_a_pod_goes_back_if_no_sibling_is_at_risk(rep
     assert (names(site), surge(site)["phase"], site.evictions()) == (before, "Undone", [])
 
 
-@pytest.mark.parametrize("veto", [False, True])
-def test_without_an_eviction_or_a_cost_the_record_says_why_and_only_a_veto_outlasts_the_last_resort(veto, monkeypatch):
+def test_without_an_eviction_or_a_cost_the_record_says_why_and_no_sibling_goes(monkeypatch):
     site, process, before = without_the_right_to_evict()
-    annotate(site, "rest", NO_EVICT, str(veto).lower())
     monkeypatch.setattr("descheduler.moves.surge.undo._cheapen", lambda *_: False)  # as under an older admission policy
 
     process.run(after=10)
@@ -146,8 +144,8 @@ def test_without_an_eviction_or_a_cost_the_record_says_why_and_only_a_veto_outla
 
     assert waiting["message"].count("the pod stays detached: the right to evict pods in default is missing") == 1
     assert (waiting.get("rollback"), site.evictions()) == (None, [])
-    assert (surge(site)["phase"], len(pods(site))) == (("GivingBack", 4) if veto else ("Undone", 3))
-    assert not veto or before <= names(site)
+    assert (surge(site)["phase"], len(pods(site))) == ("GivingBack", 4)
+    assert before <= names(site)
 
 
 def test_pod_that_a_fence_keeps_detached_goes_back_once_its_replica_set_is_retired():
