@@ -218,8 +218,16 @@ class ApiEvictor:
         return check_unchanged(seen, pod) or self._too_late() or self._call(pod, resourceVersion=version)
 
     def evict_replacement(self, pod: Pod) -> EvictionAnswer:
-        """Evict the replacement of a surge that is rolled back. The caller has just read it, and weighed its vetoes."""
-        return self._too_late() or self._call(pod)
+        """Evict the replacement of a surge that is rolled back. The caller has weighed its vetoes.
+
+        The call is conditional on the pod's resourceVersion, so it fails if a new leader has evicted the pod first.
+        """
+        seen = _read(self._api, pod)
+        if isinstance(seen, EvictionAnswer):
+            return seen
+        if seen["metadata"].get("deletionTimestamp"):
+            return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is already being deleted")
+        return self._too_late() or self._call(pod, resourceVersion=seen["metadata"]["resourceVersion"])
 
     def delete_orphan(self, pod: Pod, *, version: str) -> EvictionAnswer:
         """Delete a detached pod whose ReplicaSet is gone, unless it has changed since it was read at `version`."""

@@ -232,13 +232,26 @@ class DrainController:
         )
         replica_set = watch.get(REPLICA_SETS, f"{pod.namespace}/{pod.owner.name}") if pod and pod.owner else None
         failure = None if replica_set is None else replica_set.failure
-        return HoldState(context=context, failure=failure, is_growing=self._index.is_growing)
+        replaces = self._find_replaced(hold, cluster)
+        return HoldState(context=context, failure=failure, replaces=replaces, is_growing=self._index.is_growing)
+
+    def _find_replaced(self, hold: EvictionHold, cluster: Cluster) -> str | None:
+        """Name the pod whose move counts on a hold's pod. Detaching that one too would confuse both rollbacks."""
+        detached = (pod for pod in cluster.pods.values() if pod.detached and not pod.terminating)
+        moving = {pod.uid for pod in detached if not holds.is_detached_for_drain(pod, self._namespace)}
+        if hold.started_at or not moving:
+            return None
+        records = (record for record in self._recent_records() or () if record.pod_uid in moving and record.surging)
+        return next((record.pod for record in records if record.verification.replacement_uid == hold.pod_uid), None)
 
     def _read_records(self, hold: EvictionHold, cluster: Cluster) -> tuple[EvictionRecord, ...] | None:
         """Return the ledger if a single replica is yet to surge: it may be known to be Ready only as the leader."""
         workload = cluster.workloads.get(hold.workload) if hold.workload else None
         if workload is None or not is_single(workload) or hold.started_at:
             return None
+        return self._recent_records()
+
+    def _recent_records(self) -> tuple[EvictionRecord, ...] | None:
         if (at := self._deps.clock.monotonic()) >= self._reads_ledger_at:
             self._reads_ledger_at = at + _LEDGER_GOOD_FOR
             try:

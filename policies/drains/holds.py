@@ -50,6 +50,7 @@ class HoldState:
     The context's cluster contains only the workload and what its pods refer to. `others` are the workload's other
     holds. `surges` counts all pods that surge for drains, and `requested` the open holds of the same caller.
     `failure` is why the ReplicaSet cannot create a pod, and `is_growing` tells whether nodes may be added.
+    `replaces` names the pod that a rule or a plan has detached, if the hold's pod is its replacement.
     """
 
     context: EvictionContext
@@ -57,6 +58,7 @@ class HoldState:
     surges: int = 0
     requested: int = 1
     failure: str | None = None
+    replaces: str | None = None
     is_growing: Callable[[], bool] = lambda: True
 
 
@@ -174,7 +176,13 @@ def as_record(hold: EvictionHold) -> EvictionRecord:
         reason="",
         at=hold.started_at,
         verification=Verification(replacement_uid=hold.replacement_uid),
-        surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=hold.started_at, deadline=hold.deadline, cause=cause),
+        surge=Surge(
+            phase=SurgePhase.GIVING_BACK,
+            started_at=hold.started_at,
+            deadline=hold.deadline,
+            cause=cause,
+            replicas=hold.replicas,
+        ),
     )
 
 
@@ -328,6 +336,8 @@ def _reasons_not_to_start(pod: Pod, workload: Workload | None, state: HoldState)
     if workload is None or workload.strategy is None:
         yield "its workload could not be read"
     yield from filter(None, (eligibility.why_not_serving(pod, context), why_budget_is_short(pod, context)))
+    if state.replaces is not None:
+        yield f"it is the replacement of {state.replaces}, whose move must end first"
     if state.surges >= (most := context.policy.drains.max_surges):
         yield f"it waits for its turn, as drains.maxSurges is {most}"
 

@@ -164,8 +164,9 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
         if new.ready or surge is None:  # without a record, it may not be the replacement
             return Step(Verb.EVICT_OLD, why, new)
     if surge is not None and state.now < surge.called_at + SETTLES_AFTER:  # then both pods might go
-        unsettled = FailedEviction("its own eviction may still arrive", lasting=True, may_cheapen=False)
-        return _without_eviction(state, new, record, unsettled)
+        # The patch makes that eviction fail, but the ReplicaSet must be sure to take the replacement.
+        is_sure = all(_standing(new) < _standing(pod) for pod in (old, *state.members) if pod is not new)
+        return Step(Verb.ATTACH) if is_sure else Step(Verb.WAIT, "its own eviction may still arrive")
     return Step(Verb.EVICT_NEW, new=new)
 
 
@@ -215,14 +216,21 @@ def choose_replacement(
 def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
     """Return the surge's replacement. Unless a record names it, it is taken to be the youngest pod."""
     if record is None or record.surge is None:
-        return max((pod for pod in state.members if pod.created_at >= state.old.created_at), key=_youth, default=None)
+        return _youngest(state)
     since = record.surge.started_at // 1 - (0 if record.verification.replacement_uid else CLOCKS_APART)
     new = (pod for pod in state.members if _is_named(pod, record) or pod.created_at >= since)
 
     def rank(pod: Pod) -> tuple[bool, bool, float, bool, float]:
         return _is_named(pod, record), pod.annotations.get(STEERED_TO, "") == record.destination, *_youth(pod)
 
-    return max(new, key=rank, default=None)
+    found = max(new, key=rank, default=None)
+    # Unless the owner has scaled down, a surplus is then the replacement of an earlier surge, which was left in place.
+    is_left_over = found is None and state.wanted == state.size == record.surge.replicas
+    return _youngest(state) if is_left_over and state.surplus > 0 else found
+
+
+def _youngest(state: ReplicaSetState) -> Pod | None:
+    return max((pod for pod in state.members if pod.created_at >= state.old.created_at), key=_youth, default=None)
 
 
 def _is_named(pod: Pod, record: EvictionRecord | None) -> bool:

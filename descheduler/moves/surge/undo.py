@@ -14,10 +14,12 @@ from typing import Final
 from descheduler.evictor import AnswerKind, ApiEvictor
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge import patches
+from policies.drains.holds import as_record
 from policies.surge import state_machine
 from policies.surge.state_machine import surge_of
 from policies.surge.undo import FailedEviction, IdleCheck, ReplicaSetState, Step, Verb, next_step
-from policies.values.evictions import EvictionRecord
+from policies.values.drains import mark_of
+from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import ROLLBACK_LASTS, Cause, Detachment, Rollback, SurgePhase
 from sources.kube.api import (
@@ -32,6 +34,7 @@ from sources.kube.api import (
     may_evict,
 )
 from sources.kube.decode.fields import MalformedObject
+from sources.kube.holds import HoldStore
 from sources.kube.leases import replicas_without_reservation
 from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN, acknowledgement_of
 from sources.kube.surge.replicas import read_replica_set
@@ -273,10 +276,20 @@ class Undoer:
     def _restore_stray(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
         """Reattach a pod whose record has ended, or is gone."""
         if record is None or record.surge is None:
-            return self._restore(pod, move=move, record=None)
+            return self._restore(pod, move=move, record=self._read_hold(pod, move))
         record, result = self._restore_recorded(pod, move=move, record=record)
         self._store(record, _with_request(record, None))
         return result
+
+    def _read_hold(self, pod: Pod, move: str) -> EvictionRecord | None:
+        """Return a drain's surge as a record, which tells its replacement from other pods. Not every account may."""
+        if move != mark_of(pod.uid, namespace=self._namespace):
+            return None
+        try:
+            hold = HoldStore(self._api, self._namespace).find(pod.uid)
+        except ApiError, MalformedObject:
+            return None
+        return as_record(hold) if hold and hold.started_at else None
 
     def _restore_recorded(
         self, pod: Pod, *, move: str, record: EvictionRecord
@@ -322,7 +335,8 @@ class Undoer:
         if result.obstacle:
             self.stalled[pod.uid] = result.obstacle
             if result.obstacle == before and record and record.surge and now >= record.surge.deadline:
-                self._next_attempts[pod.uid] = now + _RETRY_OVERDUE
+                settles_in = record.surge.called_at + SETTLES_AFTER - now
+                self._next_attempts[pod.uid] = now + (settles_in if 0 < settles_in < _RETRY_OVERDUE else _RETRY_OVERDUE)
             if result.obstacle != before:
                 _LOG.warning("%s stays detached: %s", pod, result.obstacle)
         return result
