@@ -12,7 +12,7 @@ from heapq import merge
 from typing import Final, Literal
 
 from controlplane.findings import Finding, Violation
-from controlplane.judge import count_healthy, covers, min_healthy
+from controlplane.judge import count_spare, covers
 from controlplane.objects import Object
 from controlplane.observer import Key, ObjectRevision, ReplayedState, condition, is_healthy, replica_set_of
 
@@ -80,6 +80,8 @@ class HoldAudit:
     _detached: dict[str, float] = field(default_factory=dict)
     _excuses: dict[str, str] = field(default_factory=dict)
     _served_on: dict[str, dict[str, Object]] = field(default_factory=dict)  # a pod, by node and owner
+    _never_ready: set[str] = field(default_factory=set)  # the owners of pods that ran but were never Ready
+    _was_ready: set[str] = field(default_factory=set)
     _spent: set[str] = field(default_factory=set)  # replacements for which a pod has left
     _blocked: dict[str, float] = field(default_factory=dict)  # by namespace: until when no pod could be created
     _reported: set[tuple[str, Violation]] = field(default_factory=set)
@@ -91,7 +93,10 @@ class HoldAudit:
         self._state.apply(change)
         if change.kind == "Pod":
             self._created.setdefault(metadata["uid"], change.at)
+            if change.gone and metadata["uid"] not in self._was_ready and body["status"].get("phase") == "Running":
+                self._never_ready.add(_owner_of(body))
             if is_healthy(body):
+                self._was_ready.add(metadata["uid"])
                 self._served_on.setdefault(body["spec"]["nodeName"], {})[_owner_of(body)] = body
             if before and replica_set_of(before) and not replica_set_of(body):
                 self._detached[metadata["uid"]] = change.at
@@ -138,6 +143,8 @@ class HoldAudit:
             return "as no pod could be created"
         if not self._wanted(pod):
             return "as their workload was scaled to zero"
+        if status["cause"] == "cannot-surge" and self._wanted(pod) == 1 and _owner_of(pod) in self._never_ready:
+            return "as an earlier second copy was never Ready"
         if status["cause"] == "failed" and self._wanted(pod) > status["replicas"] + _MOST_ADDED:
             return "as their workload kept growing"
         unplaced = status["cause"] == "failed" and any(not one["spec"].get("nodeName") for one in self._siblings(pod))
@@ -194,7 +201,17 @@ class HoldAudit:
         if not by_hand and any(0 <= at - request.at <= _ROUNDING for at in self.unfit_at):
             return "as room was short"
         gave_up = any(_shows_impatience(one, name, by_hand=by_hand) for one in self._holds.values())
+        gave_up |= not by_hand and self._has_gone_on(request)
         return "as their drainer never waited" if gave_up else self._why_hurried(request)
+
+    def _has_gone_on(self, request: DrainRequest) -> bool:
+        """Return whether an unknown drainer has come to this node after one refusal elsewhere, as a playbook does."""
+        opened = [one for one in self._holds.values() if one["status"]["phase"] not in {"Done", "Cancelled"}]
+        if len(opened) != 1 or opened[0]["status"].get("drainer") != "unknown":
+            return False
+        spec = opened[0]["spec"]
+        is_elsewhere = spec.get("node") != request.pod["spec"]["nodeName"]
+        return bool(is_elsewhere and not spec.get("retriedAt") and request.at - spec["requestedAt"] >= _ROUNDING)
 
     def _why_hurried(self, request: DrainRequest) -> str:
         """Look for another workload of the node that serves nowhere else, and whose new pod fits on no node."""
@@ -211,7 +228,7 @@ class HoldAudit:
     def _judge_delay(self, request: DrainRequest, wait: _Wait) -> None:
         if request.answer == "held":
             wait.held_since = min(wait.held_since, request.at)
-            if (lasted := request.at - wait.held_since) > self.rules.long_deadline + _ROUNDING:
+            if (lasted := request.at - self._known_since(request, wait)) > self.rules.long_deadline + _ROUNDING:
                 text = f"was still held after {lasted:.0f} s; the deadline is {self.rules.long_deadline:g} s"
                 self._report(request, Violation.HELD_TOO_LONG, text)
         stall = self._find_stall(request)
@@ -220,11 +237,17 @@ class HoldAudit:
         elif stall and (lasted := request.at - wait.stalled_since) > self.rules.longest_stall:
             self._report(request, Violation.STALLED_DRAIN, f"kept its drain waiting for {lasted:.0f} s, {stall}")
 
+    def _known_since(self, request: DrainRequest, wait: _Wait) -> float:
+        """Return when the deadline began. A replica that dies before it has written the hold takes its time along."""
+        hold = self._holds.get(request.uid)
+        stored: float = hold["spec"]["requestedAt"] if hold else wait.held_since
+        return stored if 0 <= stored - wait.held_since <= _WRITTEN_WITHIN else wait.held_since
+
     def _find_stall(self, request: DrainRequest) -> str:
         """Return why a refusal brings the drain no nearer to its end, or nothing."""
         pod, state = request.pod, self._state
         budgets = (one for one in state.of("PodDisruptionBudget", pod["metadata"]["namespace"]) if covers(one, pod))
-        spare = min((count_healthy(one, state) - min_healthy(one, state) for one in budgets), default=1)
+        spare = min((count_spare(one, state) for one in budgets), default=1)
         if request.answer == "refused":
             return "although its PDB could spare it" if spare > 0 else ""
         if replica_set_of(pod):

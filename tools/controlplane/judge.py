@@ -86,6 +86,13 @@ def min_healthy(budget: Object, state: ReplayedState) -> int:
     return max(0, expected - _share(spec.get("maxUnavailable", 0), budget, state))
 
 
+def count_spare(budget: Object, state: ReplayedState) -> int:
+    """Return how many pods a budget can spare, or lacks. Kubernetes spares none if it expects none."""
+    spare = count_healthy(budget, state) - min_healthy(budget, state)
+    counts_pods = isinstance(budget["spec"].get("minAvailable"), int)
+    return spare if counts_pods or _expected(budget, state) else min(spare, 0)
+
+
 def _share(value: int | str, budget: Object, state: ReplayedState) -> int:
     if isinstance(value, int):
         return value
