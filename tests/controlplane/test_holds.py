@@ -77,6 +77,13 @@ def test_hold_ends_at_its_deadline():
     assert kinds(surging().retry("a", 120)) == [Violation.HELD_TOO_LONG]
 
 
+@pytest.mark.parametrize(("lost", "found"), [(10, []), (20, [Violation.HELD_TOO_LONG])])
+def test_deadline_runs_from_the_stored_hold_if_that_came_soon(lost, found):
+    script = Script().ask("a", "held").wait(lost).hold("a").detach("a").start("new", ready=False)
+
+    assert kinds(script.retry("a", 90)) == found
+
+
 def test_leader_must_start_a_replacement():
     assert kinds(Script().retry("a", 60, led=False)) == []
     assert kinds(Script().retry("a", 60)) == [Violation.STALLED_DRAIN]

@@ -78,6 +78,14 @@ def test_pods_that_are_not_ready_or_on_their_way_out_do_not_count_for_a_budget()
     assert "1 healthy pods left" in later.evict("web-0", noted_by="web").findings()[0]
 
 
+@pytest.mark.parametrize(("phase", "count"), [("Pending", 0), ("Running", 1)])
+def test_no_budget_protects_a_pod_that_has_not_started(phase, count):
+    story = Story().workload("web", 3).budget("web", minAvailable=3)
+    story.tell("Pod", story.now["web-0"] | {"status": {"phase": phase, "conditions": []}})
+
+    assert len(story.evict("web-0").replace("web-0", "web-9").findings()) == count
+
+
 def test_a_new_pod_of_an_evicted_ones_name_counts_for_the_budget_again() -> None:
     story = Story().workload("db", 3, kind="StatefulSet").budget("db", minAvailable=2)
     story.evict("db-0", noted_by="db").replace("db-0", "db-0")

@@ -218,7 +218,7 @@ class _Replay:
     def _judge(self, budget: Object, pod: Object, *, going: frozenset[str]) -> None:
         self.judged.add((budget["metadata"]["name"], pod["metadata"]["uid"]))
         left, wanted = count_healthy(budget, self.state, without=going), min_healthy(budget, self.state)
-        if left < wanted:
+        if left < wanted and pod.get("status", {}).get("phase") != "Pending":  # no PDB protects such a pod
             evicted, by = pod["metadata"]["name"], budget["metadata"]["name"]
             self.findings.append(f"{evicted} was evicted with {left} healthy pods left; PDB {by} requires {wanted}")
 

@@ -22,6 +22,7 @@ MARKS = Detachment(template_hash="abc", deadline=DEADLINE, controlled=True)
 OLD = make_pod("old", created_at=BEGAN - 1000, detached=MARKS)
 SIBLING = make_pod("sibling", created_at=BEGAN - 1000)
 NEW = make_pod("new", created_at=BEGAN)
+EARLIER = make_pod("earlier", created_at=BEGAN - 100)
 NEXT = make_pod("next", created_at=NOW, node=None, phase=Phase.PENDING, ready=False)
 BUDGET = FailedEviction("429")
 NO_RIGHT = FailedEviction("403", lasting=True)
@@ -74,6 +75,18 @@ CASES = {
     "a veto, overdue": ({"members": (SIBLING, vetoed(NEW)), "now": DEADLINE}, "EVICT_OLD new"),
     "a veto on both": ({"old": vetoed(OLD), "members": (SIBLING, vetoed(NEW))}, "EVICT_NEW new"),
     "an unanswered eviction": ({"record": record_of(called_at=NOW - SETTLES_AFTER + 1)}, "WAIT"),
+    "an unanswered eviction, no sibling": (
+        {"record": record_of(called_at=NOW), "members": (NEW,), "wanted": 1},
+        "WAIT",
+    ),
+    "a replacement that was left over": (
+        {"record": record_of(None, replicas=2), "members": (SIBLING, EARLIER), "size": 2},
+        "EVICT_NEW earlier",
+    ),
+    "a surplus that the owner asked for": (
+        {"record": record_of(None, replicas=3), "members": (SIBLING, EARLIER), "size": 2},
+        "ATTACH",
+    ),
     "an eviction that has settled": ({"record": record_of(called_at=NOW - SETTLES_AFTER)}, "EVICT_NEW new"),
     "an unanswered eviction must fail": (
         {"record": record_of(called_at=NOW), "members": (SIBLING, unready(NEW))},

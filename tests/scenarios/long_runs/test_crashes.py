@@ -44,6 +44,27 @@ def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
     assert counts["failures that hit the hold keeper"] > 0
 
 
+RARE = {
+    "a frozen leader evicts the replacement again": 250,
+    "an unanswered eviction settles": 178,
+    "a single replica's eviction is unanswered": 1345,
+    "give-back ends two surges of a drain in a rollout": 558,
+    "a replacement is left over": 1738,
+    "a drain asks for a replacement": 1838,
+    "a drain asks for a replacement after a scale-up": 840,
+    "a PDB expects no pods": 928,
+    "the first request is not stored": 1114,
+    "the drainer goes on to another node": 1122,
+    "a second copy was never Ready": 1620,
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("what", RARE)
+def test_a_rare_order_of_events_does_no_harm(what):
+    assert run(RARE[what]).findings == ()
+
+
 def finds(words):
     return any(words in finding for seed in range(1, 7) for finding in run(seed).findings)
 
