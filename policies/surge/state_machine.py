@@ -30,7 +30,7 @@ from policies.model.policy import Policy
 from policies.scope import sick_nodes
 from policies.surge.undo import IdleCheck, choose_replacement
 from policies.values.cluster import Workload, why_unusable
-from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
+from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal, Urgency
 from policies.values.pods import Phase, Pod
 from policies.values.surges import Cause, Detachment, Surge, SurgePhase
 from policies.values.workload_kinds import traits_of
@@ -479,9 +479,11 @@ def _why_off_course(record: EvictionRecord, node: str, context: EvictionContext)
 
 
 def _missed_checked_nodes(record: EvictionRecord, node: str, policy: Policy) -> bool:
-    """Return whether the scheduler has overruled the webhook. No extender has then judged the node that it chose."""
-    checked = node == record.destination or node in record.alternatives
-    return policy.steers_by_webhook and record.reserved_for is not None and not checked
+    """Return whether the scheduler has overruled the webhook, or has placed a move for load without the extender."""
+    if record.reserved_for is None or node == record.destination or node in record.alternatives:
+        return False
+    for_load = policy.urgency_of(record.rule) is Urgency.LOAD and not surge_of(record).plan
+    return policy.steers_by_webhook or (for_load and policy.eviction.only_safe_moves)
 
 
 def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: EvictionContext) -> _Reason | None:

@@ -161,7 +161,7 @@ def test_an_orphan_at_zero_is_deleted_although_its_budget_refuses(new_site):
     assert site.names() == []
 
 
-def test_a_pod_and_its_drained_replacement_are_given_back_at_no_siblings_cost(new_site):
+def test_a_drain_of_its_replacement_rolls_a_move_back_at_no_siblings_cost(new_site):
     eviction = {"surge": {"enabled": True}, "minPodAge": "0s"}
     site = new_site(eviction=eviction, drains={"fullCapacity": True})
     site.add(replicas=3, patch={"spec": {"minReadySeconds": 120}}).start()
@@ -169,11 +169,10 @@ def test_a_pod_and_its_drained_replacement_are_given_back_at_no_siblings_cost(ne
     site.edit("nodes", "n1", {"spec": {"taints": [{"key": "dedicated", "effect": "NoSchedule"}]}})
     site.run(90)
     site.server.put(node("n3"))
+    assert len(site.detached()) == 1
+
     site.drain("n2")
     site.run(3)
-    assert len(site.detached()) == 2
-
-    give_back(site)
 
     assert (site.names(), site.detached()) == (before, [])
 

@@ -78,7 +78,7 @@ def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
-    monkeypatch.setattr(undo, "next_step", lambda *_: undo.Step(undo.Verb.ATTACH))
+    monkeypatch.setattr(undo, "next_step", lambda *_, **__: undo.Step(undo.Verb.ATTACH))
 
     assert finds("expected the replacement")
 
