@@ -36,6 +36,7 @@ SICK = {
     "policy": {"rules": {"nodeConditions": {"conditions": [{"type": "Deadlock"}]}}},
 }
 SHRUNK = {"surge": {"replicas": 2}, "others": [SIBLING], "record": {"replacement": "new"}}
+SAFE = {"eviction": SURGES["eviction"] | {"onlySafeMoves": True}, "policy": {"rules": {"memory": {}}}}
 NO_WAIT = {"eviction": SURGES["eviction"] | {"readyFor": "1s"}}
 
 
@@ -101,6 +102,11 @@ def unready_since(since, **changes):
         "unknown node": (SICK | {"others": [replacement(node="n9")]}, "which is gone"),
         "no gain": ({"record": {"evidence": as_evidence(is_optional=True)}}, "where it gains nothing"),
         "webhook overruled": (WEBHOOK | {"record": {"evidence": as_evidence(reserved_for=60)}}, "none of the checked"),
+        "extender died": (SAFE | {"record": {"evidence": as_evidence(reserved_for=60)}}, "none of the checked"),
+        "extender died, but memory is short": (
+            SAFE | {"record": {"rule": "memory", "evidence": as_evidence(reserved_for=60)}},
+            "Landed",
+        ),
         "webhook not asked": (WEBHOOK, "Landed"),
         "drained at the deadline": (CORDONED | {"surge": {"deadline": NOW}}, "GivingBack drain"),
         "drain accepts the pod": (
