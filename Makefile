@@ -161,7 +161,7 @@ test-deep: $(INSTALLED) ## run the property tests with many more examples and fr
 	$(BIN)/pytest -n auto --dist worksteal -m hypothesis --hypothesis-profile=deep --timeout=3600
 
 .PHONY: test-crashes
-test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the services during surges and drains (35 processor minutes; ARGS=--help)
+test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the services during surges and drains (20 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.crashes $(ARGS)
 
 .PHONY: test-gains
@@ -182,7 +182,7 @@ test-evidence: $(INSTALLED) ## a simulated day of noisy latencies in a real Prom
 	$(BIN)/pytest tests/evaluation/test_day_of_noise.py $(ARGS)
 
 .PHONY: test-soak
-test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every feature on (over a processor hour; ARGS=--help)
+test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every feature on (about a processor hour; ARGS=--help)
 	$(BIN)/python -m evaluation.soak $(ARGS)
 
 .PHONY: test-mutants

@@ -222,6 +222,13 @@ def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
 
 
 @pytest.mark.slow
+def test_a_busy_node_costs_no_workload_its_second_zone():
+    judgement = judge_seed(23, with_drain_webhook=False)
+
+    assert judgement.bayplan.figures[Figure.IN_ONE_ZONE] == judgement.stock[Figure.IN_ONE_ZONE]
+
+
+@pytest.mark.slow
 def test_the_command_prints_each_seed_and_the_totals(capsys):
     exit_code = command.main(["--seed", "1", "--runs", "1", "--jobs", "1"])
 
