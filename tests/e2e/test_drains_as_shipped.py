@@ -107,12 +107,15 @@ def test_helm_turns_drains_off_during_a_hold(installation, surges):
 def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
     kubectl, every_node = installation.cluster.plane.kubectl, "--selector=kubernetes.io/hostname"
     installation.checkout.run(f"{ENFORCE} --set policy.eviction.readyFor=1s")
+    installation.wait_ready()
+    installation.cluster.kubelets.keeps_probing = True
     try:
         kubectl("drain", every_node, f"--pod-selector={WEBHOOKS}", "--timeout=60s")
 
         pods = installation.api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=WEBHOOKS)
         assert {pod["spec"].get("nodeName") for pod in pods} == {None}
     finally:
+        installation.cluster.kubelets.keeps_probing = False
         kubectl("uncordon", every_node)
         installation.checkout.run(UNINSTALL)
 

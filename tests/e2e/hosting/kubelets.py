@@ -24,6 +24,7 @@ ADDRESS = "controlplane.test/address"  # the annotation with the address of a po
 # The ages of the first summaries on a descheduler's connection. It keeps its history in memory, and would otherwise
 # need three minutes to have one. Polled each 15 s, these are less than `staleAfter` apart.
 _BACK_DATED = (160, 120, 80, 40)
+_UNREADY = {"conditions": [{"type": "Ready", "status": "False"}]}
 
 
 class Kubelets:
@@ -32,6 +33,7 @@ class Kubelets:
     `grace_seconds` overrides the pods' own grace periods, so that cleaning up takes no time. Pods with a container
     that `killed` names get none. `releases` has the folder of an image's tag. While `slow_starts` is set, new pods
     other than Bayplan's do not start. Pods find the kubelets' certificate among the cluster's authorities.
+    A Ready pod is probed again only with `keeps_probing`, since a busy machine would make probes fail.
     """
 
     def __init__(self, plane, usage, *, hosts):
@@ -42,6 +44,7 @@ class Kubelets:
         self.killed = set()
         self.releases = {}
         self.slow_starts = False
+        self.keeps_probing = False
         self._syncs_volumes = True
         self._hosts = hosts
         self._certificate, key = make_server_certificate(usage.addresses.values())
@@ -156,8 +159,12 @@ class Kubelets:
                 if exited := {name: code for name, code in codes.items() if code is not None}:
                     api.patch(f"{_path(pod)}/status", {"status": _ended_status(exited)})
                     return
-                if not ready and (ready := all(map(sandbox.is_ready, pod["spec"]["containers"]))):
-                    api.patch(f"{_path(pod)}/status", {"status": _status(pod, sandbox.address, since=time.time())})
+                was_ready = ready
+                if self.keeps_probing or not ready:
+                    ready = all(map(sandbox.is_ready, pod["spec"]["containers"]))
+                if ready != was_ready:
+                    status = _status(pod, sandbox.address, since=time.time()) if ready else _UNREADY
+                    api.patch(f"{_path(pod)}/status", {"status": status})
                 if ready and not ending.wait(0.5) and self._syncs_volumes:
                     sandbox.sync_volumes(api)
         finally:
