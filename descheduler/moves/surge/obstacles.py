@@ -78,8 +78,8 @@ class ObstacleFinder:
         raw = patches.read_pod(self._api, pod)
         if raw is None or not patches.is_attached(raw):
             return with_cause(f"{pod} has changed or is gone", CheckCause.API_ERROR)
-        if (why := self.look_around(pod, raw)) is not None:
-            return why
+        if (obstacle := self.look_around(pod, raw)) is not None:
+            return obstacle
         self._autoscalers_in(pod.namespace)  # an error must make the surge wait, and not pass for "no autoscaler"
         return self._try_patch(pod, raw) if patching else None
 
