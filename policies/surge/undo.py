@@ -164,10 +164,17 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
         if new.ready or surge is None:  # without a record, it may not be the replacement
             return Step(Verb.EVICT_OLD, why, new)
     if surge is not None and state.now < surge.called_at + SETTLES_AFTER:  # then both pods might go
-        # The patch makes that eviction fail, but the ReplicaSet must be sure to take the replacement.
-        is_sure = all(_standing(new) < _standing(pod) for pod in (old, *state.members) if pod is not new)
-        return Step(Verb.ATTACH) if is_sure else Step(Verb.WAIT, "its own eviction may still arrive")
+        return _despite_own_eviction(state, new)
     return Step(Verb.EVICT_NEW, new=new)
+
+
+def _despite_own_eviction(state: ReplicaSetState, new: Pod) -> Step:
+    """Re-attaching makes an unanswered eviction fail, but the ReplicaSet must be sure to take the replacement."""
+    others = [pod for pod in (state.old, *state.members) if pod is not new]
+    if all(_standing(new) < _standing(pod) for pod in others):
+        return Step(Verb.ATTACH)
+    is_alone = others == [state.old] and _standing(new) == _standing(state.old) and not _has_veto(new)
+    return Step(Verb.CHEAPEN_NEW if is_alone else Verb.WAIT, "its own eviction may still arrive", new)
 
 
 def _worker_at_risk(step: Step, state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:

@@ -123,10 +123,12 @@ def _prepare_step(
         why = f"the right to evict pods in {namespace} is missing; run `bayplan give-back`"
         failed = FailedEviction(why, lasting=True)
         step = next_step(state, record, failed)
-    if step.verb is not Verb.CHEAPEN_NEW or step.new is None or failed is None:
+    if step.verb is not Verb.CHEAPEN_NEW or step.new is None:
         return step
     if _cheapen(api, step.new):
         return Step(Verb.ATTACH)
+    if failed is None or step.why:  # the cost was not meant to stand in for a failed eviction
+        return Step(Verb.WAIT, step.why)
     return next_step(state, record, replace(failed, may_cheapen=False))
 
 

@@ -77,7 +77,7 @@ CASES = {
     "an unanswered eviction": ({"record": record_of(called_at=NOW - SETTLES_AFTER + 1)}, "WAIT"),
     "an unanswered eviction, no sibling": (
         {"record": record_of(called_at=NOW), "members": (NEW,), "wanted": 1},
-        "WAIT",
+        "CHEAPEN_NEW new",
     ),
     "a replacement that was left over": (
         {"record": record_of(None, replicas=2), "members": (SIBLING, EARLIER), "size": 2},

@@ -141,7 +141,7 @@ def test_sweep_leaves_a_drains_pod_to_a_hold_that_may_be_open(move, enabled, pha
     pod = decode_lean_pod(pods(site)[0])
     HoldStore(site.server, OWN).begin(make_hold(pod_uid=uid, requested_at=site.clock.now(), phase=phase), over=None)
     if unread_and_left:
-        site.server.faults.add(Unconnected(), path="*/evictionholds/*")
+        site.server.faults.add(Unconnected(), path="*/evictionholds/*", times=99)
         pod = replace(pod, detached=replace(pod.detached, deadline=site.clock.now() + unread_and_left))
 
     assert move.mover.sweep([pod]) == ([] if kept else [pod])
