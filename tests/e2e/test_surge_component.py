@@ -1,6 +1,7 @@
 """The component `surge` on a real control plane: what its fence admits, and what uninstalling leaves."""
 
 import time
+from contextlib import contextmanager
 
 import pytest
 import yaml
@@ -28,6 +29,17 @@ PODS = "/api/v1/namespaces/default/pods"
 VETO, OWN_VETO = "karpenter.sh/do-not-disrupt", f"300{OWN_DURATION}"
 OFF = BARE | {"enforce": ["*"]}
 ON = merged(OFF, {"policy": {"eviction": {"surge": {"enabled": True}}}})
+
+
+@contextmanager
+def no_pod_starts(cluster):
+    """KWOK makes a pod Ready sooner than a rollback's next request arrives, which no kubelet does."""
+    every_node = "--selector=kubernetes.io/hostname"
+    cluster.kubectl("cordon", every_node)
+    try:
+        yield
+    finally:
+        cluster.kubectl("uncordon", every_node)
 
 
 def test_fence_comes_with_surges_and_the_rights_follow_the_scope():
@@ -147,12 +159,13 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
     helm("upgrade", "bayplan", CHART, "--no-hooks", values=OFF, kubeconfig=config)
     assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
     helm("uninstall", "bayplan", kubeconfig=config)
-    result = run_hook(cluster, hooks, "bayplan-reattach")
-
-    assert result.exit_code == 0, result.output
-    wait_until(lambda: len(ready()) == 2, "the surplus pod to go")
     owners = pod["metadata"]["ownerReferences"]
-    wait_until(lambda: admin.get(path)["metadata"]["ownerReferences"] == owners, "the ReplicaSet to adopt the pod")
+    with no_pod_starts(cluster):
+        result = run_hook(cluster, hooks, "bayplan-reattach")
+
+        assert result.exit_code == 0, result.output
+        wait_until(lambda: admin.get(path)["metadata"]["ownerReferences"] == owners, "the ReplicaSet to adopt the pod")
+        wait_until(lambda: sum(map(is_active_pod, admin.items(PODS))) == 2, "the surplus pod to go")
     assert ready() == before
 
 
