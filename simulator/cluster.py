@@ -135,7 +135,8 @@ class SimulatedCluster:
     def __post_init__(self) -> None:
         """Assemble the components; the clock does not move until `run`."""
         self.clock = ManualClock()
-        controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after))
+        self.kubelets = Kubelets(start_after=self.start_after)
+        controllers = standard_controllers(kubelets=self.kubelets)
         self.server = ApiServer(self.clock, controllers=controllers, share_lists={"descheduler"})
         self.server.install_surge_policy()
         self.scraper = Scraper(

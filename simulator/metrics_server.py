@@ -31,7 +31,7 @@ def metrics_server_reader(policy: Policy, scraper: Scraper, inventory: Inventory
 
 @dataclass(frozen=True, slots=True)
 class _MetricsApi:
-    """Like the real one, it shows use and not demand, and forgets a pod as soon as that is deleted."""
+    """Like the real one, it forgets a pod as soon as that is deleted."""
 
     scraper: Scraper
 
@@ -49,9 +49,9 @@ class _MetricsApi:
         raise StatusError(405, message=f"{path} cannot be watched")
 
     def _nodes(self, scrape: SimulatedScrape) -> Iterator[Raw]:
-        for node, demand in scrape.values[f"{CPU}.node"].items():
+        for node, share in scrape.values[f"{CPU}.node"].items():
             memory = scrape.values[f"{WORKING_SET}.node"][node] + self.scraper.memory.system
-            yield {"metadata": {"name": node}} | _usage(min(1.0, demand) * self.scraper.machine.cores, memory)
+            yield {"metadata": {"name": node}} | _usage(share * self.scraper.machine.cores, memory)
 
     def _pods(self, scrape: SimulatedScrape, namespace: str, name: str) -> Iterator[Raw]:
         values = scrape.values
@@ -59,7 +59,7 @@ class _MetricsApi:
             named = {key: raw["metadata"][key] for key in ("namespace", "name")}
             pod = "/".join(named.values())
             if namespace in {"", named["namespace"]} and name in {"", named["name"]} and pod in values[f"{CPU}.pod"]:
-                cores = values[f"{CPU}.pod"][pod] / max(1.0, values[f"{CPU}.node"][scrape.places[pod]])
+                cores = values[f"{CPU}.pod"][pod]
                 yield {"metadata": named, "containers": [_usage(cores, values[f"{WORKING_SET}.pod"][pod])]}
 
 

@@ -2,6 +2,7 @@
 
 No PromQL is evaluated. A query is recognized by its text in the policy and answered with the simulated metric of the
 same name, such as `cpu.node`. This way any policy's queries work, and the real code handles ages, gaps and staleness.
+A policy that measures the CPU by schedstat, as `paper` does, is told what pods want instead of what they get.
 Every SLO query returns per-pod latency. So does every percentile of Istio's histogram, the only one that is simulated.
 """
 
@@ -25,6 +26,7 @@ from policies.model.policy import Policy
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats
+from simulator.cpu import CpuModel, SharedCpu
 from simulator.kube.server import ApiServer
 from simulator.kube.writes import PODS
 from simulator.loads import (
@@ -38,7 +40,6 @@ from simulator.loads import (
     Profile,
     cache_misses,
     contention,
-    cpu_pressure,
 )
 from simulator.memory import WORKING_SET, MemoryModel, is_working_set
 from simulator.samples import RunningPod as RunningPod  # noqa: PLC0414  # callers import it from here
@@ -70,7 +71,7 @@ from sources.signals.slo.latency_queries import RANGE_LABEL, title_of
 
 LATENCY: Final = "latency"
 _WAITS: Final = f"{CPU}.waits"
-_IDLE_WAITS: Final = 0.03  # real servers' own pressure was about this much over the idle share of their node
+DEMAND: Final = f"{CPU}-demand"  # the prefix of the metrics that count waiting time as usage
 _FOR_OBJECTIVES: Final = {"istio": (LATENCY, 1000.0), "cpu.waits": (_WAITS, 1.0), "cpu.use": (f"{CPU}.pod", 1.0)}
 _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
@@ -127,6 +128,8 @@ class Scraper:
     loads: DemandModel
     machine: Machine = field(default_factory=Machine)
     memory: MemoryModel = field(default_factory=MemoryModel)
+    cpu: CpuModel = field(default_factory=CpuModel)
+    has_pod_pressure: bool = True  # as from Kubernetes 1.34
     interval: float = 15.0
     lag: float = 1.0
     noise: float = 0.05
@@ -199,20 +202,21 @@ class Scraper:
         services = [at for at, demand in enumerate(demands) if demand.latency is not None]
         nodes = targets.nodes
         pods = targets.names
-        cpu = targets.by_node(cores) / machine.cores
+        shared = self.cpu.share(targets, cores, cores=machine.cores)
         exact = {
-            f"{CPU}.node": (nodes, cpu),
-            f"{CPU}.pressure": (nodes, cpu_pressure(cpu)),
+            f"{DEMAND}.node": (nodes, shared.demand),
+            f"{CPU}.pressure": (nodes, shared.pressure),
             f"{CACHE}.node": (nodes, cache_misses(targets.by_node(cache) / machine.cache)),
             f"{BANDWIDTH}.node": (nodes, targets.by_node(bandwidth) / machine.bandwidth * machine.bandwidth),
-            f"{CPU}.pod": (pods, cores),
+            f"{DEMAND}.pod": (pods, cores),
             f"{CACHE}.pod": (pods, cache_misses(cache / machine.cache)),
             f"{BANDWIDTH}.pod": (pods, bandwidth),
             LATENCY: ([pods[at] for at in services], np.array([demands[at].latency for at in services], np.float64)),
         }
         values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
-        values |= targets.by_workload(CPU, values[f"{CPU}.pod"])
-        values[_WAITS] = Samples(pods, targets.by_pod(_IDLE_WAITS / np.maximum(1.0 - cpu, _IDLE_WAITS)))
+        values |= _cpu_usage(shared, cores, node=values[f"{DEMAND}.node"], pod=values[f"{DEMAND}.pod"])
+        for prefix in (CPU, DEMAND):
+            values |= targets.by_workload(prefix, values[f"{prefix}.pod"])
         values |= self.memory.samples(targets, self.server.peek("nodes"), now)
         idle = {"node": Samples(nodes, np.zeros(len(nodes))), "pod": Samples(pods, np.zeros(len(pods)))}
         values |= {f"{resource}.{kind}": samples for resource in (IO, MEMORY) for kind, samples in idle.items()}
@@ -237,6 +241,16 @@ class Scraper:
 
     def _noisy(self, names: list[str], exact: Floats) -> Samples:
         return Samples(names, np.maximum(exact * (1.0 + self.noise * self._random.standard_normal(len(exact))), 0.0))
+
+
+def _cpu_usage(shared: SharedCpu, wants: Floats, *, node: Samples, pod: Samples) -> dict[str, Samples]:
+    """Return the samples of usage and of the pods' pressure. Usage has the noise of the samples of demand."""
+    served = np.divide(shared.got, wants, out=np.ones(len(wants)), where=wants > 0)
+    return {
+        f"{CPU}.node": Samples(node.names, np.minimum(1.0, node.samples) * shared.shown),
+        f"{CPU}.pod": Samples(pod.names, pod.samples * served),
+        _WAITS: Samples(pod.names, shared.waits),
+    }
 
 
 def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine) -> dict[str, NodeDemand]:
@@ -297,7 +311,7 @@ class SimulatedPrometheus:
         if name is None and (title := title_of(query)) is not None:
             return self._for_objectives(*title.split(), times=times)
         if name is None and query == pod_pressure_query(self.policy):
-            return []  # neither simulated nor recorded
+            return self._pod_pressure(times)
         if name is None:
             raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus only supports the policy's queries: {query}")
         if self.scraper.replayed is not None:
@@ -315,6 +329,14 @@ class SimulatedPrometheus:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
             found = self._rates(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
+
+    def _pod_pressure(self, times: Floats) -> Sequence[Series]:
+        if self.scraper.replayed is not None or not self.scraper.has_pod_pressure:
+            return []  # it is not recorded
+        like_usage = _QuerySpec.of(f"{CPU}.pod", self.policy)
+        moments, pods, values = self.scraper.table(_WAITS, after=times[0] - like_usage.window)
+        rates = self._rates(moments, values, times, window=like_usage.window)
+        return series_of(map(like_usage.labels, pods), times, rates)
 
     def _rates(self, moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
         """Return each object's rate at each time. Unlike in a real Prometheus, one sample is enough for it."""
@@ -396,7 +418,8 @@ class _QuerySpec:
         age = is_age(name)
         labelled = _labelled(*labels)
         if not is_working_set(resource, signals.resources[resource]):
-            return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=age, labels=labelled)
+            prefix = DEMAND if resource == CPU and "schedstat" in (signals.resources[CPU].node or "") else resource
+            return _QuerySpec(metric=f"{prefix}.{measured}", window=window, age=age, labels=labelled)
         lookback = window if window and not age else _LOOKBACK_DELTA  # as the presets' `last_over_time`
         return _QuerySpec(metric=f"{WORKING_SET}.{measured}", window=0.0, age=age, labels=labelled, lookback=lookback)
 

@@ -3,25 +3,29 @@
 Pods change far less often than they are scraped, so everything that depends only on the pods is computed once.
 """
 
+import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from sys import intern
 
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.values.resources import milli
 from policies.values.signals import Floats
 from simulator.kube.objects import Raw
 
 
 @dataclass(frozen=True, slots=True)
 class RunningPod:
-    """A running pod: its `namespace/name`, workload and node."""
+    """A running pod: its `namespace/name`, workload and node, and the cores that it requests and may use."""
 
     name: str
     app: str
     node: str
+    cpu_request: float = 0.0
+    cpu_limit: float = math.inf
 
     @property
     def short_name(self) -> str:
@@ -39,7 +43,16 @@ def _if_running(raw: Raw) -> RunningPod | None:
         return None
     meta = raw["metadata"]
     name = intern(f"{meta['namespace']}/{meta['name']}")  # one copy for all scrapes
-    return RunningPod(name, (meta.get("labels") or {}).get("app", ""), raw["spec"]["nodeName"])
+    sizes = [container.get("resources") or {} for container in raw["spec"].get("containers") or ()]
+    requests = [_cores((size.get("requests") or {}).get("cpu", 0)) for size in sizes]
+    limits = [_cores((size.get("limits") or {}).get("cpu", 0)) or math.inf for size in sizes]
+    app = (meta.get("labels") or {}).get("app", "")
+    return RunningPod(name, app, raw["spec"]["nodeName"], sum(requests), sum(limits) or math.inf)
+
+
+@lru_cache
+def _cores(quantity: str | float) -> float:
+    return milli(quantity) / 1000
 
 
 class RunningPods:
@@ -89,6 +102,7 @@ class ScrapeTargets:
         self.pods = [pod for pod in pods if pod.node in rows]
         self.names = [pod.name for pod in self.pods]
         self.places = {pod.name: pod.node for pod in self.pods}
+        self.limits = np.array([pod.cpu_limit for pod in self.pods], np.float64)
         self._node_of = np.array([rows[pod.node] for pod in self.pods], np.intp)
         workloads: dict[str, int] = {}
         keys = (f"{pod.name.partition('/')[0]}/{pod.app or 'unlabelled'}" for pod in self.pods)
@@ -104,6 +118,16 @@ class ScrapeTargets:
     def by_node(self, values: Floats) -> Floats:
         """Return the sum of the pods' values on each node."""
         return _sums(self._node_of, values, len(self.nodes))
+
+    def largest_by_node(self, values: Floats) -> Floats:
+        """Return the largest of the pods' values on each node, and 0 for an empty node."""
+        largest = np.zeros(len(self.nodes))
+        np.maximum.at(largest, self._node_of, values)
+        return largest
+
+    def pods_of(self, row: int) -> NDArray[np.intp]:
+        """Return where the pods of one node are in `pods`."""
+        return np.flatnonzero(self._node_of == row)
 
     def by_pod(self, values: Floats) -> Floats:
         """Return for each pod the value of its node."""

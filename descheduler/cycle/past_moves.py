@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.cycle.signals import judge
+from descheduler.cycle.judging import judge
 from descheduler.cycle.state import (
     CycleState,
     Landed,

@@ -1,4 +1,4 @@
-"""Reads the signals that a cycle needs, each only when a decision or the verdict on an earlier move depends on it.
+"""Reads the signals that a cycle needs, each only when a decision depends on it.
 
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 
@@ -16,26 +16,23 @@ from functools import partial
 from itertools import islice
 from typing import Any, Final
 
-from descheduler.cycle.gains import node_use
 from descheduler.cycle.newest_samples import NewestSamples
+from descheduler.cycle.starving_nodes import find_starving_nodes
 from descheduler.cycle.state import (
     CycleState,
-    Landed,
     evaluate,
     history_scope,
     inventory_of,
-    settling_time,
-    slack_after_moves,
+    only_pods,
+    traced_pods,
     use_by_uid,
     without_signals,
 )
 from descheduler.cycle.work_meter import WorkMeter
 from descheduler.ledger.store import Ledger
 from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
-from policies.buoyancy.departed_load import has_left
 from policies.buoyancy.memory_growth import GROWTH_SPAN
 from policies.buoyancy.saturation import Saturation, compute_saturation
-from policies.eviction import benefit
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import Samples
 from policies.eviction.rails.work_in_progress import find_workers, is_idle, may_be_worker
@@ -46,7 +43,6 @@ from policies.rules.analysis import (
     build_candidate,
     memory_sources,
     past_memory_failure,
-    pod_scores,
     pods_to_check_for_throttling,
     pods_to_size,
     troubled_source_nodes,
@@ -59,7 +55,7 @@ from policies.rules.registry import RULES, Rule
 from policies.slo.evaluation import LiveBoundPods
 from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, Node
-from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
+from policies.values.evictions import Action, Candidate, Proposal, Victim
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 from policies.values.records import is_surging
@@ -79,7 +75,6 @@ from sources.signals.reader import (
 _NO_PAST: Final = "nodes that are short of memory are skipped, because their pods' recent memory could not be read"
 _NO_PAST_CPU: Final = "the recent CPU usage of pods could not be read, so throttling cannot be ruled out"
 _SHORT_OUTAGE: Final = 300.0  # seconds; arbitrary: longer than a restart of Prometheus
-_FIRST_RATE: Final = 180.0  # seconds until a new pod has surely been scraped twice
 _POLL: Final = 0.02  # seconds
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
@@ -277,13 +272,16 @@ class CycleSignals:
         pods = find_arrivals(records, state.analysis) if records and state.analysis else []
         arrivals = measure_pods(pods[:_MOST_MEASURED], state=state, open_reader=partial(self._open_reader, loaded))
         with self._timed("evaluate"):
-            return state.with_standings(workloads, arrivals=arrivals)
+            state = state.with_standings(workloads, arrivals=arrivals)
+        with self._timed("signals"):
+            starving = find_starving_nodes(state, partial(self._open_reader, loaded))
+        return replace(state, samples=replace(state.samples, starving=starving))
 
     def use_of(self, pods: Collection[Pod], state: CycleState, loaded: LoadedPolicy) -> Samples:
         """Return the state's samples with the use of a few pods, or with why that could not be read."""
         if (seen := state.analysis) is None:
             return state.samples
-        reader = self._open_reader(loaded, _only(pods, state.cluster))
+        reader = self._open_reader(loaded, only_pods(pods, state.cluster))
         grids = _additive_use(reader, state)
         failures = (
             pod_use_failure(grids[name], reader.failures(), name) for name in state.measured_resources if name in grids
@@ -442,19 +440,17 @@ class CycleSignals:
             return state
         if not (pods := pods_to_check_for_throttling(state.analysis)):
             return state
-        past = self._open_reader(loaded, _traced(pods, state)).traces(
+        past = self._open_reader(loaded, traced_pods(pods, state)).traces(
             CPU, state.cluster.now, span=state.policy.debounce
         )
         troubles = state.troubles if past is not None else {**state.troubles, f"signal/{CPU}.pod": _NO_PAST_CPU}
         return replace(state, analysis=replace(state.analysis, past_cpu=past), troubles=troubles)
 
     def _with_pod_pressure(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Add who waits for a CPU on the nodes where a pod is at or near its limit."""
-        if state.analysis is None or CPU not in state.wanted or not pods_to_check_for_throttling(state.analysis):
+        """Add who waits for a CPU on the nodes that are short of it."""
+        if state.analysis is None or not (pods := pods_to_check_for_pressure(state.analysis)):
             return state
-        if not (pods := pods_to_check_for_pressure(state.analysis)):
-            return state
-        reader = self._open_reader(loaded, _traced(pods, state))
+        reader = self._open_reader(loaded, traced_pods(pods, state))
         if not isinstance(reader, PodPressureReader):
             return state
         with self._timed("signals"):
@@ -543,68 +539,15 @@ def _with_use(candidate: Candidate, *, measured: Mapping[str, Candidate]) -> Can
     return candidate if known is None else replace(candidate, scores=known.scores).noting(pod_scores=known.pod_scores)
 
 
-def judge(
-    state: CycleState,
-    open_reader: Callable[[Inventory], SignalReader],
-    *,
-    share: Callable[[Mapping[str, benefit.MeasuredUse]], object] = lambda _: None,
-) -> Landed:
-    """Return each move whose next sample was due, with its updated `Verification`.
-
-    Only the replacements' use is queried, and only if a sample is due. `share` is called with it.
-    """
-    cluster = replace(state.cluster, now=state.ledger.now)  # the time that records carry
-    policy = state.policy
-    moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
-    # A pod can outlast its grace period.
-    moves = tuple(move for move in moves if move.verification.landing is not Landing.MOVED or has_left(move, cluster))
-    if not any(benefit.is_due(record, cluster.now) for record in moves):
-        return ()
-    uids = (move.verification.replacement_uid for move in moves if move.verification.landing is Landing.MOVED)
-    pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
-    reader = open_reader(_only(pods, state.cluster))
-    use = {
-        name: _measured_use(state, name, reader, pods)
-        for name, signal in policy.signals.resources.items()
-        if signal.additive and policy.signals.measure_pods(name)
-    }
-    share(use)
-    slack = slack_after_moves(state)
-    judged = benefit.judge_moves(
-        [benefit.with_newest_slack(move, slack) for move in moves], use, cluster=cluster, policy=policy
-    )
-    return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
-
-
-def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: Collection[Pod]) -> benefit.MeasuredUse:
-    if state.analysis is None or not pods:
-        return benefit.MeasuredUse(nodes={}, pods={})
-    scores = pod_scores(state.analysis, reader.pods(resource, state.cluster.now), resource=resource)
-    return benefit.MeasuredUse(
-        nodes=node_use(state.analysis, resource),
-        pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
-    )
-
-
 def measure_pods(
     pods: Collection[Pod], *, state: CycleState, open_reader: Callable[[Inventory], SignalReader]
 ) -> Mapping[str, Candidate]:
     """Query the use of a few pods, and return them as candidates by UID."""
     if not pods or state.analysis is None:
         return {}
-    reader = open_reader(_only(pods, state.cluster))
+    reader = open_reader(only_pods(pods, state.cluster))
     measured = with_pod_use(state.analysis, _additive_use(reader, state))
     return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}
-
-
-def _only(pods: Collection[Pod], cluster: Cluster) -> Inventory:
-    new = all(pod.ready_since is None or cluster.now - pod.ready_since < _FIRST_RATE for pod in pods)
-    return Inventory(nodes=cluster.nodes, pods={*map(str, pods)}, only_new_pods=new)
-
-
-def _traced(pods: Collection[Pod], state: CycleState) -> Inventory:
-    scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
-    return Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
 
 
 def _additive_use(reader: SignalReader, state: CycleState) -> Mapping[str, Grid]:

@@ -4,7 +4,7 @@ An input that could not be read is marked unreadable, and every rail that needs 
 """
 
 import itertools
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final
@@ -67,6 +67,7 @@ SEVERAL_CLUSTERS: Final = "several-clusters"
 What to do: Add the label from the message to `signals.prometheus.selector`.
 """
 type Landed = tuple[tuple[EvictionRecord, Verification], ...]
+_FIRST_RATE: Final = 180.0  # seconds until a new pod has surely been scraped twice
 _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 
 
@@ -362,6 +363,18 @@ def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> I
     )
 
 
+def only_pods(pods: Collection[Pod], cluster: Cluster) -> Inventory:
+    """Return the inventory for reading the present usage of a few pods."""
+    new = all(pod.ready_since is None or cluster.now - pod.ready_since < _FIRST_RATE for pod in pods)
+    return Inventory(nodes=cluster.nodes, pods={*map(str, pods)}, only_new_pods=new)
+
+
+def traced_pods(pods: Collection[Pod], state: CycleState) -> Inventory:
+    """Return the inventory for reading the past of a few pods."""
+    scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
+    return Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
+
+
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
     """Return the part of the signal history that the built-in rules need."""
     since = cluster.now - settling_time(policy) - 2 * policy.signals.calm_step
@@ -417,8 +430,10 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
     others = set[str | None]()
     observer = replace(context, observing=True)
     for proposal in propose(state, rules_for_nodes(state.policy), context=context):
+        if proposal.node is None:  # a correction, which is about one pod
+            continue
         pod = Pod(namespace="", name="", uid="")
-        anyone = Candidate(pod=pod, node=proposal.node or "", rule=proposal.rule, reason="", needs_extender=False)
+        anyone = Candidate(pod=pod, node=proposal.node, rule=proposal.rule, reason="", needs_extender=False)
         asked = observer if state.policy.observes_others and is_observed_node(anyone.node, context) else context
         if refusal := check_source_node(anyone, asked) or check_node_limits(anyone, asked):
             own = (

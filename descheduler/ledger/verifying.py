@@ -139,7 +139,7 @@ def measure(
         if after.keys() - seen.after.keys():
             if "headroom" in after:
                 after[SOURCE_HEADROOM] = figures.headroom[record.node]
-            found.append((record, replace(seen, after=after)))
+            found.append((record, replace(seen, after={**seen.after, **after})))
     return tuple(found)
 
 

@@ -6,11 +6,15 @@ count as unknown, so that no node is refused for a load that may have ended.
 
 import math
 from dataclasses import replace
+from typing import Final
 
 import numpy as np
 
 from policies.buoyancy.saturation import TOLERANCE
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
+
+# A query is named like `cpu.node`. The reader keeps the history that it has, and a missing cache only adds doubt.
+_DISPENSABLE: Final = (".history", ".cache")
 
 
 def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHistory:
@@ -26,6 +30,7 @@ def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHist
             readings,
             node=_older(readings.node, elapsed, stale_after),
             pressure=readings.pressure and _older(readings.pressure, elapsed, stale_after),
+            cache=readings.cache and _older(readings.cache, elapsed, stale_after),
             workload=readings.workload and _older(readings.workload, elapsed, stale_after),
         )
         for name, readings in history.resources.items()
@@ -36,8 +41,7 @@ def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHist
 def with_last_known(latest: SignalHistory, last: SignalHistory, *, stale_after: float) -> SignalHistory:
     """Fill in the resources whose queries failed with their last values, as long as those are fresh."""
     before = aged(last, at=float(latest.times[-1]), stale_after=stale_after).resources
-    # A query is named like `cpu.node`. A failed `.history` query needs no help, since the reader keeps what it has.
-    failed = {query.partition(".")[0] for query in latest.failures if not query.endswith(".history")}
+    failed = {query.partition(".")[0] for query in latest.failures if not query.endswith(_DISPENSABLE)}
     lacking = failed | (before.keys() - latest.resources.keys())
     fallbacks = {name: _fallback(name, latest, before[name]) for name in lacking & before.keys()}
     if not fallbacks:
@@ -52,7 +56,9 @@ def _fallback(name: str, latest: SignalHistory, before: ResourceReadings) -> Res
     If only the workload query failed, only the workload values come from the previous readings.
     """
     current = latest.resources.get(name)
-    failed = {query for query in latest.failures if query.partition(".")[0] == name} - {f"{name}.history"}
+    failed = {
+        query for query in latest.failures if query.partition(".")[0] == name and not query.endswith(_DISPENSABLE)
+    }
     if current is None or failed != {f"{name}.workload"}:
         return before
     return replace(current, workload=before.workload, history=before.history)

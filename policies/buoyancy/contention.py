@@ -179,7 +179,9 @@ def _subtract_load(saturation: Saturation, taken: Floats, *, peak: Floats) -> Sa
     pressure = np.where(eased, 0.0, saturation.pressure)
     scores = np.where(taken != 0, left + pressure, saturation.scores)  # avoid rounding errors on nodes that no pod left
     dropped = np.isfinite(saturation.scores) & ~np.isfinite(scores)
-    return replace(saturation, scores=scores, pressure=pressure, whole=saturation.whole & ~dropped)
+    fallen = np.fmax(0.0, saturation.pressure - pressure)[:, :, -1]
+    doubt = np.maximum(0.0, saturation.doubt - fallen)
+    return replace(saturation, scores=scores, pressure=pressure, doubt=doubt, whole=saturation.whole & ~dropped)
 
 
 def _seen_before(saturation: Saturation, arithmetic: ResourceArithmetic) -> float:

@@ -8,8 +8,8 @@ For example, a node with CPU at 0.7 and memory at 0.4 has a headroom of 0.3. If 
 its buoyancy is 0.1. An unknown value is left out of the minimum, and never counts as zero.
 
 A node has two buoyancies. The one for scoring uses every reading. The one for the filter can refuse a node, so it uses
-only verified readings, which are those whose age is known. By default (`includeSlack: score`) the filter also ignores
-slack, and goes by headroom alone. Slack can refuse a node only with `includeSlack: filter`.
+only verified readings, which are those whose age is known, and leaves out their doubt (see `saturation.py`). By default
+(`includeSlack: score`) the filter also ignores slack. Slack can refuse a node only with `includeSlack: filter`.
 
 "Score" has two meanings. A resource's score is its saturation, where high is bad: 1 means full. A node's score is its
 priority for kube-scheduler, from 0 to 4, where high is good.
@@ -145,8 +145,11 @@ class _Newest:
     row: Mapping[str, int]
     resources: tuple[str, ...]
     verified: tuple[bool, ...]
+    needed: tuple[bool, ...]
     scores: Floats
     pressure: Floats
+    doubt: Floats
+    cpu_waits: Floats
     whole: Flags
     states: NDArray[np.uint8]
     slack: Floats
@@ -214,7 +217,7 @@ def score_nodes(
     # A pod that was just bound does not show in the measurements yet, so its expected load is added.
     saturations = with_load(newest.scores, assumed)  # high is bad
     all_headroom = headroom(saturations)
-    verified_saturations = np.where(saturation.verified[:, None], saturations, np.nan)
+    verified_saturations = np.where(saturation.verified[:, None], with_load(saturations, -newest.doubt), np.nan)
     verified_headroom = headroom(verified_saturations)
     by_score = score_buoyancy(all_headroom, newest.slack, include_slack)
     priorities = node_scores(by_score)  # high is good
@@ -225,7 +228,7 @@ def score_nodes(
         filter_buoyancy=filter_buoyancy(verified_headroom, newest.verified_slack, include_slack),
         score_buoyancy=by_score,
         scores=priorities,
-        full=newest.whole.all(axis=0) & np.isfinite(all_headroom),
+        full=newest.whole[saturation.needed].all(axis=0) & np.isfinite(all_headroom),
         known=np.isfinite(by_score),
         loads=assumed,
         newest=newest,
@@ -241,8 +244,11 @@ def _newest(saturation: Saturation, slacks: NodeSlacks, include: IncludeSlack) -
         row=saturation.row,
         resources=saturation.resources,
         verified=tuple(saturation.verified.tolist()),
+        needed=tuple(saturation.needed.tolist()),
         scores=saturation.scores[:, :, -1],
         pressure=saturation.pressure[:, :, -1],
+        doubt=saturation.doubt,
+        cpu_waits=saturation.cpu_waits,
         whole=saturation.whole[:, :, -1],
         states=saturation.states[:, :, -1],
         slack=_by_node(saturation.nodes, slacks.any),
@@ -264,10 +270,13 @@ def _standing(newest: _Newest, row: int, loads: Sequence[float]) -> NodeStanding
     absent: dict[str, str] = {}
     assumed: dict[str, float] = {}
     pressure: dict[str, float] = {}
+    doubt: dict[str, float] = {}
+    complete = True
     for layer, resource in enumerate(newest.resources):
         measured = newest.scores.item(layer, row)
         if not newest.whole.item(layer, row):
             absent[resource] = Freshness(newest.states.item(layer, row)).name.lower()
+            complete = complete and not newest.needed[layer]
         if math.isnan(measured):
             continue
         scores[resource] = score = max(measured + loads[layer], 0.0)
@@ -275,8 +284,10 @@ def _standing(newest: _Newest, row: int, loads: Sequence[float]) -> NodeStanding
             assumed[resource] = loads[layer]
         if (from_pressure := newest.pressure.item(layer, row)) > 0:
             pressure[resource] = from_pressure
+        if (doubtful := newest.doubt.item(layer, row)) > 0:
+            doubt[resource] = doubtful
         if newest.verified[layer]:
-            verified_scores.append(score)
+            verified_scores.append(max(score - doubtful, 0.0))
     # This is the formula of `score_buoyancy` and `filter_buoyancy` again, for plain numbers.
     room = 1.0 - max(scores.values()) if scores else None
     verified_room = 1.0 - max(verified_scores) if verified_scores else None
@@ -286,7 +297,7 @@ def _standing(newest: _Newest, row: int, loads: Sequence[float]) -> NodeStanding
     by_score = _lower_known(room, slack if newest.include != "off" else math.nan)
     return NodeStanding(
         node=newest.nodes[row],
-        confidence=_confidence(by_score, room=room, complete=not absent),
+        confidence=_confidence(by_score, room=room, complete=complete),
         headroom=room,
         slack=None if math.isnan(slack) else slack,
         filter_buoyancy=by_filter,
@@ -297,6 +308,8 @@ def _standing(newest: _Newest, row: int, loads: Sequence[float]) -> NodeStanding
         assumed=assumed,
         absent=absent,
         pressure=pressure,
+        doubt=doubt,
+        cpu_waits=None if math.isnan(waits := newest.cpu_waits.item(row)) else waits,
     )
 
 

@@ -84,6 +84,7 @@ class _Resource:
     least_use: float
     load: Floats
     peak: Floats
+    doubt: Floats  # the part of the load that may be no shortage; it has a cost, but makes no node unsafe
 
     @property
     def unknown_use(self) -> float:
@@ -239,6 +240,7 @@ class RiskRanking:
         # The pod itself suffers for that long. The slope in `_added_overload` would miss it if the pod is large.
         overloaded_time = time_above(load, self._model.limit, self._chances)
 
+        load -= resource.doubt.take(rows)[:, None]
         # Most pods use far less than they request, so a request alone must not cost a workload its spread.
         if not self._estimator.has_history(workload, resource.name):
             load -= (1 - _SURE_SHARE) * pod_load
@@ -287,7 +289,7 @@ class RiskRanking:
         for resource in self._resources:
             if resource is not self._cpu:
                 added = use[resource.columns].max() * resource.share_per_unit.take(rows)
-                is_safe &= resource.peak.take(rows) + added <= self._model.limit
+                is_safe &= resource.peak.take(rows) - resource.doubt.take(rows) + added <= self._model.limit
         if self._services is not None:
             is_safe &= self._services.risks(service_of(pod, self._tolerances), rows, cores).danger == Danger.NONE
         found[asked.nonzero()[0][fits]] = is_safe
@@ -428,6 +430,7 @@ class RiskRanking:
                         least_use=least,
                         load=load,
                         peak=peak,
+                        doubt=np.zeros(len(nodes)),
                     )
                 )
         return found
@@ -436,17 +439,20 @@ class RiskRanking:
         standings = self._standings
         newest = self._standings.newest
         scores = with_load(newest.scores[:, rows], assumed)
+        certain = with_load(scores, -newest.doubt[:, rows])
         known = standings.full[rows]
         weights = np.zeros((len(workloads), self._weights.shape[1]))
         for place, resource in enumerate(self._resources):
             capacity = resource.capacity[rows]
             pressure = self._estimator.saturation.pressure[resource.index, rows, -1]
-            present = present_load(scores[resource.index], pressure, self._buoyancy) * capacity
+            load = present_load(scores[resource.index], pressure, self._buoyancy)
+            certain_pressure = np.maximum(0.0, pressure - newest.doubt[resource.index, rows])
+            resource.doubt[rows] = load - present_load(certain[resource.index], certain_pressure, self._buoyancy)
             changes = self._estimator.node_deviations(resource.name, workloads)
             if self._services is not None and resource is self._cpu:  # limits are learned without pressure
                 use = expected_use((scores[resource.index] - pressure) * capacity, changes)
                 self._services.fill(rows, workloads, use=use, capacity=capacity)
-            nodes = NodeLoads(use=expected_use(present, changes), capacity=capacity, model=self._model)
+            nodes = NodeLoads(use=expected_use(load * capacity, changes), capacity=capacity, model=self._model)
             weights[:, resource.columns] = marginal_overload(nodes)
             resource.load[rows] = nodes.load
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
@@ -458,9 +464,9 @@ class RiskRanking:
         ceilings = node_scores(np.fmin(rest, 1.0)) * (headroom(scores) > 0)
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
-        self._fill_contention(rows, scores, ranked=known)
+        self._fill_contention(rows, scores, certain, ranked=known)
         if self._cpu is not None:
-            self._fill_busy_room(rows, scores, self._cpu, ranked=known)
+            self._fill_busy_room(rows, certain, self._cpu, ranked=known)
 
     def _fill_busy_room(self, rows: slice, scores: Floats, cpu: _Resource, *, ranked: Flags) -> None:
         """Note the cores that each node has left at its peak. It has none if its load makes pods move off it."""
@@ -468,20 +474,22 @@ class RiskRanking:
         rest = filter_buoyancy(headroom(np.delete(scores, cpu.index, axis=0)), newest.slack[rows], newest.include)
         lacks_only_cpu = ranked & ~below(rest, self._buoyancy.filter_below)
         full = 1.0 - self._buoyancy.deschedule_below
-        room = (full - cpu.peak[rows]) * cpu.capacity[rows]
+        room = (full - cpu.peak[rows] + cpu.doubt[rows]) * cpu.capacity[rows]
         self._busy_room[rows] = np.where(lacks_only_cpu & (scores[cpu.index] < full), room, -math.inf)
 
-    def _fill_contention(self, rows: slice, scores: Floats, *, ranked: Flags) -> None:
+    def _fill_contention(self, rows: slice, scores: Floats, certain: Floats, *, ranked: Flags) -> None:
         """Judge what no forecast covers: pressure, missed SLOs, and whatever is known of a partly measured node."""
         newest = self._standings.newest
         threshold = self._buoyancy.filter_below
         present_headroom = headroom(scores)
         unforecast_headroom = np.where(ranked, headroom(scores[self._others]), present_headroom)
         contended = below(unforecast_headroom, threshold + NEAR_LIMIT)
+        congested = below(headroom(certain), threshold)
+        contended |= below(present_headroom, threshold) & ~congested  # it may be overloaded
         if newest.include != "off":
             contended |= newest.slack[rows] <= 0
         self._contention_costs[rows] = np.where(contended, _CONTENDED_COST, 0.0)
-        self._congested[rows] = below(present_headroom, threshold)
+        self._congested[rows] = congested
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

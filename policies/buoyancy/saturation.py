@@ -1,6 +1,6 @@
 """The saturation of a resource, which puts CPU, memory and every other resource on one scale.
 
-    raw        = use, plus pressure once the use reaches the gate
+    raw        = use, without page cache, plus pressure once the use reaches the gate
     saturation = max(0, (raw - zero) / (full - zero))
 
 0 is idle, 1 is saturated, and more than 1 is oversubscribed. Pressure is the share of time that tasks wait for the
@@ -8,6 +8,13 @@ resource. For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 w
 
 `compute_saturation` applies this to every resource, node and evaluation time. A missing or stale reading gives a
 missing score (NaN), never 0. The code calls a saturation a score, and the design calls it `R`.
+
+A part of a score may be no shortage at all. That part is its *doubt*:
+
+* A working set may be page cache, as far as the source cannot tell.
+* Pressure that the use does not explain may come from a pod's own limit.
+
+Such a node is no destination of a move, and new pods avoid it. But doubt costs no workload its spread.
 
 Setting `full` below `zero` inverts the scale, as for free memory. A node that reboots within one rate window reads as
 busy until that window has passed.
@@ -21,8 +28,9 @@ from typing import Final, overload
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.model.kubelet import IO
 from policies.model.signals import ResourceSignal, Signals
-from policies.values.resources import CPU, Resources
+from policies.values.resources import CPU, MEMORY, Resources
 from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, States
 
 type Flags = NDArray[np.bool_]
@@ -34,6 +42,7 @@ TOLERANCE: Final = 1e-9
 # pressure is therefore estimated, with numbers that make a use above 0.9 count as oversubscribed.
 _WAITING_FROM: Final = 0.85
 _WAITING_SLOPE: Final = 2.0
+_CLEARLY_LONGER: Final = 0.2  # share of time; arbitrary: real servers get their work in bursts
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +69,7 @@ def normalise(raw: Floats, anchors: Anchors) -> Floats:
 def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
     """Add pressure to usage wherever usage reaches the gate, the level at which pressure starts to count.
 
-    Below the gate pressure is ignored, because on an idle node it comes from the pods' own limits. If the gate is
+    Below the gate pressure is ignored, because on an idle node it does not come from neighbours. If the gate is
     reached but pressure is missing, the result is the usage alone. That is only a lower bound, which the caller must
     mark (see `pressure_lacking`).
     """
@@ -72,6 +81,15 @@ def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
 def estimated_pressure(use: Floats) -> Floats:
     """Return the CPU pressure assumed for a node that cannot report any: `2 * (use - 0.85)`, and at least 0."""
     return np.maximum(0.0, _WAITING_SLOPE * (use - _WAITING_FROM))
+
+
+def stalls(use: Floats, waits: Floats) -> Flags:
+    """Return on which nodes tasks wait clearly longer than the use can explain.
+
+    Even on a single CPU, random arrivals queue for only the square of the use. More than that comes from a pod's own
+    limit, or from a node that delivers less than it declares.
+    """
+    return np.asarray(waits > use**2 + _CLEARLY_LONGER)
 
 
 def pressure_lacking(use: Floats, pressure: Floats, gate: float) -> Flags:
@@ -101,6 +119,8 @@ class Saturation:
 
     The pressure of the nodes in `by_use` is estimated. A resource that a node cannot measure has no score there, but is
     `whole`: the node is judged by the others.
+
+    `doubt` (K x N) and `cpu_waits` (N) are of the newest evaluation. The latter is the CPU pressure at any use, or NaN.
     """
 
     times: Floats
@@ -115,6 +135,8 @@ class Saturation:
     newest_sample: Floats
     pressure: Floats
     gates: Floats
+    doubt: Floats
+    cpu_waits: Floats
     by_use: frozenset[str] = frozenset()
 
     @property
@@ -122,10 +144,15 @@ class Saturation:
         """Return the newest evaluation time."""
         return float(self.times[-1])
 
+    @property
+    def needed(self) -> Flags:
+        """The resources without which a node does not count as measured. Its disks only rank it behind the others."""
+        return np.array([name != IO or len(self.resources) == 1 for name in self.resources], np.bool_)
+
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Layer:
-    """One resource's slice of a `Saturation`: N x T arrays, and the newest sample by node."""
+    """One resource's slice of a `Saturation`: N x T arrays, and what is known of the newest sample by node."""
 
     scores: Floats
     states: States
@@ -134,6 +161,8 @@ class _Layer:
     newest_sample: Floats
     pressure: Floats
     gate: float
+    doubt: Floats
+    waits: Floats
 
 
 def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Sequence[str]) -> Saturation:
@@ -162,6 +191,8 @@ def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Seque
         newest_sample=_stack([layer.newest_sample for layer in layers], shape[:1], np.float64),
         pressure=_stack([layer.pressure for layer in layers], shape, np.float64),
         gates=np.array([layer.gate for layer in layers], dtype=np.float64),
+        doubt=_stack([layer.doubt for layer in layers], shape[:1], np.float64),
+        cpu_waits=layers[resources.index(CPU)].waits if CPU in resources else np.full(len(names), np.nan),
         by_use=estimated_nodes,
     )
 
@@ -175,20 +206,30 @@ def _score_resource(history: SignalHistory, signal: ResourceSignal, *, name: str
     """Compute the saturation of one resource on every node."""
     readings = history.resources.get(name) or ResourceReadings(node=Grid.empty())
     use = _aligned(readings.node, nodes, times=history.times, what=f"{name}.node")
-    raw = use.values
+    used = use.values
+    certain = None  # what is left of a raw value without its doubt, if it has any
+    if name == MEMORY and signal.node_per == "allocatable":
+        cache = _aligned(readings.cache or Grid.empty(), nodes, times=history.times, what=f"{name}.cache").values
+        certain = np.fmax(used - cache, 0.0)  # where the cache is not measured, all of the working set may be cache
+        if not readings.cache_is_bound:
+            used = np.where(np.isnan(used - cache), used, certain)
+
+    raw = used
     states = use.states
     verified = readings.node.verified
     only_lower_bound = np.zeros(raw.shape, dtype=np.bool_)
-
+    waits = np.full(raw.shape, np.nan)
     if signal.pressure is not None:
         grid = readings.pressure or Grid.empty()
         pressure = _aligned(grid, nodes, times=history.times, what=f"{name}.pressure")
+        waits = pressure.values
         if readings.by_use:
-            estimated = np.where(_among(nodes, readings.by_use), estimated_pressure(use.values), pressure.values)
-            pressure = replace(pressure, values=estimated)
-        raw = gated(use.values, pressure.values, signal.gate)
+            waits = np.where(_among(nodes, readings.by_use), estimated_pressure(used), waits)
+        raw = gated(used, waits, signal.gate)
+        if name == CPU:
+            certain = used + estimated_pressure(used)
         # A busy node without a pressure reading may be worse off than its use shows. Its state says what is missing.
-        only_lower_bound = pressure_lacking(use.values, pressure.values, signal.gate)
+        only_lower_bound = pressure_lacking(used, waits, signal.gate)
         states = np.where(only_lower_bound, pressure.states, use.states)
         verified = verified and (grid.verified or not grid.objects)
 
@@ -206,9 +247,15 @@ def _score_resource(history: SignalHistory, signal: ResourceSignal, *, name: str
         whole=whole,
         verified=verified,
         newest_sample=use.newest_sample,
-        pressure=np.maximum(0.0, scores - normalise(use.values, anchors)),
+        pressure=np.maximum(0.0, scores - normalise(used, anchors)),
         gate=math.nan if signal.pressure is None else (signal.gate - anchors.zero) / anchors.span,
+        doubt=np.fmax(0.0, _newest(scores) - normalise(_newest(raw if certain is None else certain), anchors)),
+        waits=_newest(waits),
     )
+
+
+def _newest(values: Floats) -> Floats:
+    return values[:, -1] if values.shape[1] else np.full(len(values), np.nan)
 
 
 def _among(nodes: Sequence[str], names: Collection[str]) -> Flags:
@@ -275,7 +322,8 @@ def trim_history(history: SignalHistory, *, span: float) -> SignalHistory:
 
 def _cut_readings(readings: ResourceReadings, kept: Flags) -> ResourceReadings:
     pressure = None if readings.pressure is None else _cut(readings.pressure, kept)
-    return replace(readings, node=_cut(readings.node, kept), pressure=pressure)
+    cache = None if readings.cache is None else _cut(readings.cache, kept)
+    return replace(readings, node=_cut(readings.node, kept), pressure=pressure, cache=cache)
 
 
 def _cut(grid: Grid, kept: Flags) -> Grid:
@@ -285,14 +333,15 @@ def _cut(grid: Grid, kept: Flags) -> Grid:
 
 
 def coverage(saturation: Saturation, *, among: Collection[str]) -> float:
-    """Return the share of the named nodes whose verified resources are all complete at the newest evaluation.
+    """Return the share of the named nodes whose verified and needed resources are complete at the newest evaluation.
 
     A resource is verified if it has an `age` query. Other resources are ignored, as they never cause an eviction.
     Without nodes or verified resources the share is 0.
     """
-    if not among or not saturation.verified.any() or not len(saturation.times):
+    counted = saturation.verified & saturation.needed
+    if not among or not counted.any() or not len(saturation.times):
         return 0.0
-    covered = np.all(saturation.whole[saturation.verified][:, :, -1], axis=0)
+    covered = np.all(saturation.whole[counted][:, :, -1], axis=0)
     rows = [saturation.row[name] for name in among if name in saturation.row]
     return float(np.count_nonzero(covered[rows])) / len(among)
 

@@ -3,6 +3,8 @@
 Without the move, the source would carry the replacement's use and the destination would not. The difference in overload
 is sampled for an hour and summed in the move's record. A sample with a missing value is skipped, never taken as 0.
 
+A move for CPU load must also leave some pod better off, and the moved pod no worse (`cpu_outcome.py`).
+
 Resources that do not add up are judged by headroom before and after, once no window of the policy reaches back to the
 old placement. If the restart itself cured a pod's CPU use, its move counts as in vain.
 """
@@ -15,6 +17,7 @@ from typing import Final
 from policies.buoyancy.contention import NOTABLE_SHARE
 from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.buoyancy.saturation import capacity_ratio
+from policies.eviction.cpu_outcome import describe_outcome, has_failed_pods
 from policies.model.policy import Policy
 from policies.model.rules.load import SOFT_SLO
 from policies.values.cluster import Cluster
@@ -54,6 +57,8 @@ def is_no_better(record: EvictionRecord) -> bool:
 
     A move for an objective must have brought the service within it. Without slack, `soft-slo` goes by headroom.
     """
+    if record.is_correction:  # the node that it left only looked idle
+        return False
     before = record.verification.before
     after = record.verification.after
     if _is_for_objective(record) and ("slack" in after or record.for_services):
@@ -111,6 +116,10 @@ def describe_benefit(benefit: Benefit) -> str:
 
 def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
     """Describe what a move has achieved for its purpose: an objective, or else less overload."""
+    if (failure := describe_outcome(record)) is not None:
+        return failure
+    if record.is_correction and benefit.verdict is Verdict.HELPED:
+        return "the pod gets its CPU again"
     has_cured = "slack" in record.verification.before and benefit.verdict is Verdict.HELPED and _is_cured(record)
     if not _is_for_objective(record) and (_has_cut_overload(benefit) or not has_cured):
         fall = _describe_fall_in_load(record) if benefit.verdict is Verdict.HELPED else None
@@ -194,6 +203,9 @@ def judge_moves(
     for record in moves:
         if not is_due(record, cluster.now):
             continue
+        if has_failed_pods(record):
+            yield record, Benefit(verdict=Verdict.IN_VAIN, at=cluster.now, final=True)
+            continue
         resource = _contended(record)
         if record.verification.landing in _FAILED or (record.verification.before and resource not in use):
             # There is no use to put back, so the measurements before and after the move decide.
@@ -237,7 +249,7 @@ def _with_sample(record: EvictionRecord, sample: Mapping[str, float], *, now: fl
 
 
 def _verdict(record: EvictionRecord, benefit: Benefit, policy: Policy) -> Verdict:
-    if _has_cut_overload(benefit) and not _is_for_objective(record):
+    if (_has_cut_overload(benefit) and not _is_for_objective(record)) or (record.is_correction and benefit.seconds):
         return Verdict.HELPED
     before = record.verification.before
     after = record.verification.after

@@ -66,7 +66,7 @@ class ClusterForecast:
 
     @cached_property
     def measured(self) -> Mapping[str, NodeStanding]:
-        """The scores of the nodes that have a fresh value for every resource, and at least one value of known age."""
+        """The scores of the nodes that are fully measured, with at least one value of known age."""
         standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
         return {name: standing for name, standing in standings if is_fully_measured(standing)}
 
@@ -97,7 +97,7 @@ class ClusterForecast:
         """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
         context = self.context
         observed = filter(context.counts, context.view.records.where(is_observed)) if context.observing else ()
-        return frozenset(record.pod_uid for record in (*_in_flight(context), *observed))
+        return frozenset(record.pod_uid for record in (*moves_in_flight(context), *observed))
 
     def stays(self, pod: Pod) -> bool:
         """Return whether a pod will still be on its node after the moves that are chosen or in flight."""
@@ -112,6 +112,14 @@ class ClusterForecast:
     def young(self) -> Mask:
         """The mask of the nodes that have been Ready for less than `minPodAge`."""
         return self.occupancy.rows.named(newly_ready(self.context.cluster, self.context.policy.eviction.min_pod_age))
+
+    @cached_property
+    def cpu_waits(self) -> Floats:
+        """Each node's CPU pressure at any usage, or NaN."""
+        if isinstance(table := self.standings, Standings):
+            return np.append(table.newest.cpu_waits, np.nan).take(self._places(table))
+        standings = map(table.get, self.occupancy.rows.row)
+        return np.array([standing and standing.cpu_waits for standing in standings], np.float64)
 
     @cached_property
     def slack(self) -> Floats:
@@ -283,7 +291,8 @@ def without_moves(context: EvictionContext, occupancy: Occupancy) -> ClusterFore
     return ClusterForecast(context=context, standings=context.standings, troubled=context.troubled, occupancy=occupancy)
 
 
-def _in_flight(context: EvictionContext) -> list[EvictionRecord]:
+def moves_in_flight(context: EvictionContext) -> list[EvictionRecord]:
+    """Return the moves whose replacement has not been Ready for long enough yet."""
     since = context.now - context.policy.eviction.landing_timeout
     recent = context.view.records.recent(after=since, besides=_may_take_longer)
     return [record for record in recent if is_in_flight(record, context)]
@@ -295,7 +304,7 @@ def _may_take_longer(record: EvictionRecord) -> bool:
 
 def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
     """Yield the in-flight evictions whose replacement is not yet bound to a node in the snapshot."""
-    for record in _in_flight(context):
+    for record in moves_in_flight(context):
         if record.verification.node is not None:
             continue
         replacement = context.cluster.pods.get(record.verification.replacement_uid or "")

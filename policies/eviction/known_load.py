@@ -34,7 +34,8 @@ class Samples:
     The scores include every pod that was bound before `since` (Unix seconds), and those in `assumed` (UIDs). `use` is
     in cores or base units, by resource and UID. `failure` is why moves must wait for the signals. `overloading` says,
     by the UID of a surging pod, why it is better off where it is. `recent_cpu` has, by UID, the last minutes of the
-    pods with a sign of work in progress.
+    pods with a sign of work in progress. `starving` has the nodes on which a pod without a CPU limit was found to wait,
+    although their usage is low.
     """
 
     saturation: Saturation | None = None
@@ -45,6 +46,7 @@ class Samples:
     failure: str | None = None
     overloading: Mapping[str, str] = field(default_factory=dict)
     recent_cpu: Mapping[str, RecentCpu] = field(default_factory=dict)
+    starving: Collection[str] = ()
 
     def include(self, pod: Pod) -> bool:
         """Return whether a bound pod's load is part of its node's scores."""

@@ -145,8 +145,8 @@ class ResourceSignal(Section):
     )
     cache: Query | None = Field(
         default=None,
-        description="With `nodePer`, the bytes of page cache in the pods' working set. The rule `memory` leaves a "
-        "node alone that is full only of cache.",
+        description="With `nodePer`, the bytes of page cache in the pods' working set. They are no part of "
+        "the load. Without this query, only a rising working set moves a pod.",
     )
     pressure: Query | None = Field(
         default=None, description="The node's CPU pressure (PSI `some`, 0 to 1), which Bayplan adds to the load."

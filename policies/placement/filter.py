@@ -279,6 +279,8 @@ def _checks_for(view: PlacementView, offered: Collection[str]) -> tuple[Check, .
         return _CHECKS_OF_PLANNED_POD
     if view.reserved is NOTHING_RESERVED:
         return _CHECKS_WITHOUT_RESERVED_NODES
+    if (own := view.reserved.own) is not None and own.record.is_correction and own.node in offered:
+        return _CHECKS_OF_CORRECTION
     return CHECKS
 
 
@@ -538,6 +540,14 @@ def check_checked_node(_pod: Pod, nodes: CandidateNodes, view: PlacementView) ->
     return Reason.DESTINATION, [name for name in nodes.left if name != chosen]
 
 
+def _check_correction(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Send a pod that a move has left worse off to its destination, unless a plan has taken that."""
+    own = view.reserved.own
+    if own is None or own.node not in nodes.left or nodes.safe:
+        return Reason.DESTINATION, []
+    return Reason.DESTINATION, [name for name in nodes.left if name != own.node]
+
+
 def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
 
@@ -596,5 +606,7 @@ _CHECKS_WITHOUT_RESERVED_NODES: Final[tuple[Check, ...]] = (
     *_LOAD_CHECKS,
     *_KEPT_ROOM_CHECKS,
 )
+# A correction may return a pod to the busy node that its workload is steered away from.
+_CHECKS_OF_CORRECTION: Final[tuple[Check, ...]] = (*_PLAN_CHECKS, _check_correction)
 # A pod that is offered its planned node gets that node, whatever the other checks would say.
 _CHECKS_OF_PLANNED_POD: Final[tuple[Check, ...]] = (check_destination,)

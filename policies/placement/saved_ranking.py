@@ -11,7 +11,6 @@ from policies.buoyancy.ranking import RiskRanking
 from policies.buoyancy.saturation import Saturation
 from policies.buoyancy.slo_cost import placement_tolerances
 from policies.eviction.context import EvictionContext
-from policies.model.kubelet import IO
 from policies.model.policy import Policy
 from policies.scope import service_of, workload_of
 from policies.values.pods import Pod
@@ -85,10 +84,9 @@ def _saturation(standings: Sequence[NodeStanding], policy: Policy, *, now: float
     score_rows = [[standing.scores.get(name, np.nan) for standing in standings] for name in resources]
     whole_rows = [[name not in standing.absent for standing in standings] for name in resources]
     pressure_rows = [[standing.pressure.get(name, 0.0) for standing in standings] for name in resources]
+    doubt_rows = [[standing.doubt.get(name, 0.0) for standing in standings] for name in resources]
     scores = np.array(score_rows).reshape(shape)
-    whole = np.array(whole_rows, np.bool_).reshape(shape)
-    optional = [policy.signals.source == "kubelet" and name == IO for name in resources]  # for lack of PSI
-    whole &= np.isfinite(scores) | np.array(optional, np.bool_)[:, None, None]
+    whole = np.array(whole_rows, np.bool_).reshape(shape) & np.isfinite(scores)
     return Saturation(
         times=np.array([now]),
         step=1.0,
@@ -102,4 +100,6 @@ def _saturation(standings: Sequence[NodeStanding], policy: Policy, *, now: float
         newest_sample=np.full(shape[:2], now),
         pressure=np.array(pressure_rows).reshape(shape),
         gates=np.full(len(resources), np.nan),
+        doubt=np.array(doubt_rows).reshape(shape[:2]),
+        cpu_waits=np.array([standing.cpu_waits for standing in standings], np.float64),
     )

@@ -44,7 +44,7 @@ from policies.slo.evaluation import LiveBoundPods, Objective, evaluate_objective
 from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, has_latency_annotation
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, as_evidence
-from policies.values.pods import Pod
+from policies.values.pods import Pod, lowest_cpu_limit
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
@@ -69,7 +69,7 @@ class SignalAnalysis:
     `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
     `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
     `past_memory_failure` concerns only the nodes that are short of memory.
-    `pod_pressure` is the CPU pressure of those pods and their neighbours, where the source has it.
+    `pod_pressure` is the CPU pressure of the pods on nodes that are short of CPU, where the source has it.
     """
 
     cluster: Cluster
@@ -317,7 +317,7 @@ def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:
     nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
     pods = [pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node)]
     pods.extend(lasting_misses(analysis))
-    return [pod for pod in pods if pod.limits[CPU]]
+    return [pod for pod in pods if lowest_cpu_limit(pod)]
 
 
 def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAnalysis:

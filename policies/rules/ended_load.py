@@ -92,6 +92,8 @@ def _resource(candidate: Candidate, analysis: SignalAnalysis) -> str | None:
 
 def _limit(candidate: Candidate, policy: Policy) -> float | None:
     """Return the score that a node must exceed for a rule to move its pods; None if the rule rests on no rate."""
+    if candidate.is_correction:
+        return None
     if candidate.tolerated_use is not None:
         return candidate.tolerated_use - MARGIN
     rule = candidate.rule

@@ -15,7 +15,7 @@ from policies.model.rules.soft import EvenOutRule, LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.rules.balance import even_out, low_utilization, soft_placement
 from policies.rules.base import Rule, RuleInput
-from policies.rules.load import expected_overload, memory, overloaded_nodes
+from policies.rules.load import corrections, expected_overload, memory, overloaded_nodes
 from policies.rules.repair import stuck, violations
 from policies.rules.slo import missed_objectives, soft_slo
 from policies.values.evictions import Candidate
@@ -27,7 +27,13 @@ __all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for", "typical_candi
 # the limits before it.
 RULES: Final = (
     Rule(name=soft_slo.NAME, propose=lambda given: soft_slo.propose(given.signals)),
-    Rule(name=overloaded_nodes.NAME, propose=lambda given: overloaded_nodes.propose(given.signals)),
+    Rule(
+        name=overloaded_nodes.NAME,
+        propose=lambda given: (
+            *corrections.propose(given, overloaded_nodes.NAME),
+            *overloaded_nodes.propose(given.signals),
+        ),
+    ),
 )
 
 # These run if the policy lists them. Each builds a rule from its settings. The most urgent come first.

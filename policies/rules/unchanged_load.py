@@ -45,7 +45,7 @@ class LoadSinceDecision:
     def check(self, victim: Victim, rule: Rule) -> Refusal | None:
         """Refuse a move unless its source still needs it, and its destination still has the room."""
         source = victim.candidate.node
-        if _relieves_node(rule):
+        if _relieves_node(rule) and not victim.candidate.is_correction:
             resource = MEMORY if isinstance(rule.settings, MemoryRule) else self.then.contention.contested_on(source)
             if refusal := self._check_still_overloaded(source, resource or ""):
                 return refusal

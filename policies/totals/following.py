@@ -10,6 +10,7 @@ from typing import Final
 
 from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.eviction.benefit import OBSERVE_FOR, MeasuredUse, was_proposed_for_load
+from policies.eviction.cpu_outcome import helped_nobody
 from policies.model.policy import Policy
 from policies.scope import workload_of
 from policies.values.cluster import Cluster
@@ -66,7 +67,7 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     # A listed pod's step is not followed, and half of a swap would gain too much.
     halves = (record for record in observed if _has_partner(record) and policy.acts_in(record.namespace))
     halved = {node for record in halves for node in (record.node, record.destination)}
-    moves = [record for record in recent if record.counts] + [
+    moves = [record for record in recent if record.counts and not helped_nobody(record)] + [
         record
         for record in observed
         if not policy.acts_in(record.namespace)

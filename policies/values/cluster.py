@@ -71,6 +71,7 @@ REMOVAL_TAINTS: Final = frozenset(
 )
 _NOT_READY: Final = frozenset({"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"})
 _CORDONED: Final = "node.kubernetes.io/unschedulable"
+_JOINS_WITHIN: Final = 600.0  # seconds from a node's creation until it is first Ready; arbitrary
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,12 +279,14 @@ def _asks(pod: Pod) -> bool:
 
 
 def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:
-    """Return the nodes that have not been Ready long enough to be the destination of a move.
-
-    Such a node looks idle while its pods start, and may be flapping.
-    """
+    """Return the nodes that have been Ready for less than `min_age` seconds."""
     young = takewhile(lambda node: ready_for(node, cluster.now) < min_age, derive(cluster.nodes, _last_ready_first))
     return frozenset(node.name for node in young)
+
+
+def has_been_unready(node: Node) -> bool:
+    """Return whether a node became Ready later than one that joins the cluster does."""
+    return node.ready_since is not None and node.ready_since - node.created_at > _JOINS_WITHIN
 
 
 def _last_ready_first(nodes: Mapping[str, Node]) -> list[Node]:

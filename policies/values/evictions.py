@@ -163,6 +163,11 @@ class _Facts:
     tolerated_use = _Figure("use.tolerated")  # the node's CPU use up to which that service is well
     is_trial = _Flag("trial")  # no samples show yet that another node would help that service
     is_second_try = _Flag("secondTry")  # the move that brought the pod here made it slower
+    had_cores = _Figure("cpu.had")  # what the pod got before a move for CPU load, or before the one that is corrected
+    others_got = _Figure("cpu.othersGot")  # the cores of its neighbours, without those that only take what is free
+    cpu_waits = _Figure("cpu.waits")  # its node's pressure, also where that is no part of the score
+    is_correction = _Flag("correction")  # a move for CPU load has left the pod worse off
+    got_cores = _Figure("cpu.got")  # what it gets since then
     excess_use = _Figure("use.excess")  # the share of the node's CPU that neighbours must free
     overload_gain = _Figure("overload.gain")
     overload_price = _Figure("overload.price")
@@ -242,6 +247,7 @@ class Candidate(_Facts):
     surge: bool = False
     replacement: str | None = None
     memory_lasts: float | None = None  # seconds until its node runs out of memory, at the present rate
+    objection: Refusal | None = None  # why its own rule sees no use in moving it
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

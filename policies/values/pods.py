@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import Any, Final
 
 from policies.values.health import PodHealth
-from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
+from policies.values.resources import CPU, NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
 from policies.values.steering import ROLLS_BACK, STEERED_TO
 from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
@@ -284,6 +284,7 @@ class Pod:
     slot. During an in-place resize it is the larger of the desired and allocated amounts. `request_parts` breaks the
     total down, unless there is only one container. `as_created` means that the spec is known not to have changed since
     admission. `limits` bound the whole pod's CPU and memory; a container without one leaves the pod unbounded.
+    `container_cpu_limit` is the lowest CPU limit among several containers, in millicores; older snapshots have 0.
 
     `local_storage` names the volumes whose data a replacement would not get (emptyDir, hostPath and ephemeral).
     `node_volumes` describes the emptyDir and hostPath volumes among them. `claims` names the PersistentVolumeClaims,
@@ -356,6 +357,7 @@ class Pod:
     host_network: bool = False
     floating_tag: str = ""
     version: str = field(default="", compare=False)
+    container_cpu_limit: int = field(default=0, compare=False)
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"
@@ -385,6 +387,11 @@ class Pod:
 def live_pods(pods: Iterable[Pod]) -> list[Pod]:
     """Return the pods that have not ended. This is faster than checking `Pod.ended` on each pod."""
     return [pod for pod in pods if pod.phase not in _TERMINAL]
+
+
+def lowest_cpu_limit(pod: Pod) -> int:
+    """Return the lowest usage in millicores at which a part of the pod can be throttled, or 0 if none can."""
+    return pod.container_cpu_limit or pod.limits[CPU]
 
 
 def is_stateful(pod: Pod) -> bool:

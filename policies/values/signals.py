@@ -101,11 +101,12 @@ class ResourceReadings:
 
     `node` and `pressure` cover every evaluation time. `pod` and `workload` hold the usage per pod and per controller at
     the latest time only, so they have one column. `history` is the workloads' past usage. A field is None if the
-    policy does not define its query. Of `cache`, the bytes of page cache in `node`, only the newest column is used.
+    policy does not define its query.
+
+    `cache` is the page cache in `node`, in the same unit. With `cache_is_bound`, it may also be shared memory.
 
     Some nodes cannot report pressure at all, which differs from a lost sample. They are in `by_use` if their use must
-    stand in for it, and in `unsupported` if this resource is nothing but a pressure. Nodes are also in `unsupported`
-    while IO cannot be read, if it moves no pod.
+    stand in for it, and in `unsupported` if this resource is nothing but a pressure.
 
     Where `workload` may be minutes old, `replicas` says how many pods each of its sums is of.
     """
@@ -113,6 +114,7 @@ class ResourceReadings:
     node: Grid
     pressure: Grid | None = None
     cache: Grid | None = None
+    cache_is_bound: bool = False
     pod: Grid | None = None
     workload: Grid | None = None
     history: UseHistory | None = None
@@ -130,7 +132,7 @@ class SignalHistory:
     `resources` are keyed by the policy's resource names, `slos` by SLO name (in the indicator's own unit). `failures`
     gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
     unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window follows
-    the scrape interval. The failures of the queries in `borne` cost only some nodes, or a resource that moves no pod.
+    the scrape interval. The failures of the queries in `borne` cost only some nodes, the disks or the page cache.
 
     `slos` also has the indicators of objectives in one line. For those, `slo_ranges` holds the seconds that each value
     covers, ending with the newest column, and `unmeasured` says by workload why it has no value. `partly_measured` says
@@ -176,7 +178,7 @@ class Undecided:
 
 
 class Confidence(StrEnum):
-    """Whether all, some or none of a node's configured resources have fresh measurements."""
+    """Whether all, some or none of a node's resources have fresh measurements. `FULL` may lack that of the disks."""
 
     FULL = "full"
     PARTIAL = "partial"
@@ -206,3 +208,5 @@ class NodeStanding:
     assumed: Mapping[str, float] = field(default_factory=dict)
     absent: Mapping[str, str] = field(default_factory=dict)
     pressure: Mapping[str, float] = field(default_factory=dict)  # the part of each score that is waiting, not use
+    doubt: Mapping[str, float] = field(default_factory=dict)  # the part that may be page cache or throttling
+    cpu_waits: float | None = None  # the CPU pressure, also where it is no part of the score

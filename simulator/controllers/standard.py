@@ -23,6 +23,7 @@ from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 NODES: Final = kind_named("nodes", "")
 _UNREACHABLE: Final = "node.kubernetes.io/unreachable"
 _MONITOR_GRACE: Final = 50.0  # NodeMonitorGracePeriod
+_SANDBOX_RETRY: Final = 15.0
 _DEFAULT_TOLERATION: Final = 300.0  # added by the admission plugin DefaultTolerationSeconds
 
 
@@ -41,12 +42,14 @@ class Kubelets:
     """Starts bound pods after `start_after` seconds.
 
     A pod becomes Ready if `gets_ready` returns True, after the `initialDelaySeconds` of its readiness probes.
+    On the `broken` nodes, new pods stay Pending, as when a node has no pod addresses left.
     """
 
     def __init__(self, *, start_after: float = 0.0, gets_ready: Callable[[Raw], bool] = bool) -> None:
         self._start_after = start_after
         self._gets_ready = gets_ready
         self._resizes = DeferredResizes()
+        self.broken: set[str] = set()
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Start a pod that has just been bound, and grant the resizes that have come to fit."""
@@ -69,6 +72,9 @@ class Kubelets:
         if pod["spec"]["nodeName"] in writer.lost_nodes:
             return
         at = writer.clock.now()
+        if pod["spec"]["nodeName"] in self.broken:
+            writer.later(_SANDBOX_RETRY, lambda: self._start(key, uid, writer))
+            return
         status = (pod.get("status") or {}) | {"phase": "Running", "startTime": timestamp(at)}
         probes = (container.get("readinessProbe") or {} for container in pod["spec"].get("containers") or ())
         delay = max((probe.get("initialDelaySeconds", 0) for probe in probes), default=0)

@@ -119,6 +119,7 @@ class KubeletReader:
                 node=self._grid(names, cells[..., [_COLUMNS[name], -1]]),
                 pressure=None if signal.pressure is None else self._grid(names, cells[..., [CPU_PRESSURE, -1]]),
                 cache=None if signal.cache is None else self._grid(names, cells[..., -2:]),
+                cache_is_bound=True,
                 by_use=frozenset() if signal.pressure is None else by_use,
                 unsupported=by_use if name == IO else frozenset(),
             )
@@ -291,7 +292,7 @@ class KubeletReader:
             at=min(answer.at, now),  # a sample that was taken during the poll belongs to this evaluation
             node=_node_values(rates, answer, node),
             newest=_machine_values(self._windows[node.name].newest(), answer, node),
-            page_cache=answer.summary.page_cache,
+            page_cache=answer.summary.page_cache / capacity(node.allocatable, MEMORY),
             pods=previous.pods if previous is not None and previous.pods == pods else pods,
             values=rates.values[2:],
             lags=rates.lags[2:],

@@ -91,7 +91,7 @@ def _memory_lines(missing: Collection[Needed]) -> Iterator[str]:
     if Needed.NODE_MEMORY in missing:
         yield "available: off  # node_exporter's figures for the whole machine are missing"
     if Needed.PAGE_CACHE in missing:
-        yield "cache: off  # the pods' page cache is missing, so it counts as used memory"
+        yield "cache: off  # the pods' page cache is missing, so only a rising working set moves a pod"
     if Needed.MACHINE in missing:
         yield from _age("container_memory_working_set_bytes")
 

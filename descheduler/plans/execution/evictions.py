@@ -38,6 +38,7 @@ from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.slow_starts import extra_wait, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
+from policies.eviction.verdict.working_nodes import runs_ordinary_pod
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
 from policies.plans.autoscalers import AUTOSCALER
@@ -211,10 +212,34 @@ class DisruptionRunner:
         return None
 
     def _take_step(self, step: PlanEntry) -> StopReason | None:
+        if (stop_reason := self._await_first_pod(step)) is not None:
+            return stop_reason
         if step.surge:
             return self._begin_surge(step)
         # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
         return self._await_surges() or self._evict_outright(step)
+
+    def _await_first_pod(self, step: PlanEntry) -> StopReason | None:
+        """Wait until the first pod that the plan has moved to an empty node runs there, or has failed.
+
+        After a failure, the step's own check refuses that node.
+        """
+        watch = self._watch
+        eviction = watch.loaded.policy.eviction
+        ends = self._deps.clock.monotonic() + eviction.landing_timeout
+        while eviction.destination != "off" and self._deps.clock.monotonic() < ends:
+            steps = (other for other in watch.plan.disruptions if step.target and other.target == step.target)
+            if not any(other.uid in watch.evicted_at or other in self._surges.open for other in steps):
+                return None
+            cluster, progress = watch.look()
+            there = [pod for pod in cluster.pods.values() if pod.node == step.target]
+            if runs_ordinary_pod(there) or progress.abort is not None:
+                return None
+            if (stop_reason := watch.check(progress) or self._surges.advance(cluster)) is not None:
+                return stop_reason
+            if self._deps.pause(_STEP_POLL):
+                return None
+        return None
 
     def _confirm_eviction(self, step: PlanEntry) -> StopReason | None:
         """Wait until the pod watch shows an eviction. The next step must not be checked against a stale watch."""

@@ -24,16 +24,15 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
-from policies.values.surges import FAILURES, NOT_STARTING, Cause, Surge
+from policies.values.surges import FAILURES, NOT_STARTING, Surge
 
 # Seconds that a pod must stay Ready once it has lost its readiness: a crash loop is Ready between crashes. Arbitrary.
 _READY_FOR_AFTER_RELAPSE: Final = 300.0
 # Seconds after binding; arbitrary: by then the kubelet has retried four times.
-_BROKEN_FOR: Final = 120.0
+BROKEN_FOR: Final = 120.0
 _BROKEN_STATES: Final = frozenset(
     {"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError", "CrashLoopBackOff"}
 )
-_AVOID_NODE_FOR: Final = 6 * 3600.0  # seconds; arbitrary: several cool-downs, in which the other nodes get their turn
 _CRASHES: Final = 3  # restarts; the kubelet may show a container in a crash loop as terminated instead of waiting
 
 
@@ -61,7 +60,7 @@ def can_judge(record: EvictionRecord, view: ClusterIndex) -> bool:
 
 def why_broken(pod: Pod, now: float) -> str | None:
     """Return why a replacement need not be awaited any longer, or None."""
-    if pod.ready or pod.health is None or pod.bound_at is None or now - pod.bound_at < _BROKEN_FOR:
+    if pod.ready or pod.health is None or pod.bound_at is None or now - pod.bound_at < BROKEN_FOR:
         return None
     for container in pod.health.of({"main", "init"}):
         if container.state in _BROKEN_STATES:
@@ -334,36 +333,6 @@ def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> Evictio
     ready = (context.cluster.pods[uid] for uid in context.view.ready_in(ref))
     recovered = any(pod.created_at >= surge.started_at and (pod.ready_since or 0.0) <= ready_before for pod in ready)
     return None if recovered else record
-
-
-def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
-    """Return the nodes where a replacement from a pod's controller has lately failed, and none has run since."""
-    view = context.view
-    ref = context.cluster.workload_of.get(pod.uid)
-    failed = view.memo(_failed_on_a_node, lambda: _failed_on_a_node(context))
-    if not failed or not pod.owner:
-        return []
-    found = []
-    for record in failed.get((pod.namespace, pod.owner.name), ()):
-        on_node = view.pods_on.get(record.verification.node, ())
-        ready_siblings = (sibling for sibling in on_node if sibling.uid in view.ready_in(ref))
-        if not any(_is_new(sibling, record) for sibling in ready_siblings):
-            found.append(record.verification.node or "")
-    return found
-
-
-def _failed_on_a_node(context: EvictionContext) -> dict[tuple[str, str], list[EvictionRecord]]:
-    found = dict[tuple[str, str], list[EvictionRecord]]()
-    times = LandingTimes.of(context.policy)
-    for record in context.view.records.after(context.now - _AVOID_NODE_FOR, among=_may_have_failed):
-        failed = record.surge is not None or is_overdue(record, context.now, times, context.cluster)
-        if failed and record.verification.node and record.controller:
-            found.setdefault((record.namespace, record.controller.name), []).append(record)
-    return found
-
-
-def _may_have_failed(record: EvictionRecord) -> bool:
-    return record.surge.cause is Cause.NOT_READY if record.surge else never_ready(record)
 
 
 def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:

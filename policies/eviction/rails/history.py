@@ -278,8 +278,10 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
     What to do: Wait. If the pod overloads its new node too, raise its requests.
 
     `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`. A paced plan may move a
-    pod a second time without that wait.
+    pod a second time without that wait. A pod that gets less CPU since its move does not wait either.
     """
+    if candidate.is_correction:
+        return None
     moves = _moves(candidate.pod.uid, context)
     if not moves or (len(moves) == 1 and context.purpose and max_in_flight.is_paced(candidate, context)):
         return None
@@ -364,7 +366,7 @@ def check_resting(candidate: Candidate, context: EvictionContext) -> Refusal | N
     It then tries again, and rests again unless that move helps. While only one namespace has replacements that never
     became Ready, those moves count for that namespace alone.
     """
-    return _rest(candidate.rule, context, namespace=candidate.pod.namespace)
+    return None if candidate.is_correction else _rest(candidate.rule, context, namespace=candidate.pod.namespace)
 
 
 def resting_rules(context: EvictionContext) -> Iterator[Refusal]:

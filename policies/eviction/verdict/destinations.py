@@ -30,8 +30,10 @@ from policies.buoyancy.saturation import below
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.spreading import must_keep_spread, spread_of
 from policies.eviction.verdict.intents import (
+    GO_BACK,
     NO_DESTINATION,
     NO_USEFUL_MOVE,
     OPTIONAL,
@@ -42,6 +44,7 @@ from policies.eviction.verdict.intents import (
 )
 from policies.eviction.verdict.nodes import closed_nodes, last_resorts
 from policies.eviction.verdict.slo_limits import intolerable_nodes
+from policies.eviction.verdict.working_nodes import unproven_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
@@ -52,6 +55,7 @@ from policies.scope import sick_nodes
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, Refusal
 from policies.values.formatting import format_share
+from policies.values.resources import CPU
 from policies.values.signals import Floats, NodeStanding
 
 MAX_ALTERNATIVES: Final = 20  # how many destinations a move's record lists
@@ -157,22 +161,39 @@ def search_destinations(
 
     If no destination is found, the search is repeated as if the placeholder pods had been preempted.
     """
-    found = _search(candidate, forecast, forecast.occupancy, only=only)
+    if candidate.is_correction:
+        return _search_on_or_back(candidate, forecast, only=only)
+    intent = intent_of(candidate, forecast.context.policy)
+    found = _search(candidate, intent, forecast, forecast.occupancy, only=only)
     pod = candidate.pod
     if found.ranked or not pod.preempts or not forecast.placeholders:
         return found
     highest = max(placeholder.priority for placeholder in forecast.placeholders)
     if pod.priority <= highest or forecast.context.policy.eviction.destination == "off":
         return found
-    return replace(_search(candidate, forecast, forecast.vacated, only=only), preempts_up_to=highest)
+    return replace(_search(candidate, intent, forecast, forecast.vacated, only=only), preempts_up_to=highest)
+
+
+def _search_on_or_back(candidate: Candidate, forecast: ClusterForecast, *, only: str | None) -> DestinationSearch:
+    """Search for a pod that a move has left worse off. It tries one other node at most, and then its first one."""
+    moves = [*moves_that_led_to(candidate, forecast.context)]
+    first_node = next((move.node for move in moves if not move.is_correction), "")
+    is_first_try = not moves or not moves[0].is_correction
+    onwards = DestinationSearch(closed=Counter(), useless=Counter())
+    if is_first_try and only != first_node:
+        intent = intent_of(candidate, forecast.context.policy)
+        onwards = _search(candidate, intent, forecast, forecast.occupancy, only=only)
+        if onwards.ranked or only is not None:
+            return onwards
+    back = _search(candidate, GO_BACK, forecast, forecast.occupancy, only=first_node)
+    return back if back.ranked or not is_first_try or only is not None else onwards
 
 
 def _search(
-    candidate: Candidate, forecast: ClusterForecast, occupancy: Occupancy, *, only: str | None
+    candidate: Candidate, intent: Intent, forecast: ClusterForecast, occupancy: Occupancy, *, only: str | None
 ) -> DestinationSearch:
     feasible = _feasible_nodes(candidate, forecast, occupancy, only=only)
     useful = RemainingNodes.over(feasible.open)
-    intent = intent_of(candidate, forecast.context.policy)
     # The gain of a move for load is costly to compute, so it comes last, when few nodes are left. Other gains go first.
     gains = None if intent.for_load else _keep_gainful(candidate, forecast, useful)
     _keep_suitable(candidate, intent, forecast, useful)
@@ -219,6 +240,8 @@ def _keep_suitable(candidate: Candidate, intent: Intent, forecast: ClusterForeca
 
 def _keep_tolerable(candidate: Candidate, intent: Intent, forecast: ClusterForecast, useful: RemainingNodes) -> None:
     """Reject the nodes on which the move would make a service miss its objective."""
+    if intent.restores:
+        return
     if forecast.context.tolerances.services and useful.open.any() and not _may_slow(candidate, intent, forecast):
         for rejected in intolerable_nodes(candidate, intent, forecast):
             useful.close(rejected.rows, rejected.reason)
@@ -251,7 +274,7 @@ def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast)
     # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
     yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
     yield from gain_of(candidate).rejects(candidate, forecast)
-    if must_keep_spread(candidate, forecast.context.tolerances):
+    if not intent.restores and must_keep_spread(candidate, forecast.context.tolerances):
         yield RejectedNodes("that would cost its workload a node or a zone", spread_of(candidate, forecast).shrinks)
 
 
@@ -274,6 +297,10 @@ def _keep_with_headroom(
     buoyancy = policy.buoyancy
     minimum = buoyancy.filter_below
     headroom = forecast.headroom_with(candidate)
+    if intent.restores:
+        scores = {name: column for name, column in forecast.scores.items() if name != CPU}
+        useful.close(lacks_headroom(scores, forecast.load_of(candidate), policy), "too busy")
+        return headroom
     lacking = lacks_headroom(forecast.scores, forecast.load_of(candidate), policy)
     if intent.may_congest:
         # A repair matters more than spare headroom. A node is rejected only if the pod would make it oversubscribed,
@@ -324,7 +351,9 @@ def _costs(
         spread = spread_of(candidate, forecast)
         yield from spread.collapse_costs()
         yield from spread.crowding_costs()
-    yield -gains
+    # An optional move with less than the best gain would only be followed by another.
+    unproven = forecast.memo(unproven_nodes, lambda: unproven_nodes(forecast))
+    yield from (-gains, unproven) if intent is OPTIONAL else (unproven, -gains)
 
 
 def weighs_spread(candidate: Candidate, context: EvictionContext) -> bool:

@@ -59,8 +59,8 @@ class Nodes(Flag):
 
     NONE = 0
     LEFT_OUT = auto()  # unusable, or not in the policy's scope
-    UNMEASURED = auto()  # lacks the score of some resource
-    YOUNG = auto()  # has been Ready for less than `minPodAge`
+    UNMEASURED = auto()  # lacks the score of some other resource than its disks
+    FLAPPING = auto()  # was not Ready within the last `minPodAge`, although it is not new
     CLOSED = auto()  # is being emptied by consolidation
     TROUBLED = auto()  # has a sustained overload, or has not yet recovered from one
     SICK = auto()  # has a node condition for which a rule evicts pods
@@ -73,7 +73,9 @@ class Nodes(Flag):
     KEPT_ROOM = auto()  # its free room is kept for larger pods
     RELIEVED = auto()  # lately lost a pod for lack of memory
     OTHER_PLATFORM = auto()  # has an architecture or operating system that the pod's image may not support
-    FAILED_THERE = auto()  # an earlier replacement of the pod did not start on it
+    NOT_STARTING = auto()  # pods do not start on it
+    SLOW = auto()  # delivers less CPU than it declares, or has left a moved pod worse off
+    ON_TRIAL = auto()  # is new or empty, and its first moved pod is not Ready yet
     SUSPECT = auto()  # is suspected of slowing services
     SLOW_FOR_A_SERVICE = auto()  # a single service is slow on it, although it is not busy
 
@@ -92,6 +94,8 @@ class Intent:
     cures: bool = False
     # Whether it may load a node with more than a service there tolerates, if no other node is left.
     may_slow_services: bool = False
+    # Whether it undoes a move. The node then needs no spare CPU, and its services had to bear the pod before.
+    restores: bool = False
     # Whether it waits while no node at all is measured, although the policy has signals.
     needs_signals: bool = False
     # Whether the pod may congest a node as a last resort, if that is not oversubscribed or hotter than the source.
@@ -110,43 +114,47 @@ _USUAL_LAST_RESORTS: Final = Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
 # --- Single moves ---
 
 # Relieves an overloaded node.
-LOAD: Final = Intent(
-    for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS | Nodes.FAILED_THERE
-)
+LOAD: Final = Intent(for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
 # Relieves a node that is running out of memory. The alternative is an OOM kill, so more nodes will do.
 MEMORY: Final = replace(
-    LOAD, may_slow_services=True, last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED | Nodes.SUSPECT
+    LOAD,
+    may_slow_services=True,
+    last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED | Nodes.SUSPECT | Nodes.SLOW,
 )
 # Helps a service that misses its objective.
 _CURE: Final = replace(LOAD, cures=True)
+# Moves a pod on that an earlier move has left worse off. Its node need not look busy.
+CORRECTION: Final = replace(LOAD, for_load=False)
+# Returns such a pod to its first node, where it was better off however busy that is.
+GO_BACK: Final = replace(
+    CORRECTION,
+    restores=True,
+    ignores=Nodes.EMPTY | Nodes.LEFT_LATELY | Nodes.STEERED | Nodes.TROUBLED | Nodes.CONGESTED | Nodes.SLOW,
+)
 # Fixes a broken constraint. Repairs and optional moves ignore CAUSING_REPAIRS, as their own test is stricter.
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
-    last_resort=_USUAL_LAST_RESORTS
-    | Nodes.UNMEASURED
-    | Nodes.EMPTY
-    | Nodes.RELIEVED
-    | Nodes.FAILED_THERE
-    | Nodes.SUSPECT,
+    last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.EMPTY | Nodes.RELIEVED | Nodes.SUSPECT,
 )
 # Replaces a pod that is stuck. Which node it gets matters little, so none is reserved.
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
 # Improves the balance or a soft constraint. It can wait, so it has no last resort.
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
 # The two pods of a swap: one leaves the overloaded node, and its partner goes there in exchange.
-SWAP_LEAVER: Final = replace(LOAD, last_resort=_USUAL_LAST_RESORTS)
+SWAP_LEAVER: Final = LOAD
 SWAP_PARTNER: Final = replace(SWAP_LEAVER, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
 _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
 
 # --- Steps of plans ---
 
 # A plan overrides steering, and its end state is checked as a whole. So its steps skip these checks of single moves.
-_PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS
+# They wait for a node that is on trial, instead of avoiding it.
+_PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS | Nodes.ON_TRIAL
 # Places a pending pod. It runs nowhere yet, so almost any node is better than none.
 PLACE_PENDING: Final = Intent(
-    ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
-    last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.RELIEVED | Nodes.FAILED_THERE | Nodes.SUSPECT,
+    ignores=_PLANNED | Nodes.FLAPPING | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
+    last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.RELIEVED | Nodes.SLOW | Nodes.SUSPECT,
 )
 # Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
 PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
@@ -191,6 +199,8 @@ def intent_for(rule: str, action: Action, policy: Policy) -> Intent:
 
 def intent_of(candidate: Candidate, policy: Policy) -> Intent:
     """Return the intent of a single move."""
+    if candidate.is_correction:
+        return CORRECTION
     if isinstance(candidate.gain, OverloadGain) and candidate.gain.counts_cures:
         return _CURE
     intent = intent_for(candidate.rule, candidate.action, policy)

@@ -60,7 +60,11 @@ GONE: Final = "gone"
 
 What to do: No action is needed.
 """
-_ONLY_PLATFORM = Intent(ignores=~Nodes.OTHER_PLATFORM)
+# Each selects one kind of node, and says what the user can do about it.
+_WHERE_NO_POD_STARTS: Final = {
+    Intent(ignores=~Nodes.OTHER_PLATFORM): "list the values that its image supports in its node affinity",
+    Intent(ignores=~Nodes.NOT_STARTING): "repair or cordon that node",
+}
 
 
 def judge(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
@@ -156,7 +160,7 @@ def _check_headroom(
 
 def _check_candidate(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     """Judge a candidate whose method is already set: first the rails, then the destination, then the landing."""
-    if (refusal := first_refusal(candidate, forecast.context)) is not None:
+    if (refusal := first_refusal(candidate, forecast.context) or candidate.objection) is not None:
         return refusal
     answer = _pick_destination(candidate, forecast)
     if isinstance(answer, Refusal):
@@ -288,21 +292,27 @@ def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal |
 
 def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse if kube-scheduler could put the replacement on another node than the destination, and do harm by that."""
-    return check_landing(victim, forecast) or _check_platform(victim, forecast)
+    return check_landing(victim, forecast) or _check_can_start(victim, forecast)
 
 
-def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+def _check_can_start(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse to replace a working pod if kube-scheduler chooses the node, and may choose one where it cannot run.
 
-    For example, an image built only for amd64 fails on an arm64 node, and kube-scheduler does not know that.
+    For example, an image built only for amd64 fails on an arm64 node, and no pod starts on a node without pod
+    addresses. kube-scheduler knows neither.
     """
     candidate = victim.candidate
     context = forecast.context
     policy = context.policy
-    if not context.view.has_mixed_platforms or not candidate.pod.ready or policy.eviction.destination == "off":
+    if not candidate.pod.ready or policy.eviction.destination == "off":
         return None
-    other_platforms = [*closed_nodes(candidate.pod, _ONLY_PLATFORM, forecast)]
-    if not any(platform.rows.any() for platform in other_platforms) or _is_sent_to_destination(victim, forecast):
+    harmful = [
+        (nodes, remedy)
+        for kind, remedy in _WHERE_NO_POD_STARTS.items()
+        for nodes in closed_nodes(candidate.pod, kind, forecast)
+        if nodes.rows.any()
+    ]
+    if not harmful or _is_sent_to_destination(victim, forecast):
         return None
     scores = predict_scores(candidate, forecast)  # -1 for a node that does not pass the filters
     if context.is_steered(candidate.pod) and not policy.steers_by_webhook:
@@ -310,10 +320,10 @@ def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None
             scores = np.where(forecast.occupancy.rows.named(context.view.left_out), -1, scores)
         # The extender adds scores of its own, which are not predicted. So any node that passes the filters may win.
         scores = np.minimum(scores, 0)
-    for platform in other_platforms:
-        if node := likely_node(scores, platform.rows, forecast):
-            why = f"kube-scheduler could put the replacement on {node}, a node {platform.reason}"
-            return Refusal(UNSAFE_LANDING, f"{why}; list the values that its image supports in its node affinity")
+    for nodes, remedy in harmful:
+        if node := likely_node(scores, nodes.rows, forecast):
+            why = f"kube-scheduler could put the replacement on {node}, a node {nodes.reason}"
+            return Refusal(UNSAFE_LANDING, f"{why}; {remedy}")
     return None
 
 

@@ -34,7 +34,8 @@ def promising_destinations(
     now = context.now
     longest = context.policy.eviction.cool_down.max
     vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
-    needs_new_destination = context.policy.eviction.destination != "off" and not candidate.is_second_try
+    was_harmed = candidate.is_second_try or candidate.is_correction
+    needs_new_destination = context.policy.eviction.destination != "off" and not was_harmed
     if not vain or not needs_new_destination or _reshaped(candidate, vain[0]):
         return ranked if isinstance(ranked, LazyDestinations) else tuple(ranked)
     found = tuple(destination for destination in ranked if _is_new(destination, vain, context))

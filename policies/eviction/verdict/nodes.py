@@ -11,16 +11,17 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
-from policies.eviction.rails.failed_starts import nodes_with_failed_starts
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.platforms import known_platforms
+from policies.eviction.verdict.working_nodes import Evidence, failed_starts, nodes_on_trial, slow_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
 from policies.scope import service_of, sick_nodes, steered_nodes
+from policies.values.cluster import has_been_unready
 from policies.values.evictions import Action, Candidate, Urgency
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
@@ -63,7 +64,8 @@ def allowed_nodes(intent: Intent, forecast: ClusterForecast) -> Callable[[Pod | 
 
 def last_resorts(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Mask:
     """Return the nodes that a pod goes to only if no other is left."""
-    return _union(_find(intent.last_resort, pod, intent, forecast), forecast)
+    suspected = forecast.occupancy.rows.named(_failed_starts(forecast).suspected | _slow(forecast).suspected)
+    return _union(_find(intent.last_resort, pod, intent, forecast), forecast) | suspected
 
 
 def _union(found: Iterable[RejectedNodes], forecast: ClusterForecast) -> Mask:
@@ -169,9 +171,30 @@ def _other_platforms(pod: Pod, forecast: ClusterForecast) -> Iterable[RejectedNo
     )
 
 
-def _failed_there(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    if failed := nodes_with_failed_starts(pod, forecast.context):
-        yield RejectedNodes("where an earlier replacement did not start", forecast.occupancy.rows.named(failed))
+def _failed_starts(forecast: ClusterForecast) -> Evidence:
+    return failed_starts(forecast.context) if _checks_destinations(forecast) else Evidence()
+
+
+def _slow(forecast: ClusterForecast) -> Evidence:
+    return forecast.memo(slow_nodes, partial(slow_nodes, forecast)) if _checks_destinations(forecast) else Evidence()
+
+
+def _on_trial(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    if _checks_destinations(forecast):
+        yield RejectedNodes("new or empty, and waiting for its first moved pod", nodes_on_trial(pod, forecast))
+
+
+def _checks_destinations(forecast: ClusterForecast) -> bool:
+    """Return False for the paper's moves, which go anywhere. A plan turns that setting off for another reason."""
+    context = forecast.context
+    return context.policy.eviction.destination != "off" or context.policy.eviction.only_safe_moves
+
+
+def _flapping(forecast: ClusterForecast) -> RejectedNodes:
+    rows = forecast.occupancy.rows
+    young = (rows.nodes[row] for row in np.flatnonzero(forecast.young))
+    flapping = rows.named(node.name for node in young if has_been_unready(node))
+    return RejectedNodes(f"Ready again for less than {forecast.context.section}.minPodAge", flapping)
 
 
 def _suspect(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
@@ -212,9 +235,9 @@ def _room_left(forecast: ClusterForecast) -> KeptRoom:
 _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.LEFT_OUT: _named("left out", lambda forecast: forecast.context.view.left_out),
     Nodes.UNMEASURED: lambda forecast: RejectedNodes("not fully measured", ~forecast.whole),
-    Nodes.YOUNG: lambda forecast: RejectedNodes(
-        f"Ready for less than {forecast.context.section}.minPodAge", forecast.young
-    ),
+    Nodes.FLAPPING: _flapping,
+    Nodes.NOT_STARTING: _named("on which pods do not start", lambda forecast: _failed_starts(forecast).excluded),
+    Nodes.SLOW: _named("on which pods get less CPU than it declares", lambda forecast: _slow(forecast).excluded),
     Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
     Nodes.TROUBLED: _named("in trouble", lambda forecast: forecast.troubled),
     Nodes.SICK: _named(
@@ -230,7 +253,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
 }
 _BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
     Nodes.OTHER_PLATFORM: _other_platforms,
-    Nodes.FAILED_THERE: _failed_there,
+    Nodes.ON_TRIAL: _on_trial,
     Nodes.SUSPECT: _suspect,
     Nodes.SLOW_FOR_A_SERVICE: _slow_for_a_service,
     Nodes.CAUSING_REPAIRS: nodes_that_cause_repairs,

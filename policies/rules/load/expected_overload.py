@@ -16,7 +16,7 @@ from policies.eviction.overload_gain import OverloadGain, capacities
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.analysis import SignalAnalysis, present_saturation
 from policies.rules.base import Rule, RuleInput
-from policies.rules.load import overloaded_nodes
+from policies.rules.load import corrections, overloaded_nodes
 from policies.values.evictions import Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 
@@ -34,6 +34,7 @@ def build(settings: ExpectedOverloadRule) -> Rule:
 
 def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Proposal]:
     """Yield a proposal for each node that is oversubscribed in an additive resource, the busiest node first."""
+    yield from corrections.propose(given, given.rule)
     analysis = given.signals
     contention = given.signals.contention
     model = replace(risk_model(given.policy.buoyancy), price=settings.price)

@@ -8,23 +8,21 @@ threshold available. The preset measures both, and counts the nearer one. Swap, 
 thresholds are ignored, and no move can outrun a sudden allocation. Only single moves for load leave room for pods that
 still grow; plans do not.
 
-Only this rule discounts page cache, so a node that is full of cache still takes no new pods. The kubelets cannot tell
-cache from tmpfs and shared memory. With them as the source, a node that those fill is not relieved either.
+The load leaves out page cache where that is measured. The kubelets cannot tell cache from tmpfs and shared memory, so
+with them a node that those fill is not relieved. metrics-server cannot tell cache from anything, so with it only a
+rising working set moves a pod.
 
 The kubelet counts the kernel's own memory as available. A node that reserves nothing for the system can hang before its
 kubelet evicts a pod, so a leak that stays there takes its neighbours with it.
 """
 
-import math
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from policies.buoyancy.departed_load import has_left
 from policies.buoyancy.memory_growth import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit, grows_steadily
 from policies.buoyancy.saturation import above, below
-from policies.model.policy import memory_rules
 from policies.model.rules.memory import MemoryRule
 from policies.rules.analysis import SignalAnalysis, short_of_memory
 from policies.rules.base import Rule, RuleInput
@@ -40,15 +38,12 @@ LEAK: Final = "memory-leak"
 What to do: Give it a memory limit.
 """
 PAGE_CACHE: Final = "page-cache"
-"""The node's shortage of memory is, or may be, only page cache. With metrics-server, Bayplan infers that when the usage
-returns after a move.
+"""The node's shortage of memory may be only page cache, which the source of metrics cannot tell apart.
 
 What to do: Give the large pod a memory limit, which also bounds its cache.
 """
 _NOTABLE_RISE: Final = 0.001
-_REFILLS_WITHIN: Final = 86_400.0  # seconds for which a move in vain stops the next
-_SAME_LEVEL: Final = 0.01  # of a node's score; arbitrary, and small so that a doubt ends in a move
-_MAY_BE_CACHE: Final = "that looks like page cache, which metrics-server counts as used"
+_SAME_LEVEL: Final = 0.01  # of a node's score; arbitrary
 
 
 def build(settings: MemoryRule) -> Rule:
@@ -59,7 +54,7 @@ def build(settings: MemoryRule) -> Rule:
 def running_out(analysis: SignalAnalysis) -> set[str]:
     """Return the nodes whose shortage of memory is not just page cache. Only their pods show a leak."""
     short = short_of_memory(analysis.contention, analysis.policy)
-    return {node for node in short if _page_cache(analysis, node) is None}
+    return {node for node, expected in short.items() if _page_cache(analysis, node, expected=expected) is None}
 
 
 def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
@@ -72,7 +67,7 @@ def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
 
 def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: float) -> Iterator[Proposal]:
     known = analysis.memory.pods
-    if (cached := _page_cache(analysis, node)) is not None:
+    if (cached := _page_cache(analysis, node, expected=expected)) is not None:
         yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=cached)
         return
     leaking = [pod for pod in analysis.bound_pods.on(node) if pod.uid in known and known[pod.uid].leaked]
@@ -84,16 +79,6 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     score = analysis.contention.scores_on(node)[MEMORY]
     if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
         return  # moving its neighbours would only make room for the leak
-    caching: list[Pod] = []
-    if analysis.policy.signals.source == "metrics-server" and _is_level(analysis, node, rise=expected - score):
-        if (refilled := _refilled(analysis, node)) is not None:
-            yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=refilled)
-            return
-        caching = [*_filled_next_node(analysis, node)]
-    for pod in caching:
-        refusal = Refusal(PAGE_CACHE, f"{pod} was moved for memory and has grown to fill {node} too; {_MAY_BE_CACHE}")
-        workload = analysis.bound_pods.workload(pod)
-        yield Proposal(rule="", trouble=f"memory of {pod}", node=node, workload=workload, refusal=refusal)
     signal = analysis.policy.signals.resources[MEMORY]
     rise = (expected - score) * signal.full * 60 / MOVE_TAKES
     exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
@@ -103,7 +88,7 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     else:
         since = f"and has been too full for {format_duration(after)}"
     proposal = overloaded_nodes.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
-    uids = {pod.uid for pod in (*leaking, *caching)}
+    uids = {pod.uid for pod in leaking}
     candidates = (
         replace(candidate, memory_lasts=lasts) for candidate in proposal.candidates if candidate.pod.uid not in uids
     )
@@ -112,21 +97,22 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     )
 
 
-def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
-    """Refuse if the node would take new pods but for its page cache, which a moved pod would only build up again."""
-    if analysis.page_cache is None or (cached := analysis.page_cache.newest(node)) is None:
-        if (failure := analysis.page_cache_failure) is not None:
-            return Refusal(PAGE_CACHE, f"the page cache of {node} could not be read: {failure}", Scope.NODE)
+def _page_cache(analysis: SignalAnalysis, node: str, *, expected: float) -> Refusal | None:
+    """Refuse if the node would take new pods but for what may be page cache. A moved pod would build it up again."""
+    saturation = analysis.contention.saturation
+    doubt = saturation.doubt.item(saturation.resources.index(MEMORY), saturation.row[node])
+    score = analysis.contention.scores_on(node)[MEMORY]
+    if not doubt or not above(1.0 - score + doubt, analysis.policy.buoyancy.filter_below):
         return None
-    share = cached / bytes_at_limit(node, analysis.cluster, analysis.policy)
-    headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY] + share
-    if not above(headroom, analysis.policy.buoyancy.filter_below):
+    if (failure := analysis.page_cache_failure) is not None:
+        message = f"the page cache of {node} could not be read: {failure}"
+    elif analysis.page_cache is not None and analysis.page_cache.newest(node) is not None:
+        size = format_quantity(MEMORY, round(doubt * bytes_at_limit(node, analysis.cluster, analysis.policy)))
+        message = f"{size} of the working set of {node} is page cache, or shared memory: the kubelet does not say which"
+    elif _is_level(analysis, node, rise=expected - score):
+        message = f"the working set of {node} is not rising, and may be page cache, which is not measured"
+    else:
         return None
-    message = f"{format_quantity(MEMORY, round(cached))} of the working set of {node} is page cache, " + (
-        "or shared memory: the kubelet does not say which"
-        if analysis.policy.signals.source == "kubelet"
-        else "which the kernel frees when pods need the memory"
-    )
     return Refusal(PAGE_CACHE, message, Scope.NODE)
 
 
@@ -135,38 +121,6 @@ def _is_level(analysis: SignalAnalysis, node: str, *, rise: float) -> bool:
     saturation = analysis.contention.saturation
     past = saturation.scores[saturation.resources.index(MEMORY), [saturation.row[node]]]
     return rise <= _SAME_LEVEL and not grows_steadily(past, saturation.times).any()
-
-
-def _measured(analysis: SignalAnalysis, node: str) -> list[tuple[Pod, PodMemory]]:
-    known = analysis.memory.pods
-    return [(pod, known[pod.uid]) for pod in analysis.bound_pods.on(node) if pod.uid in known]
-
-
-def _refilled(analysis: SignalAnalysis, node: str) -> Refusal | None:
-    """Refuse if a node's own pods have brought it back to where it was before its last move, as page cache would."""
-    since = analysis.cluster.now - _REFILLS_WITHIN
-    rules = memory_rules(analysis.policy)
-    moves = (record for record in analysis.evictions.origins.values() if record.node == node and record.rule in rules)
-    last = max(moves, key=lambda record: record.at, default=None)
-    if last is None or last.at <= since or not has_left(last, analysis.cluster):
-        return None
-    arrived = sum(memory.size for pod, memory in _measured(analysis, node) if (pod.bound_at or 0.0) > last.at)
-    change = analysis.contention.scores_on(node)[MEMORY] - last.node_scores.get(MEMORY, math.inf)
-    still_free = arrived / bytes_at_limit(node, analysis.cluster, analysis.policy) - change
-    if abs(change) > _SAME_LEVEL or still_free >= last.pod_scores.get(MEMORY, 0.0) / 2:
-        return None
-    message = f"the pods of {node} have filled the memory that {last.namespace}/{last.pod} freed, and no more"
-    return Refusal(PAGE_CACHE, f"{message}; {_MAY_BE_CACHE}", Scope.NODE)
-
-
-def _filled_next_node(analysis: SignalAnalysis, node: str) -> Iterator[Pod]:
-    """Yield the pods that were moved here for memory, and without whose growth the node would take new pods."""
-    headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY]
-    limit = bytes_at_limit(node, analysis.cluster, analysis.policy)
-    for pod, memory in _measured(analysis, node):
-        grown = memory.size - memory.replaced if memory.moved_for_memory and memory.replaced else 0.0
-        if grown > 0 and not memory.leaked and above(headroom + grown / limit, analysis.policy.buoyancy.filter_below):
-            yield pod
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

@@ -3,7 +3,8 @@
 1. Find the nodes that have been short of headroom for `buoyancy.descheduleAfter`.
 2. Refuse them all if there is too little history, or if too few of the cluster's nodes are measured.
 3. Refuse a node if an eviction might not help it, for example because its last eviction is not yet measured.
-4. Rank the node's pods by their use of the resource, and work out how much load must leave.
+4. Rank the node's pods by their use of the resource, and work out how much load must leave. For CPU, mark those whose
+   move would help no pod that waits (`cpu_gains.py`).
 5. Among the pods that would relieve the node on their own, prefer those that leave soon and are cheap to move.
 
 The result is a proposal for each node: a list of pods in the order in which to try them. `eviction/choosing.py` takes
@@ -35,6 +36,7 @@ from policies.rules.analysis import (
     check_memory_known,
     use_without_pressure,
 )
+from policies.rules.load.cpu_gains import check_last_move_helped, is_judged_by_waits, with_gains
 from policies.rules.load.throttling import OWN_LIMIT, explain_pressure
 from policies.rules.load.wording import describe_lasting_overload, describe_load, describe_usage
 from policies.slo.evaluation import slack_by_pod
@@ -173,6 +175,8 @@ def _propose_for_node(
     if (refusal := _check_node(analysis, trouble, measured)) is not None:
         return _refused(analysis, trouble.node, refusal, trouble.resource)
     ranked = _largest_first(analysis, trouble, measured, slack)
+    if trouble.resource == CPU and is_judged_by_waits(analysis):
+        ranked = with_gains(analysis, trouble.node, ranked)
     eviction = analysis.policy.eviction
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
     # A policy may ask for no minimum of relief. A cheap pod then goes first only if it removes the whole excess, or
@@ -196,7 +200,7 @@ def _check_node(analysis: SignalAnalysis, trouble: _Trouble, measured: Sequence[
         _check_fresh_sample(analysis, node, resource)
         or check_memory_known(analysis, [node])
         or _check_pods_measured(node, resource, measured)
-        or (_check_throttling(analysis, node) if resource == CPU else None)
+        or (_check_throttling(analysis, node) or check_last_move_helped(analysis, node) if resource == CPU else None)
     )
 
 

@@ -3,16 +3,14 @@
 The kernel counts throttled time as pressure, which stays in the debounce after the pod has calmed down. So the rules
 judge a pod by its recent use as well as by its newest.
 
-A pod that has used three quarters of its CPU limit, or is limited and not measured, explains as much of its node's
-pressure as it has itself. The pods' own pressure is missing before Kubernetes 1.34, in recordings, and if `cpu.pod`
-reads a recording rule. It is then estimated from their use, which can be wrong in these ways:
+Each pod with a CPU limit explains as much of its node's pressure as it has itself, however little it uses: it may be
+throttled in bursts. Pressure that a pod without a limit feels always counts.
 
-* A pod at its limit hides real contention on a node below 90% use.
-* A pod that is throttled in bursts, but averages under nine tenths of its limit, can make a neighbour move.
-* A throttled container beside an idle or unlimited sidecar is not recognised, as a pod's limit is its containers' sum.
+The pods' own pressure is missing before Kubernetes 1.34, in recordings, and if `cpu.pod` reads a recording rule. A pod
+is then taken to be throttled for as long as its usage allows, which is its share of its limit. That can hide real
+contention on a node below 90% use.
 
 If a throttled pod's limit is raised in place, or a small one is deleted, its pressure counts for one more rate window.
-Any throttled pod can keep new pods off its node.
 """
 
 import math
@@ -22,10 +20,11 @@ from typing import Final
 import numpy as np
 
 from policies.buoyancy.assumed_load import full_capacity
+from policies.buoyancy.cpu_waits import AT_LIMIT
 from policies.buoyancy.saturation import Anchors, below
-from policies.rules.analysis import SignalAnalysis, buoyancy_trigger, use_without_pressure
+from policies.rules.analysis import SignalAnalysis, buoyancy_trigger
 from policies.values.formatting import format_quantity, format_share
-from policies.values.pods import Pod
+from policies.values.pods import Pod, lowest_cpu_limit
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Traces
 
@@ -34,42 +33,44 @@ OWN_LIMIT: Final = "own-limit"
 
 What to do: Raise the named pod's CPU limit.
 """
-_REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
 NEAR_LIMIT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
-_LIMIT_PER_THREAD: Final = 100  # millicores; allows for bursts of ten times the limit
 
 
 def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
     """Say that a pod is at its CPU limit, or was during the debounce; None if it was not measured there."""
     newest, peak = _cores(analysis, pod)
-    return _describe_use(pod, newest, peak) if _reaches(pod, peak, _REACHED_AT) else None
+    return _describe_use(pod, newest, peak) if _reaches(pod, peak, AT_LIMIT) else None
 
 
 def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
-    """Return the pods of the nodes whose overload may be only throttling."""
-    if not _measures_cores(analysis):
+    """Return the pods of the nodes that may give one for CPU. Their own pressure shows which of them wait."""
+    if not measures_cores(analysis) or analysis.policy.signals.resources[CPU].pressure is None:
         return []
-    nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
-    residents = (analysis.bound_pods.on(node) for node in nodes if node not in analysis.passed_over)
-    return [pod for pods in residents if any(_why_suspect(analysis, resident) for resident in pods) for pod in pods]
+    contention = analysis.contention
+    nodes = (node for node in contention.oversubscribed if contention.contested_on(node) == CPU)
+    return [pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node)]
+
+
+def pressure_of(analysis: SignalAnalysis, pod: Pod) -> float | None:
+    """Return a pod's mean pressure during the debounce, or None if that is not known."""
+    recent = _recent(analysis, analysis.pod_pressure, pod)
+    return float(np.nanmean(recent)) if _own_pressure(analysis, pod) else None
 
 
 def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
     """Say whose CPU limit may be why a node seems overloaded, and what to do; None if limits explain too little."""
-    suspects = [pod for pod in analysis.bound_pods.on(node) if _why_suspect(analysis, pod)]
+    suspects = [pod for pod in analysis.bound_pods.on(node) if lowest_cpu_limit(pod)]
     if not suspects or _stays_overloaded(analysis, node, suspects):
         return None
-    likeliest = max(suspects, key=lambda pod: (_own_pressure(analysis, pod), _stalled_cpus(analysis, pod), str(pod)))
-    return _why_suspect(analysis, likeliest)
-
-
-def _why_suspect(analysis: SignalAnalysis, pod: Pod) -> str | None:
-    if not pod.limits[CPU]:
-        return None
+    pod = max(suspects, key=lambda pod: (_throttled_share(analysis, pod), str(pod)))
+    if (unknown := describe_unknown_use(analysis, pod)) is not None and not _own_pressure(analysis, pod):
+        return unknown
     newest, peak = _cores(analysis, pod)
     if _reaches(pod, peak, NEAR_LIMIT):
-        return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
-    return describe_unknown_use(analysis, pod)
+        use = _describe_use(pod, newest, peak)
+    else:
+        use = f"{pod} may be throttled in bursts at a CPU limit of {format_quantity(CPU, lowest_cpu_limit(pod))}"
+    return f"{use}, which the kernel reports as pressure; raise the limit"
 
 
 def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[Pod]) -> bool:
@@ -88,10 +89,9 @@ def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[
     use = scores - pressure
     busy = np.fmax(1.0, use * full_capacity(analysis.cluster.nodes.get(node), CPU, anchors))
 
-    own = {pod.uid: _own_pressure(analysis, pod) for pod in suspects}
-    guesses = [_stalled_cpus(analysis, pod) for pod in suspects if not own[pod.uid]]
-    explained = sum(own.values()) + (max(1.0, sum(guesses)) if guesses else 0.0) / busy
-    felt = sum(_contended_cpus(analysis, pod) for pod in analysis.bound_pods.on(node) if pod.uid not in own) / busy
+    explained = sum(_throttled_share(analysis, pod) for pod in suspects)
+    unlimited = (pod for pod in analysis.bound_pods.on(node) if not lowest_cpu_limit(pod))
+    felt = sum(_contended_cpus(analysis, pod) for pod in unlimited) / busy
     left = use + np.minimum(pressure, np.maximum(pressure - explained / anchors.span, felt / anchors.span))
     return below(1.0 - float(np.fmin(left[-1], np.nanmean(left))), trigger.below)
 
@@ -102,16 +102,16 @@ def _own_pressure(analysis: SignalAnalysis, pod: Pod) -> float:
     return float(np.nanmax(recent)) if len(recent) and np.isfinite(recent[-1]) else 0.0
 
 
-def _stalled_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
-    """Estimate by its use on how many CPUs a suspect waits.
+def _throttled_share(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Return the longest share of time for which a pod's limit may have stopped it.
 
-    At its limit, it may have a thread waiting on every CPU. Below that, it is throttled only in some periods.
+    It has used its whole quota in each period in which it was throttled, so its usage bounds that share.
     """
-    peak = _cores(analysis, pod)[1]
-    if _reaches(pod, peak, _REACHED_AT) or describe_unknown_use(analysis, pod):
-        return math.inf
-    periods = (peak * 1000 / pod.limits[CPU] - NEAR_LIMIT) / (_REACHED_AT - NEAR_LIMIT)
-    return periods * max(1.0, pod.limits[CPU] / _LIMIT_PER_THREAD)
+    if own := _own_pressure(analysis, pod):
+        return own
+    if describe_unknown_use(analysis, pod):
+        return 1.0
+    return min(1.0, float(np.nan_to_num(_cores(analysis, pod)[1])) * 1000 / lowest_cpu_limit(pod))
 
 
 def _contended_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
@@ -123,7 +123,7 @@ def _contended_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
 
 def describe_unknown_use(analysis: SignalAnalysis, pod: Pod) -> str | None:
     """Say that a pod's throttling cannot be ruled out because samples are missing, and what to do; otherwise None."""
-    if not pod.limits[CPU] or not _measures_cores(analysis):
+    if not lowest_cpu_limit(pod) or not measures_cores(analysis):
         return None
     # A pod that is not Ready may have no series for a long time, as while its image is pulled.
     if analysis.past_cpu is None or (pod.ready and math.isnan(_cores(analysis, pod)[0])):
@@ -137,7 +137,7 @@ def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
     found = []
     if cores is None and pod.limits[CPU]:
         found.append(f"its use is not known; if that reaches {_own_limit(pod)}, it is throttled on any node")
-    elif cores is not None and _reaches(pod, cores, _REACHED_AT):
+    elif cores is not None and _reaches(pod, cores, AT_LIMIT):
         found.append(f"{_describe_use(pod, cores, cores)}, as it would be on any node; raise the limit")
     elif cores is not None and _reaches(pod, cores, NEAR_LIMIT):
         found.append(_describe_use(pod, cores, cores))
@@ -148,13 +148,14 @@ def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
     return found
 
 
-def _measures_cores(analysis: SignalAnalysis) -> bool:
+def measures_cores(analysis: SignalAnalysis) -> bool:
+    """Return whether the pods' usage of CPU has been read, and is in cores."""
     return CPU in analysis.pod_scores and analysis.policy.signals.resources[CPU].pod_per == "allocatable"
 
 
 def _cores(analysis: SignalAnalysis, pod: Pod) -> tuple[float, float]:
     """Return a pod's newest use, and its highest during the debounce. What is not known is NaN."""
-    if not _measures_cores(analysis):
+    if not measures_cores(analysis):
         return math.nan, math.nan
     signal = analysis.policy.signals.resources[CPU]
     capacity = full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, Anchors(signal.zero, signal.full))
@@ -174,10 +175,10 @@ def _reaches(pod: Pod, cores: float, share: float) -> bool:
 
 
 def _describe_use(pod: Pod, newest: float, peak: float) -> str:
-    if _reaches(pod, peak, _REACHED_AT):
-        return f"{pod} {'is' if _reaches(pod, newest, _REACHED_AT) else 'was recently'} throttled at {_own_limit(pod)}"
+    if _reaches(pod, peak, AT_LIMIT):
+        return f"{pod} {'is' if _reaches(pod, newest, AT_LIMIT) else 'was recently'} throttled at {_own_limit(pod)}"
     return f"{pod} has used {format_share(peak * 1000 / pod.limits[CPU])} of {_own_limit(pod)} and may be throttled"
 
 
 def _own_limit(pod: Pod) -> str:
-    return f"its own CPU limit of {format_quantity(CPU, pod.limits[CPU])}"
+    return f"its own CPU limit of {format_quantity(CPU, pod.limits[CPU] or lowest_cpu_limit(pod))}"

@@ -92,6 +92,8 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.floating_tag, pod.version = decode_version(spec, status)
     pod.host_network = bool(spec.get("hostNetwork"))
     pod.limits = _limits(running, spec, status)
+    if len(running) > 1:
+        pod.container_cpu_limit = _lowest_cpu_limit(running)
     pod.start_allowance = shared_seconds(decode_start_allowance(spec))
     if pod.devices:
         pod.device_claims = decode_device_claims(spec, status)
@@ -147,6 +149,11 @@ def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
     given = [(container.get("resources") or _EMPTY).get("limits") for container in running]
     whole = (spec.get("resources") or _EMPTY).get("limits")
     return _LIMITS.of(given, whole, handed_out(status, "limits")) if whole or (given and all(given)) else NOTHING
+
+
+def _lowest_cpu_limit(running: list[_Raw]) -> int:
+    limits = (resources((container.get("resources") or _EMPTY).get("limits"))[CPU] for container in running)
+    return min(filter(None, limits), default=0)
 
 
 def _total_limits(containers: list[_Raw | None], whole: _Raw | None, extra: _Raw | None) -> Resources:

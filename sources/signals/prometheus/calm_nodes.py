@@ -121,8 +121,6 @@ class ScreeningReader(PrometheusReader):
             return replace(newest, texts=texts, errors=dict.fromkeys(texts, min(newest.errors.values())), times=times)
         undecided = self._undecided(scope, newest).resources
         found = self._with_past(newest, undecided, times)
-        for name in filter(queries.is_optional, texts):
-            self._add_optional(found, name, texts[name], undecided)
         if of_slos := queries.slo_queries(self._policy):
             found.add(self._read_history(of_slos, at, span))
         return found
@@ -162,21 +160,21 @@ class ScreeningReader(PrometheusReader):
         }
         found = self._ask_widely(texts, at, paced=paced, screens=screens)
         for resource in due:
-            if failed := own[resource].keys() - found.tables.keys():
+            if failed := _lacking(own[resource], found):
                 found.fail(paced.get(resource, ()), found.errors[min(failed)])  # lighter forms alone decide nothing
             else:
                 flagged = self._not_calm(found, resource)
                 surveys[resource] = _Survey(
                     at=at,
                     texts=own[resource],
-                    tables={name: found.tables[name] for name in own[resource]},
+                    tables={name: found.tables[name] for name in own[resource] if name in found.tables},
                     uids=uids,
                     flagged=flagged,
                     watched=flagged.union(surveys[resource].flagged, (also or {}).get(resource, ())),
-                    lacks_part=not found.incomplete.isdisjoint(own[resource]),
+                    lacks_part=any(name in found.incomplete or name not in found.tables for name in own[resource]),
                 )
         for resource in own.keys() - {*paced, *due}:  # read exactly, so no screen was needed
-            if own[resource].keys() <= found.tables.keys():
+            if not _lacking(own[resource], found):
                 surveys[resource].flag(self._not_calm(found, resource))
         exact = {name for resource in due for name, text in own[resource].items() if lighter_form(text) == text}
         inexact = (name for some in paced.values() for name in some if name not in exact)
@@ -237,6 +235,8 @@ class ScreeningReader(PrometheusReader):
         buoyancy = self._policy.buoyancy
         nodes = tuple(self._inventory().nodes)
         history = self._history(found, workloads=False)
+        # No screen shows page cache turning into memory in use, so it counts as used here.
+        history = replace(history, resources={resource: replace(history.resources[resource], cache=None)})
         saturation = compute_saturation(history, signals, nodes=nodes)
         scores = saturation.scores[saturation.resources.index(resource), :, -1]
         calm = set(compress(nodes, scores < 1 - max(buoyancy.filter_below, buoyancy.clear_above) - _NEAR))
@@ -262,7 +262,7 @@ class ScreeningReader(PrometheusReader):
             found.carried[name] = at - survey.at, wanted[name]
             if name not in found.incomplete:
                 found.errors.pop(name, None)
-            if nodes and not table.objects and table.trouble is None:
+            if nodes and not table.objects and table.trouble is None and not queries.is_optional(name):
                 found.errors[name] = NO_SERIES
 
     def _with_past(self, newest: QueryRound, undecided: Mapping[str, frozenset[str]], times: Floats) -> QueryRound:
@@ -307,18 +307,6 @@ class ScreeningReader(PrometheusReader):
             pasts[name] = _Past(newest.texts[name], nodes, late, times, table.only(nodes))
         return found
 
-    def _add_optional(self, found: QueryRound, name: str, query: str, undecided: Mapping[str, frozenset[str]]) -> None:
-        """Add a query's newest values for the undecided nodes that are measured."""
-        measured = found.tables.get(f"{_resource(name)}.node")
-        nodes = undecided.get(_resource(name), frozenset()).intersection(measured.objects if measured else ())
-        if not nodes:
-            self._troubles.tell(name, None)
-            return
-        last = found.times[-1:]
-        newest = self._round({name: query}, last, self._for_nodes(nodes, self._over(last)))
-        without_past = {key: table.with_past((), found.times) for key, table in newest.tables.items()}
-        found.add(replace(newest, tables=without_past))
-
     def _ask_for(self, texts: Mapping[str, str], wanted: Mapping[str, Collection[str]], times: Floats) -> QueryRound:
         """Run each query for its wanted nodes. That they have no series is no error."""
         asked = {name: texts[name] for name, nodes in wanted.items() if nodes}
@@ -338,6 +326,11 @@ class ScreeningReader(PrometheusReader):
 
     def _are_many(self, nodes: Collection[str]) -> bool:
         return len(nodes) > _MOST_WATCHED * len(self._inventory().nodes)
+
+
+def _lacking(names: Iterable[str], found: QueryRound) -> list[str]:
+    """Return the queries that have no answer, and without which no node is measured."""
+    return [name for name in names if name not in found.tables and not queries.is_optional(name)]
 
 
 def _older_than(seconds: float, newest: QueryRound, resource: str) -> set[str]:

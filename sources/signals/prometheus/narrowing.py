@@ -30,7 +30,6 @@ from sources.signals.queries import (
     ThreadedQueryRunner,
     age_as_timestamp,
     is_age,
-    is_optional,
     is_overloaded,
     selectors,
     slo_name,
@@ -146,8 +145,7 @@ class NarrowingReader(ScreeningReader):
         texts = {name: age_as_timestamp(name, query) for name, query in query_texts.items()}
         of_slos = {text for name, text in texts.items() if name.startswith("slo/")}
         last = times[-scope.slo_evaluations :]
-        needed = {name: query for name, query in query_texts.items() if not is_optional(name)}
-        recent = self._round(needed, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
+        recent = self._round(query_texts, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
         undecided = self._undecided(scope, recent)
         wanted = _by_query(undecided, recent.tables)
@@ -168,11 +166,11 @@ class NarrowingReader(ScreeningReader):
         }
         errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
         errors |= {name: recent.errors[name] for name in recent.incomplete}
-        found = QueryRound(texts=dict(needed), tables=tables, errors=errors, times=times, incomplete=recent.incomplete)
+        found = QueryRound(
+            texts=dict(query_texts), tables=tables, errors=errors, times=times, incomplete=recent.incomplete
+        )
         for name in wanted.keys() - older.tables.keys():
             found.fail_for(wanted[name], name, older.errors[name])
-        for name in query_texts.keys() - needed.keys():
-            self._add_optional(found, name, query_texts[name], undecided.resources)
         return found
 
     def _check_series(self, name: str, selector: str, ask: RunQuery) -> Sequence[Series]:

@@ -33,7 +33,6 @@ from sources.signals.prometheus.allocatable import share_of_allocatable
 from sources.signals.prometheus.node_selectors import on_sampled_nodes
 from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
-from sources.signals.prometheus.unread_io import IO_QUERIES, BusyDisks, io_moves_no_pod
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
@@ -50,11 +49,12 @@ from sources.signals.slo.latency import LatencyReader
 from sources.signals.slo.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
 from sources.signals.stores import SignalStore, origin_key
 
-NODE_FIELDS: Final = ("node", "available", "pressure", "age")
+NODE_FIELDS: Final = ("node", "available", "cache", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
 _POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
 _OLDEST_WORKLOADS: Final = 600.0  # seconds; the extender remembers for longer which pods have come and gone
+_IO_QUERIES: Final = (f"{IO}.node", f"{IO}.age")
 _SUMMED: Final = ("node", "pressure", "pod")
 _TRACES: Final = ".traces.pod"
 _POD_PRESSURE: Final = "cpu.pressure.pod"
@@ -125,7 +125,7 @@ class QueryRound:
     def unread(self, resource: str, nodes: Collection[str]) -> set[str]:
         """Return those of some nodes that a failed query for a resource has left unmeasured."""
         names = (f"{resource}.{field}" for field in NODE_FIELDS)
-        failed = [self.tables.get(name) for name in names if self.has_failed(name)]
+        failed = [self.tables.get(name) for name in names if self.has_failed(name) and not queries.is_optional(name)]
         return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
 
     def only_complete(self) -> QueryRound:
@@ -161,14 +161,10 @@ class PrometheusReader:
         self._node_names = NodeNameResolver({}, ())
         self._caches: dict[str, HistoryCache] = {}
         self._store: SignalStore | None = None
-        self._io_moves_no_pod = io_moves_no_pod(policy)
-        self._busy_disks = BusyDisks()
 
     def keep_in(self, store: SignalStore) -> None:
-        """Keep scrape intervals, the workloads' history and the nodes with busy disks in a store."""
+        """Keep scrape intervals and the workloads' history in a store."""
         self._store = self._sampling.store = store
-        if self._io_moves_no_pod:
-            self._busy_disks.keep_in(store)
 
     def latest(self, at: float) -> SignalHistory:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
@@ -211,7 +207,7 @@ class PrometheusReader:
         """
         began = self._clock.monotonic() - self._inventory().age  # before any query, whose time would look like skew
         self._adapt_windows(at)
-        texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
+        texts = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
         found = self._reported(self._read_span(texts, at, span))
         goals = in_force(self._inventory().goals)
         readings = self._read_goals(goals, found) if goals else {}
@@ -527,38 +523,23 @@ class PrometheusReader:
             failures=failures,
             lost="" if found.tables else next(iter(failures.values()), ""),
             rate_windows=self._windows,
-            borne=frozenset(found.incomplete).union(self._failed_io_queries(found)),
+            borne=frozenset(found.incomplete).union(_failed_io_queries(found), filter(queries.is_optional, failures)),
         )
-
-    def _failed_io_queries(self, found: QueryRound) -> list[str]:
-        """Return the queries for IO that got no answer while other resources were read, if IO moves no pod."""
-        has_others = any(_is_of_nodes(name) and name not in IO_QUERIES for name in found.tables)
-        if not (has_others and self._io_moves_no_pod):
-            return []
-        return [name for name in IO_QUERIES if found.has_failed(name)]
-
-    def _nodes_without_io(self, found: QueryRound) -> frozenset[str]:
-        """Return the nodes that count as measured although their IO could not be read."""
-        if not self._io_moves_no_pod:
-            return frozenset()
-        nodes = self._inventory().nodes
-        if (stalls := found.tables.get(IO_QUERIES[0])) is not None:
-            self._busy_disks.note(stalls, self._policy, existing=nodes)
-        if all(name in found.tables for name in self._failed_io_queries(found)):
-            return frozenset()
-        return self._busy_disks.others(nodes)
 
     def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
         signal = self._policy.signals.resources[name]
         node = self._grid(found, f"{name}.node")
+        cache = None
         if signal.node_per == "allocatable":
+            nodes = self._inventory().nodes
             available = None if signal.available is None else self._grid(found, f"{name}.available")
-            node = share_of_allocatable(node, available, self._inventory().nodes, resource=name)
+            node = share_of_allocatable(node, available, nodes, resource=name)
+            if signal.cache is not None:
+                cache = share_of_allocatable(self._grid(found, f"{name}.cache"), None, nodes, resource=name)
         return ResourceReadings(
             node=node,
-            unsupported=self._nodes_without_io(found) if name == IO else frozenset(),
             pressure=None if signal.pressure is None else self._grid(found, f"{name}.pressure"),
-            cache=self._grid(found, f"{name}.cache") if f"{name}.cache" in found.texts else None,
+            cache=cache,
             workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
         )
 
@@ -572,6 +553,12 @@ class PrometheusReader:
             return Grid.empty(len(found.times), verified=ages is not None)
         grid = grid_of(found.tables[name], ages)
         return _carried(grid, *found.carried[name]) if name in found.carried else grid
+
+
+def _failed_io_queries(found: QueryRound) -> list[str]:
+    """Return the queries for IO that got no answer while other resources were read."""
+    has_others = any(_is_of_nodes(name) and name not in _IO_QUERIES for name in found.tables)
+    return [name for name in _IO_QUERIES if has_others and found.has_failed(name)]
 
 
 def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> SignalHistory:

@@ -8,17 +8,6 @@ from simulator.memory import WORKING_SET
 from simulator.prometheus import LATENCY, Scraper, SimulatedScrape
 
 
-def measured_values(scrape):
-    """Return the samples of a scrape as a kernel would count them: a node cannot use more CPU than it has."""
-    values = {metric: dict(samples) for metric, samples in scrape.values.items()}
-    demand_by_node = values["cpu.node"]
-    values["cpu.node"] = {node: min(1.0, demand) for node, demand in demand_by_node.items()}
-    values["cpu.pod"] = {
-        pod: cores / max(1.0, demand_by_node[scrape.places[pod]]) for pod, cores in values["cpu.pod"].items()
-    }
-    return values
-
-
 @dataclass(kw_only=True)
 class CounterScraper(Scraper):
     """Scrapes every `interval` seconds what `truth` has measured more often."""
@@ -39,7 +28,7 @@ class CounterScraper(Scraper):
 
         seen = defaultdict(list)
         for scrape in since_last:
-            for metric, samples in measured_values(scrape).items():
+            for metric, samples in scrape.values.items():
                 for name, value in samples.items():
                     seen[metric, name].append(value)
 

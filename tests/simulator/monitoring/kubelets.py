@@ -6,7 +6,6 @@ from policies.values.resources import parse_quantity
 from simulator.memory import WORKING_SET
 from sources.kubelet.client import Endpoint, KubeletError
 from sources.kubelet.summary import decode_summary
-from tests.simulator.monitoring.counters import measured_values
 from tests.sources.kubelet.fake import Cgroup
 
 _HOUSEKEEPING = 10.0  # seconds between a kubelet's samples
@@ -47,7 +46,7 @@ class Kubelets:
 
     def _sample(self):
         scrape = self._truth.scrapes[-1]
-        values = measured_values(scrape)
+        values = scrape.values
         for node in values["cpu.node"]:
             pods = [pod for pod, place in scrape.places.items() if place == node]
             self._documents[node] = self._document(node, pods, values)

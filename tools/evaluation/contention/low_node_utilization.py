@@ -12,7 +12,7 @@ from typing import Final
 from controlplane.objects import eviction
 from policies.values.resources import parse_quantity
 from simulator.cluster import SimulatedCluster
-from simulator.loads import CPU
+from simulator.prometheus import DEMAND
 
 INTERVAL: Final = 120.0  # the schedule of its Helm chart
 _SMOOTHED_SCRAPES: Final = 4  # it smooths metrics-server's values with a time constant of about 50 s
@@ -58,7 +58,7 @@ class LowNodeUtilization:
 
     def _utilization(self, cluster: SimulatedCluster, chance: random.Random) -> dict[str, dict[str, float]]:
         nodes: dict[str, dict[str, float]] = {raw["metadata"]["name"]: {} for raw in cluster.server.peek("nodes")}
-        scrapes = [one.values[f"{CPU}.pod"] for one in cluster.scraper.seen()[-_SMOOTHED_SCRAPES:]]
+        scrapes = [one.values[f"{DEMAND}.pod"] for one in cluster.scraper.seen()[-_SMOOTHED_SCRAPES:]]
         for pod in sorted(cluster.server.peek("pods"), key=lambda _: chance.random()):
             meta, spec = pod["metadata"], pod["spec"]
             name = f"{meta['namespace']}/{meta['name']}"

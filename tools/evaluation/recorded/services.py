@@ -79,10 +79,8 @@ class RecordedDemand(DemandModel):
         self.profiles = {f"w{at}": Profile(cores=use, cache=0, bandwidth=0) for at, use in enumerate(cores)}
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:  # noqa: ARG002  # as the base class
-        """Return what the pods get. As on a real node, the samples of a full one do not show how much is lacking."""
-        demands = [self.profiles.get(app, self.idle) for _, app in pods]
-        load = sum(one.cores for one in demands) / machine.cores
-        return demands if load <= 1 else [replace(one, cores=one.cores / load) for one in demands]
+        """Return what the pods want, without the oscillation of the base class."""
+        return [self.profiles.get(app, self.idle) for _, app in pods]
 
 
 @dataclass

@@ -1,0 +1,84 @@
+"""Tells which pods of a busy node wait for a CPU, and would wait less with more of it. It reads no metrics itself.
+
+The kernel shares a full node by the pods' requests. So the pod with the highest usage for its request waits first, and
+gives way whenever another pod wants more. A node at 100% may therefore have no pod that suffers.
+
+A pod's own pressure can confirm or refute that. The kernel counts throttled time as pressure too, so the pressure of a
+pod with a CPU limit never proves that it waits for its neighbours.
+"""
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from policies.buoyancy.contention import NOTABLE_SHARE
+from policies.buoyancy.expected_overload import SMALL_SHARE
+from policies.values.pods import Pod, lowest_cpu_limit
+from policies.values.resources import CPU
+from policies.values.workload_kinds import traits_of
+
+AT_LIMIT: Final = 0.9  # of a limit; the rates of a pod that is always throttled scatter this much
+_FULL: Final = 0.97  # of a node; the rates of a full node scatter this much
+_LOWEST_WEIGHT: Final = 0.002  # cores; the kubelet gives a pod without a request two shares
+# The next four are arbitrary.
+_BURST: Final = 1.5  # times its usage; a pod that can have this much at any moment does not wait
+_GREEDY: Final = 4.0  # times its request; beyond that, a pod on a full node may well take any amount
+_SOME_PRESSURE: Final = 0.02
+_MUCH_PRESSURE: Final = 0.5
+
+
+class PodCpu(NamedTuple):
+    """The cores that a pod uses, and its own pressure if that is known."""
+
+    pod: Pod
+    cores: float
+    pressure: float | None = None
+
+    @property
+    def weight(self) -> float:
+        """The cores by which the kernel weighs the pod."""
+        return max(self.pod.requests[CPU] / 1000, _LOWEST_WEIGHT)
+
+    @property
+    def takes_leftovers(self) -> bool:
+        """Whether its owner has asked only for what is free: the pod is a Job's, or requests no CPU."""
+        return not self.pod.requests[CPU] or traits_of(self.pod.owner).finishes
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NodeCpu:
+    """A node's CPU: its allocatable `cores`, the share of them in `use`, and its measured pods."""
+
+    cores: float
+    use: float
+    pods: Sequence[PodCpu]
+
+    @property
+    def is_full(self) -> bool:
+        """Whether no core is free, so that usage no longer shows demand."""
+        return self.use >= _FULL
+
+    def waits(self, own: PodCpu) -> bool:
+        """Return whether a pod waits for a CPU that others have."""
+        if 0 < AT_LIMIT * own.pod.limits[CPU] <= own.cores * 1000:
+            return False
+        if own.pressure is not None and own.pressure < _SOME_PRESSURE:
+            return False
+        if own.pressure is not None and own.pressure >= _MUCH_PRESSURE and not lowest_cpu_limit(own.pod):
+            return True
+        per_weight = _BURST * own.cores / own.weight
+        giving_way = math.fsum(max(0.0, other.cores - per_weight * other.weight) for other in self.pods)
+        return giving_way < SMALL_SHARE * self.cores
+
+    def is_greedy(self, own: PodCpu) -> bool:
+        """Return whether a pod may take whatever a neighbour frees, and wait as long as before."""
+        return own.takes_leftovers or (self.is_full and own.cores > _GREEDY * own.weight)
+
+    def gains_from_neighbours(self, waiting: Sequence[PodCpu]) -> bool:
+        """Return whether enough of the `waiting` pods would wait less if any other pod left."""
+        return math.fsum(own.cores for own in waiting if not self.is_greedy(own)) >= NOTABLE_SHARE * self.cores
+
+    def got_besides(self, uid: str) -> float:
+        """Return the cores of all pods but one, without those that take leftovers."""
+        return math.fsum(other.cores for other in self.pods if other.pod.uid != uid and not other.takes_leftovers)
