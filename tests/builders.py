@@ -9,7 +9,7 @@ from typing import Any
 
 from policies.values.cluster import Cluster, Node, Workload, WorkloadRef
 from policies.values.pods import Owner, Phase, Pod
-from policies.values.resources import CPU, MEMORY, PODS, Resources
+from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
 NOW = 1_800_000_000.0
 HOUR = 3600.0
@@ -82,3 +82,8 @@ def make_cluster(
         "workload_of": refs,
     }
     return Cluster(**(defaults | changes))
+
+
+def residents(*nodes: str) -> list[Pod]:
+    """Return a pod without requests for each node, which shows that pods run there."""
+    return [make_pod(f"resident-{node}", node=node, workload="resident", requests=NOTHING) for node in nodes]

@@ -21,9 +21,8 @@ from policies.values.workload_kinds import traits_of
 AT_LIMIT: Final = 0.9  # of a limit; the rates of a pod that is always throttled scatter this much
 _FULL: Final = 0.97  # of a node; the rates of a full node scatter this much
 _LOWEST_WEIGHT: Final = 0.002  # cores; the kubelet gives a pod without a request two shares
-# The next four are arbitrary.
+# The next three are arbitrary.
 _BURST: Final = 1.5  # times its usage; a pod that can have this much at any moment does not wait
-_GREEDY: Final = 4.0  # times its request; beyond that, a pod on a full node may well take any amount
 _SOME_PRESSURE: Final = 0.02
 _MUCH_PRESSURE: Final = 0.5
 
@@ -71,13 +70,12 @@ class NodeCpu:
         giving_way = math.fsum(max(0.0, other.cores - per_weight * other.weight) for other in self.pods)
         return giving_way < SMALL_SHARE * self.cores
 
-    def is_greedy(self, own: PodCpu) -> bool:
-        """Return whether a pod may take whatever a neighbour frees, and wait as long as before."""
-        return own.takes_leftovers or (self.is_full and own.cores > _GREEDY * own.weight)
-
     def gains_from_neighbours(self, waiting: Sequence[PodCpu]) -> bool:
-        """Return whether enough of the `waiting` pods would wait less if any other pod left."""
-        return math.fsum(own.cores for own in waiting if not self.is_greedy(own)) >= NOTABLE_SHARE * self.cores
+        """Return whether enough of the `waiting` pods would wait less if any other pod left.
+
+        A pod that takes leftovers may take whatever a neighbour frees, and wait as long as before.
+        """
+        return math.fsum(own.cores for own in waiting if not own.takes_leftovers) >= NOTABLE_SHARE * self.cores
 
     def got_besides(self, uid: str) -> float:
         """Return the cores of all pods but one, without those that take leftovers."""

@@ -117,7 +117,8 @@ class ClusterForecast:
     def cpu_waits(self) -> Floats:
         """Each node's CPU pressure at any usage, or NaN."""
         if isinstance(table := self.standings, Standings):
-            return np.append(table.newest.cpu_waits, np.nan).take(self._places(table))
+            waits: Floats = np.append(table.newest.cpu_waits, np.nan)[self._places(table)]
+            return waits
         standings = map(table.get, self.occupancy.rows.row)
         return np.array([standing and standing.cpu_waits for standing in standings], np.float64)
 

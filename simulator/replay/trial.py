@@ -156,7 +156,7 @@ def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
 
 
 def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
-    """Drop the queries for page cache that a recording lacks, as earlier ones do. They can only hold a move back."""
+    """Drop the queries for page cache that a recording lacks, as earlier ones do. The cache is then unknown."""
     digests = query_digests(policy)
     signals = policy.signals
     resources = {

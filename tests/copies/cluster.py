@@ -147,7 +147,7 @@ PODS = {
     "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
     "growing": {"deferred": Resources({"cpu": 50})},
     "storing": {"data_store": "redis", "state_sign": "redis"},
-    "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
+    "limited": {"limits": Resources({"cpu": 2000, "memory": GIB}), "container_cpu_limit": 500},
     "device": {
         "devices": ("gpu", "nic"),
         "device_claims": (marks.DeviceClaim("gpu", "one"), marks.DeviceClaim("nic", claim="fast")),

@@ -100,7 +100,7 @@ def test_masking_drops_only_foreign_annotations_and_leaves_only_constants():
         # Bayplan's own words, and the policy's names of resources.
         *("EvictionRecord.evidence", "Verification.before", "Verification.after", "Benefit.removed"),
         *("NodeStanding.absent", "NodeStanding.assumed", "NodeStanding.contested", "NodeStanding.scores"),
-        *("NodeStanding.pressure", "Snapshot.use", "Snapshot.deviations"),
+        *("NodeStanding.pressure", "NodeStanding.doubt", "Snapshot.use", "Snapshot.deviations"),
     }
 
 

@@ -57,6 +57,7 @@ def scene(**eviction: Any) -> Site:
     site.others = {"n1": 2.1, "n2": 2.2, "n3": 0.0, "rest": -6.0}
     for name, node in (("web", "n1"), ("api", "n1"), ("db", "n2"), ("log", "n2")):
         site.add(name, node, "rest", "rest")
+    site.settle("n3")
     site.server.put(raw_pdb("web", app="web", spec={"minAvailable": 2}))
     return site
 

@@ -111,6 +111,11 @@ class Site:
         """Add a Deployment with a pod `<name>-<i>` on each of these nodes."""
         self.server.put(*raw_workload(name, nodes=nodes, **fields))
 
+    def settle(self, node: str) -> None:
+        """Run a pod on a node, so that it takes more than one moved pod at a time."""
+        self.demands |= {"resident": 0.0} if self.demands else {}
+        self.add("resident", node)
+
     def measured(self) -> ScriptedSignals:
         """Return the signals of this moment."""
         if self.demands:

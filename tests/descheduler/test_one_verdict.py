@@ -62,7 +62,7 @@ def came_from(node, *, ago):
 
 SPOILED = {
     "sick": {"n2": {"conditions": (NodeCondition(type="KernelDeadlock", status="True"),)}},
-    "young": {"n2": {"created_at": NOW - 20}},
+    "flapping": {"n2": {"ready_since": NOW - 20}},
     "congested": {"demands": {"n1": 4.6, "n2": 3.8, "n3": 1.5}},
     "unmeasured": {"demands": {"n1": 4.6, "n3": 1.5}},
     "left": {"records": [came_from("n2", ago=3000)]},

@@ -227,7 +227,7 @@ class DisruptionRunner:
         watch = self._watch
         eviction = watch.loaded.policy.eviction
         ends = self._deps.clock.monotonic() + eviction.landing_timeout
-        while eviction.destination != "off" and self._deps.clock.monotonic() < ends:
+        while eviction.destination != "off":
             steps = (other for other in watch.plan.disruptions if step.target and other.target == step.target)
             if not any(other.uid in watch.evicted_at or other in self._surges.open for other in steps):
                 return None
@@ -237,6 +237,8 @@ class DisruptionRunner:
                 return None
             if (stop_reason := watch.check(progress) or self._surges.advance(cluster)) is not None:
                 return stop_reason
+            if self._deps.clock.monotonic() >= ends:
+                return StopReason(word=NO_NODE, reason=f"the first pod that moved to {step.target} is not Ready there")
             if self._deps.pause(_STEP_POLL):
                 return None
         return None

@@ -17,6 +17,7 @@ from descheduler.solver.solution import Options, Solution
 from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import last_resorts
+from policies.eviction.verdict.working_nodes import unproven_nodes
 from policies.feasibility.occupancy import Amounts, Counts, Mask, Occupancy
 from policies.feasibility.preferences import DECLARED_AIMS, replica_spread
 from policies.plans.node_bound_pods import tied_node
@@ -42,7 +43,9 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         return solution
     forecast = forecast_of(built.context)
     occupancy = settled_occupancy(built.context)
-    costs_of = _costs_for_paper if built.context.policy.plan.solver in PAPER_SOLVERS else _costs_for_plans
+    is_paper = built.context.policy.plan.solver in PAPER_SOLVERS
+    costs_of = _costs_for_paper if is_paper else _costs_for_plans
+    unproven = unproven_nodes(forecast)
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
@@ -60,7 +63,8 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         able[list(problem.eligibility[item.eligible])] = True
         able &= accepts & (spare >= item.requests).all(axis=1) & ~occupancy.rows.named([pod.node or ""])
         last_resort = last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast) | awaited
-        assignment[at] = best = _best_site(site, able, chain([last_resort], costs_of(pod, occupancy)))
+        costs = chain([last_resort], costs_of(pod, occupancy), [unproven] if pod.node and not is_paper else [])
+        assignment[at] = best = _best_site(site, able, costs)
         if best != site and at in entangled:
             checks -= 1
             if checks < 0 or check(problem, tuple(assignment), options):

@@ -74,6 +74,7 @@ class Nodes(Flag):
     RELIEVED = auto()  # lately lost a pod for lack of memory
     OTHER_PLATFORM = auto()  # has an architecture or operating system that the pod's image may not support
     NOT_STARTING = auto()  # pods do not start on it
+    FAILED_THERE = auto()  # a pod did not start on it, but may be to blame itself
     SLOW = auto()  # delivers less CPU than it declares, or has left a moved pod worse off
     ON_TRIAL = auto()  # is new or empty, and its first moved pod is not Ready yet
     SUSPECT = auto()  # is suspected of slowing services
@@ -109,7 +110,7 @@ class Intent:
 
 
 # A single slow service proves nothing against its node. So only an optional move keeps off that node altogether.
-_USUAL_LAST_RESORTS: Final = Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
+_USUAL_LAST_RESORTS: Final = Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE | Nodes.FAILED_THERE
 
 # --- Single moves ---
 

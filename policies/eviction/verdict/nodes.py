@@ -64,7 +64,7 @@ def allowed_nodes(intent: Intent, forecast: ClusterForecast) -> Callable[[Pod | 
 
 def last_resorts(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Mask:
     """Return the nodes that a pod goes to only if no other is left."""
-    suspected = forecast.occupancy.rows.named(_failed_starts(forecast).suspected | _slow(forecast).suspected)
+    suspected = forecast.occupancy.rows.named(_slow(forecast).suspected)
     return _union(_find(intent.last_resort, pod, intent, forecast), forecast) | suspected
 
 
@@ -237,6 +237,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.UNMEASURED: lambda forecast: RejectedNodes("not fully measured", ~forecast.whole),
     Nodes.FLAPPING: _flapping,
     Nodes.NOT_STARTING: _named("on which pods do not start", lambda forecast: _failed_starts(forecast).excluded),
+    Nodes.FAILED_THERE: _named("on which a pod did not start", lambda forecast: _failed_starts(forecast).suspected),
     Nodes.SLOW: _named("on which pods get less CPU than it declares", lambda forecast: _slow(forecast).excluded),
     Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
     Nodes.TROUBLED: _named("in trouble", lambda forecast: forecast.troubled),

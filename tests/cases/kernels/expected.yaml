@@ -11,11 +11,11 @@ growth:  # four pods hold 1.6 GB of a node of 2 GiB, which has about 130 MB left
     memory.pod: [4.0e+8, 4.3e+8]
     memory.available: [0.9e+8, 1.4e+8]
     memory.cache: [2.0e+5, 4.0e+5]
-  kubelet: {memory.node: [0.93, 0.95], memory.cache: [0, 1.0e+7]}
+  kubelet: {memory.node: [0.93, 0.95], memory.cache: [0, 0.005]}
 
 page-cache:  # 3,000 MiB that were read twice fill a node of 4 GiB
   queries: {memory.node: [3.7e+9, 3.9e+9], memory.available: [0, 2.0e+8], memory.cache: [3.1e+9, 3.2e+9]}
-  kubelet: {memory.node: [0.95, 1], memory.cache: [3.1e+9, 3.2e+9]}
+  kubelet: {memory.node: [0.95, 1], memory.cache: [0.78, 0.8]}
 
 throttled:  # a pod is held at its limit of 0.2 cores, beside a busy neighbour
   queries: {cpu.node: [0.6, 0.9], cpu.pressure: [0.85, 1.05], newest cpu.node: [0.6, 0.9], newest cpu.pressure: [0.85, 1.05]}

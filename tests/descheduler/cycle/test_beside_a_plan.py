@@ -127,6 +127,7 @@ def test_victims_share_one_step_of_waiting_for_a_plan_that_holds_every_pod():
     site = site_of({"n1": 0.1, "n2": 0.1, "n3": 0.1}, {"a": ("n1", 0.01), "b": ("n2", 0.01)})
     for name in ("n1", "n2"):
         site.server.put(raw_node(name, patch={"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}}))
+    site.settle("n3")
     rules = {"nodeTaints": {"includedTaints": ["old"]}}
     site.policy = make_policy(
         enforce=["*"], eviction={"limits": WIDE, "misplacedFor": "0s"}, signals=site.policy.signals, rules=rules

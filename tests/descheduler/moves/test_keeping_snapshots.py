@@ -84,6 +84,7 @@ def test_signals_that_were_read_again_serve_the_next_victim():
     site = hot(enforce=[])
     site.add("shop", "n2", "rest", "rest")
     site.demands["shop"], site.others["n2"] = 1.0, 3.5
+    site.settle("n3")
     signals, site.demands = site.measured(), {}
     process, read = site.process(), signals.history
 

@@ -161,6 +161,7 @@ def test_a_process_stopped_while_it_evicts_finishes_the_write_and_starts_no_othe
     site = Site(demands={"web": 1.5, "api": 1.0}, others={"n1": 3.0, "n2": 3.2, "n3": 0.1, "rest": -1.5})
     site.add("web", "n1", "rest", "rest")
     site.add("api", "n2", "rest", "rest")
+    site.settle("n3")
     made, _, _ = setting(site)
     site.server.faults.add(After(made.stop.set), path="*/eviction")
 

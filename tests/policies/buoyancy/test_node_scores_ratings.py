@@ -30,6 +30,8 @@ def make_saturation(scores: Floats, *, verified: tuple[bool, bool] = (True, True
         newest_sample=np.full(scores.shape, 990.0),
         pressure=np.zeros_like(cube),
         gates=np.full(2, np.nan),
+        doubt=np.zeros_like(scores),
+        cpu_waits=np.full(len(NODES), np.nan),
     )
 
 

@@ -14,7 +14,7 @@ from policies.values.pods import Phase, Pod
 from policies.values.resources import CPU as CPU_RESOURCE
 from policies.values.resources import NOTHING
 from policies.values.signals import Confidence, NodeStanding
-from tests.builders import make_cluster, make_node, make_pod
+from tests.builders import make_cluster, make_node, make_pod, residents
 from tests.policies.situations import (
     CPU,
     make_candidate,
@@ -40,7 +40,7 @@ def _search(
 ) -> DestinationSearch:
     candidate = make_candidate() if candidate is None else candidate
     nodes = [make_node(name) for name in standings] if nodes is None else nodes
-    cluster = make_cluster(nodes, [candidate.pod, *pods])
+    cluster = make_cluster(nodes, [candidate.pod, *pods, *residents(*(node.name for node in nodes))])
     return destinations(candidate, make_situation(cluster, **situation), standings=standings, troubled=troubled)
 
 

@@ -15,7 +15,7 @@ from policies.values.cluster import Cluster, Node, Taint
 from policies.values.evictions import Outcome, Proposal
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from tests.builders import make_cluster, make_node, make_pod
+from tests.builders import make_cluster, make_node, make_pod, residents
 from tests.policies.situations import make_candidate, make_policy, make_situation, make_standing
 
 REST = make_node("rest", taints=(Taint("case/rest", "", "NoSchedule"),))
@@ -72,7 +72,9 @@ def staged(case: Case, **cluster: Any) -> Stage:
     standings = {node.name: _standing(case, node) for node in nodes.values()}
     workloads = cluster.pop("workloads", ())
     return Stage(
-        cluster=make_cluster(nodes.values(), [*pods.values(), *_others(case)], workloads, **cluster),
+        cluster=make_cluster(
+            nodes.values(), [*pods.values(), *_others(case), *residents(*case.demand)], workloads, **cluster
+        ),
         standings=standings,
         proposals=tuple(
             _proposal(case, node, nodes[node], pods) for node in case.demand if (standings[node].headroom or 0.0) < 0

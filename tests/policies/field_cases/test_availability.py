@@ -6,7 +6,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import Pdb
 from policies.values.evictions import Landing, Outcome, Proposal
 from policies.values.resources import LabelSelector
-from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod, residents
 from tests.policies.feasibility.places import labelled
 from tests.policies.field_cases.cases import REST, Case, run, staged
 from tests.policies.situations import (
@@ -72,7 +72,7 @@ def _three_hot_two_namespaces(policy: Policy) -> list[Outcome]:
         for name in names
         for here in ([pod for pod in pods if pod.node == name],)
     ]
-    situation = make_situation(make_cluster(nodes, [*pods, *others]), policy=policy)
+    situation = make_situation(make_cluster(nodes, [*pods, *others, *residents("cool")]), policy=policy)
     return list(choose(proposals * 5, situation, standings, set(names)))
 
 

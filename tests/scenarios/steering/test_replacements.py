@@ -81,7 +81,7 @@ def only_on(*names):
 def relieve(cluster, profile=None):
     """Overload n1, and return the messages of the refusals."""
     signals = CPU_SIGNAL | {"prometheus": {"url": "http://127.0.0.1:9"}}
-    fill(cluster, "n1", 0, app="hog")
+    fill(cluster, "n1", 0.1, app="hog")
     install(cluster, profile=profile, signals=signals)
     messages = []
     cluster.descheduler.on_cycle(lambda result: messages.extend(one.message for one in result.decisions if one.rail))

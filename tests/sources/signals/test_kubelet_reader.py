@@ -138,9 +138,9 @@ def test_pressure_that_disappears_is_missing_until_the_history_has_none(site):
     site.after(30)
     site.n1.psi = False
 
-    assert coverage(saturation_after(site, 30), among=["n1"]) == 0
+    assert np.isnan(saturation_after(site, 30).cpu_waits[0])
     assert site.reader.failures()["kubelets"].startswith("no pressure is reported by n1")
-    assert coverage(saturation_after(site, int(POLICY.history_span)), among=["n1"]) == 1
+    assert saturation_after(site, int(POLICY.history_span)).by_use == {"n1"}
 
 
 def test_silent_kubelet_is_unmeasured_where_nodes_go_by_use(site):

@@ -14,7 +14,7 @@ from policies.values.evictions import Landing, RecordState, Victim
 from policies.values.pods import Constraints, Preferences, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Surge, SurgePhase
-from tests.builders import NOW, make_node, make_pod
+from tests.builders import NOW, make_node, make_pod, residents
 from tests.descheduler.plans.problem import paper
 from tests.descheduler.verdict_scene import SETTINGS, SINGLE_MOVES, Scene
 from tests.policies.situations import make_candidate, make_record
@@ -114,10 +114,10 @@ FAILURES = {
     "surge": ({"records": [surge()]}, True),
     "eviction": ({"records": [surge(**EVICTED, landing=Landing.TIMED_OUT)]}, True),
     "it started": ({"records": [surge(**EVICTED, landing=Landing.MOVED, ready_ago=3600)]}, False),
-    "it is starting": ({"records": [surge(**EVICTED, ago=60)]}, False),
+    "it is starting": ({"records": [surge(**EVICTED, ago=60)], "pods": residents("n2")}, False),
     "halted": ({"records": [surge(cause=Cause.HALTED)]}, False),
     "long ago": ({"records": [surge(ago=6 * 3600)]}, False),
-    "before a rollout": ({"records": [surge(owner="old")]}, False),
+    "of another controller": ({"records": [surge(owner="other")]}, True),
     "an older pod runs there": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=0)]}, True),
     "a newer one does": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=NOW - 900)]}, False),
 }

@@ -10,7 +10,7 @@ from policies.values.cluster import Taint
 from policies.values.evictions import Landing, Verification
 from policies.values.pods import Constraints, Owner
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
-from tests.builders import GIB, make_node, make_pod, make_resources
+from tests.builders import GIB, make_node, make_pod, make_resources, residents
 from tests.policies.preferring import SPOT, away_from, on_nodes, preferring
 from tests.policies.rules.settling import Settling
 from tests.policies.situations import CPU, make_record, make_standing
@@ -102,8 +102,18 @@ PEER = {
         "",
     ),
     "other node is cordoned": (nodes(cordoned=True), CROWDED[:-1], USUAL, ""),
-    "node selector": (nodes(), [*pods("abc"), *pods("de", constraints=IN_WEST), *protected()], USUAL, "abc"),
-    "node affinity": (nodes(), [*pods("abc"), *pods("de", constraints=WEST_AFFINITY), *protected()], USUAL, "abc"),
+    "node selector": (
+        nodes(),
+        [*pods("abc"), *pods("de", constraints=IN_WEST), *protected(), *residents("spare")],
+        USUAL,
+        "abc",
+    ),
+    "node affinity": (
+        nodes(),
+        [*pods("abc"), *pods("de", constraints=WEST_AFFINITY), *protected(), *residents("spare")],
+        USUAL,
+        "abc",
+    ),
     "taint": (nodes(taints=(Taint("dedicated", "db", "NoSchedule"),)), CROWDED, USUAL, ""),
     # The peer stops after two: its average counts the cordoned node, which can take no pod.
     "deviation": (nodes(), CROWDED, deviating(cpu="5%", pods="5%"), "abcd"),
@@ -135,7 +145,11 @@ def test_one_pod_that_suffices_goes_instead_of_several_and_it_is_the_smallest_su
 def test_largest_pod_goes_first_and_the_smallest_that_suffices_last():
     crowd = [*pods("a", cpu=1200), *pods("bc", cpu=900), *pods("d", cpu=500), *pods("e", cpu=100)]
 
-    assert victims(nodes(), crowd, BY_CPU) == "ad"
+    assert victims(nodes(), [*crowd, *residents("spare")], BY_CPU) == "ad"
+
+
+def test_an_empty_node_gets_one_pod_at_a_time():
+    assert victims(nodes(), CROWDED[:-1], USUAL) == "a"
 
 
 def test_pod_that_requests_none_of_the_excess_stays():

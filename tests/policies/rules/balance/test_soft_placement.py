@@ -9,7 +9,7 @@ from policies.eviction.verdict.judging import recheck
 from policies.values.cluster import Taint
 from policies.values.evictions import RecordState, Verification
 from policies.values.pods import Constraints, Owner, Toleration
-from tests.builders import NOW, make_node, make_pod
+from tests.builders import NOW, make_node, make_pod, residents
 from tests.policies.eviction import scenes
 from tests.policies.preferring import HOST, SPOT, ZONE, away_from, near, on_nodes, preferring, spread
 from tests.policies.rules.balance.uneven import ON_SSD, PREFERS_SSD, SSD, nodes, replicas, zones
@@ -172,9 +172,9 @@ def test_pod_stays_unless_the_schedulers_scores_gain():
 
 @pytest.mark.parametrize(("steered", "moves"), [(True, 1), (False, 0)])
 def test_without_the_extender_pod_stays_if_the_scheduler_would_choose_a_useless_node(steered, moves):
-    just_joined = make_node("n3", created_at=1_800_000_000.0)
+    flapping = make_node("n3", ready_since=NOW)
     pods = replicas(2) + replicas(0, 1, app="x", cpu=500)
-    cluster = Settling([*PLAIN[:2], just_joined], pods, {"duplicates": {}}, steered=steered)
+    cluster = Settling([*PLAIN[:2], flapping], pods, {"duplicates": {}}, steered=steered)
 
     assert len(cluster.cycle()) == moves
     assert steered or "kube-scheduler would not prefer n2 to n3" in cluster.refusals[0]
@@ -271,7 +271,8 @@ ORDERED = {"owner": Owner("StatefulSet", "db", "uid-db")}
     ],
 )
 def test_a_replacement_that_waits_for_the_old_pod_does_not_share_a_cycle_with_plain_evictions(own, theirs, waits):
-    cluster = Settling(nodes({"taints": (SPOT,)}, {}), replicas(1, **own), {"preferNoSchedule": {}}, steered=False)
+    pods = replicas(1, **own) + residents("n2")
+    cluster = Settling(nodes({"taints": (SPOT,)}, {}), pods, {"preferNoSchedule": {}}, steered=False)
     victim, context = cluster.decide()[0].victim, make_situation(cluster.cluster, policy=cluster.policy)
     earlier = scenes.victim("db-0", pod={"workload": "db", **theirs}, to="n2")
     earlier = replace(earlier, candidate=earlier.candidate.noting(is_optional=True), alternatives=("n2",))

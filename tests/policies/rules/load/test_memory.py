@@ -50,10 +50,14 @@ def rising(to, *, per_minute):
 
 
 def measure(nodes, pods, *, cache=None):
-    """Return cluster and signals, given the nodes' shares of 100Gi and a list of pods with their working sets in Gi."""
+    """Return cluster and signals, given the nodes' shares of 100Gi and a list of pods with their working sets in Gi.
+
+    `cache` has the shares of page cache that are measured. By default, no node has any.
+    """
+    cache = dict.fromkeys(nodes, 0.0) if cache is None else cache
     grid = ScriptedSignals()._grid
     cluster = make_cluster([make_node(name, allocatable=ROOM) for name in nodes], [one for one, _ in pods])
-    readings = ResourceReadings(node=grid(nodes, TIMES), cache=cache and grid(cache, TIMES))
+    readings = ResourceReadings(node=grid(nodes, TIMES), cache=grid(cache, TIMES) if cache else None)
     history = SignalHistory(times=TIMES, step=15.0, resources={"memory": readings})
     past = grid({str(one): size for one, size in pods}, TIMES)
     return cluster, history, replace(past, values=past.values * GI)
@@ -94,23 +98,34 @@ def test_one_pod_moves_if_the_node_stays_full_or_is_about_to_run_out(share, reas
     assert [one.victim.candidate.reason.partition(". ")[0] for one in outcomes] == ([reason] if reason else [])
 
 
-@pytest.mark.parametrize(
-    ("cache", "refusal"),
-    [({"n1": 13 * GI}, "13Gi of the working set of n1 is page cache"), ({"n1": 11 * GI}, None), ({"n2": GI}, None)],
-    ids=["room without it", "full without it", "not measured"],
-)
-def test_page_cache_moves_nothing(cache, refusal):
-    (outcome,) = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache=cache)
+@pytest.mark.parametrize(("cache", "moved"), [(0.13, []), (0.03, []), (0.01, [("web-0", "n2")])])
+def test_page_cache_is_no_load(cache, moved):
+    outcomes = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache={"n1": cache, "n2": 0.0})
 
-    assert (outcome.proposal.refusal and outcome.proposal.refusal.message.partition(",")[0]) == refusal
-    assert bool(outcome.victim) == (refusal is None)
+    assert (moves(outcomes), len(outcomes)) == (moved, len(moved))
+
+
+def test_a_node_that_is_full_of_page_cache_is_a_destination():
+    outcomes = decide({"n1": 0.97, "n2": 0.97}, [(pod("web-0", "n1"), 20)], cache={"n1": 0.0, "n2": 0.7})
+
+    assert moves(outcomes) == [("web-0", "n2")]
+
+
+@pytest.mark.parametrize("cache", [{}, {"n2": 0.0}], ids=["by no query", "on this node"])
+def test_only_a_rising_working_set_moves_a_pod_where_cache_is_not_measured(cache):
+    pods = [(pod("web-0", "n1"), 20)]
+
+    (level,) = decide({"n1": 0.97, "n2": 0.3}, pods, cache=cache)
+
+    assert str(level.proposal.refusal).startswith("page-cache: the working set of n1 is not rising")
+    assert moves(decide({"n1": rising(0.97, per_minute=0.02), "n2": 0.3}, pods, cache=cache)) == [("web-0", "n2")]
 
 
 @pytest.mark.parametrize(("measured", "moved"), [("n1", [("web-0", "n2")]), ("n2", [])])
 def test_a_faulty_series_of_page_cache_holds_back_only_nodes_without_a_value(measured, moved):
     failures = {"memory.cache": "1 of 2 series do not identify their node"}
 
-    outcomes = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache={measured: GI}, failures=failures)
+    outcomes = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache={measured: 0.01}, failures=failures)
 
     assert moves(outcomes) == moved
 

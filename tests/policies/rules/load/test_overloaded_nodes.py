@@ -27,6 +27,8 @@ from tests.policies.rules.worlds import (
 PODS = (make_pod("big", cpu=1000), make_pod("small", cpu=1000))
 USE = {"cpu": {"big": 1.2, "small": 0.4}}
 
+EVIDENCE = {"headroom": -0.15, "node.cpu": 1.15, "pod.cpu": 0.3, "cpu.had": 1.2, "cpu.othersGot": 0.4}
+
 
 def hot(**changes: Any) -> Given:
     """Return a node at 1.15 of 4 cores with a big and a small pod, and an idle node beside it."""
@@ -50,7 +52,7 @@ def test_a_candidate_carries_the_numbers_that_decided() -> None:
     candidate = hot().proposals()[0].candidates[0]
 
     assert candidate.reason == "n1's CPU was full for 3 min. This pod uses 1.2 cores and requests 1"
-    assert candidate.evidence == pytest.approx({"headroom": -0.15, "node.cpu": 1.15, "pod.cpu": 0.3})
+    assert candidate.evidence == pytest.approx(EVIDENCE)
     assert candidate.scores == pytest.approx({"cpu": 0.3})
     assert str(candidate.workload) == "Deployment default/web"
 
@@ -283,7 +285,7 @@ def test_scores_that_do_not_add_up_are_evidence_but_not_offered_for_arithmetic()
     candidate = given.proposals()[0].candidates[0]
 
     assert candidate.scores == {}
-    assert candidate.evidence == pytest.approx({"headroom": -0.15, "node.cpu": 1.15, "pod.cpu": 0.3})
+    assert candidate.evidence == pytest.approx(EVIDENCE)
 
 
 def test_a_policy_without_resources_proposes_nothing() -> None:

@@ -64,9 +64,10 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
 @pytest.mark.parametrize(
     ("cores", "limit", "uses", "refused"),
     [
-        (16, 100, [0.08], False),
-        (16, 500, [0.4], False),
-        (16, 100, [0.08] * 4, False),
+        (16, 100, [0.01], False),
+        (16, 2000, [0.2], False),
+        (16, 100, [0.01] * 4, True),
+        (16, 500, [0.25], True),
         (16, 2000, [1.6], True),
         (16, 100, [None], True),
         (64, 1000, [1.0], True),
@@ -76,7 +77,7 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
         (2, 10, [0.01], True),
     ],
 )
-def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses, refused):
+def test_without_its_own_pressure_a_pod_may_be_throttled_for_its_share_of_its_limit(cores, limit, uses, refused):
     assert rails(overloaded_nodes.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
 
 
@@ -84,6 +85,7 @@ def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses,
     ("use", "own", "others", "refused"),
     [
         pytest.param(0.08, steady(0.4), steady(0.02), True, id="bursts of many threads"),
+        pytest.param(0.02, steady(0.4), steady(0.02), True, id="bursts far below the limit"),
         pytest.param(0.1, steady(0.99), steady(0.02), True, id="only it waits"),
         pytest.param(0.1, steady(0.9), steady(0.35), False, id="its neighbour waits too"),
         pytest.param(0.1, steady(0.06), steady(0.02), False, id="it hardly waits"),
@@ -102,9 +104,8 @@ def test_the_pods_own_pressure_tells_throttling_from_contention(use, own, others
     assert rails(proposals) == ["own-limit"] * refused
 
 
-@pytest.mark.parametrize(("use", "count"), [(0.05, 0), (0.08, 2)])
-def test_pressure_is_read_only_beside_a_pod_near_its_limit(use, count):
-    assert len(pods_to_check_for_pressure(beside_limits(16, 100, [use]))) == count
+def test_the_pressure_of_every_pod_on_a_busy_node_is_read():
+    assert len(pods_to_check_for_pressure(beside_limits(16, 100, [0.01]))) == 2
 
 
 def test_no_pressure_is_read_under_a_policy_without_cpu():

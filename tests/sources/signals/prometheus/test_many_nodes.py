@@ -119,7 +119,7 @@ def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
 
 
 @pytest.mark.parametrize("short", [set(), {"n7", "n8"}])
-def test_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
+def test_the_past_of_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
     source = Source()
     undecided = Undecided(resources={"memory": frozenset(short)}, slos={})
     scope = HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)
@@ -128,7 +128,7 @@ def test_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
         signals.history(NOW, span=180)
 
     asked = [query for query in source.asked if "active_file" in query and "topk" not in query]
-    assert [set(re.findall(r"\bn\d+\b", query)) for query in asked] == ([{"n7"}] if short else [])  # n8 has no value
+    assert [set(re.findall(r"\bn\d+\b", query)) for query in asked] == [set(), *[short] * bool(short)]
 
 
 def probed(source):
