@@ -176,6 +176,10 @@ test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, eac
 test-spread: $(INSTALLED) ## 35 simulated clusters with rollouts, each placed without and with Bayplan (9 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.spread $(ARGS)
 
+.PHONY: test-troubles
+test-troubles: $(INSTALLED) ## 30 simulated clusters whose usage misleads, each without and with Bayplan (2 processor minutes; ARGS=--help)
+	$(BIN)/python -m evaluation.troubles $(ARGS)
+
 .PHONY: test-evidence
 test-evidence: $(INSTALLED) ## a simulated day of noisy latencies in a real Prometheus, in which hardly a pod may move (7 processor minutes)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=promtool:prometheus
