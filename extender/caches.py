@@ -6,7 +6,7 @@ Each kind of object has a single writer, its watch; requests only read.
 import sys
 import threading
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any, Final
@@ -76,6 +76,11 @@ class PodAndNodeCache:
         """Return all bound pods."""
         with self._lock:
             return [resident.pod for resident in self._residents.values()]
+
+    def pods_on(self, nodes: Container[str]) -> list[WorkloadPod]:
+        """Return the pods of some nodes. This looks at every bound pod."""
+        with self._lock:
+            return [resident for resident in self._residents.values() if resident.pod.node in nodes]
 
     def pending(self) -> list[Pod]:
         """Return all pending pods."""

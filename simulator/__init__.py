@@ -17,7 +17,7 @@ It differs from a real cluster in these ways:
 * Nodes are sampled only for the extender, 100 at a time.
 * Nodes that are not Ready take no pods, as if already tainted. The pods of lost nodes are deleted without rate limits
   per zone.
-* No task waits for IO or memory, and no pod is throttled. A node that runs out of memory evicts a pod, and never hangs.
+* No task waits for IO or memory. A node that runs out of memory evicts a pod, and never hangs.
 * Volumes are checked without storage capacity, and claims for pre-provisioned volumes stay unbound. Messages about
   volumes and `matchFields` differ in wording.
 * Controllers follow kube-controller-manager in adoption, the order of scaling down, rollout strategies and

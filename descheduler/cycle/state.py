@@ -18,12 +18,14 @@ from policies.buoyancy import departed_load
 from policies.buoyancy.assumed_load import (
     LoadEstimator,
     PodTransition,
+    WorkloadPod,
     estimate_use_of,
     estimate_use_of_all,
     full_capacity,
     recent_bindings,
 )
 from policies.buoyancy.expected_use import ExpectedUse
+from policies.buoyancy.leftovers import doubt_leftovers
 from policies.buoyancy.node_scores import score_nodes
 from policies.buoyancy.saturation import Anchors, coverage
 from policies.eviction.benefit import MeasuredUse
@@ -44,7 +46,7 @@ from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load import memory, overloaded_nodes
 from policies.rules.load.arriving_load import load_to_come
 from policies.rules.registry import Rule, RuleInput, rules_for
-from policies.scope import is_unbound
+from policies.scope import is_unbound, workload_of
 from policies.slo import evaluation
 from policies.slo.evaluation import LiveBoundPods
 from policies.values.cluster import Cluster, WorkloadRef
@@ -334,8 +336,13 @@ def _standings(
     if arrivals:
         others = estimator.of_all(turn for turn in turns if turn.pod.uid not in arrivals)
         loads = np.fmax(loads, others + load_to_come(records, arrivals, seen))
+
+    def pods_on(nodes: Collection[str]) -> Iterator[WorkloadPod]:
+        return (WorkloadPod(pod, workload_of(pod)) for node in nodes for pod in seen.bound_pods.on(node))
+
+    present = replace(estimator, saturation=analysis.present_saturation(seen))
     return score_nodes(
-        analysis.present_saturation(seen),
+        doubt_leftovers(present, seen.policy, pods_on),
         include_slack=seen.policy.included_slack,
         slacks=evaluation.node_slacks(seen.objectives),
         loads=analysis.with_memory_growth(seen, loads),

@@ -20,6 +20,7 @@ from extender.http.packed_names import NodeTable
 from policies.buoyancy.aging import aged, next_expiry, with_last_known
 from policies.buoyancy.assumed_load import LoadEstimator, WorkloadPod, estimate_use
 from policies.buoyancy.headroom import lacks_headroom, load_moved_to
+from policies.buoyancy.leftovers import doubt_leftovers
 from policies.buoyancy.node_scores import (
     NO_SLACKS,
     NodeSlacks,
@@ -279,6 +280,7 @@ class NodeScoreCache:
             expected = LoadEstimator(
                 saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
             )
+            saturation = doubt_leftovers(expected, policy, self._cache.pods_on)
             loads = expected.of_all(self._cache.all_turns(now=now))
             include = policy.included_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)

@@ -27,6 +27,11 @@ _SOME_PRESSURE: Final = 0.02
 _MUCH_PRESSURE: Final = 0.5
 
 
+def takes_leftovers(pod: Pod) -> bool:
+    """Return whether a pod's owner has asked only for what is free: the pod is a Job's, or requests no CPU."""
+    return not pod.requests[CPU] or traits_of(pod.owner).finishes
+
+
 class PodCpu(NamedTuple):
     """The cores that a pod uses, and its own pressure if that is known."""
 
@@ -38,11 +43,6 @@ class PodCpu(NamedTuple):
     def weight(self) -> float:
         """The cores by which the kernel weighs the pod."""
         return max(self.pod.requests[CPU] / 1000, _LOWEST_WEIGHT)
-
-    @property
-    def takes_leftovers(self) -> bool:
-        """Whether its owner has asked only for what is free: the pod is a Job's, or requests no CPU."""
-        return not self.pod.requests[CPU] or traits_of(self.pod.owner).finishes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -75,8 +75,8 @@ class NodeCpu:
 
         A pod that takes leftovers may take whatever a neighbour frees, and wait as long as before.
         """
-        return math.fsum(own.cores for own in waiting if not own.takes_leftovers) >= NOTABLE_SHARE * self.cores
+        return math.fsum(own.cores for own in waiting if not takes_leftovers(own.pod)) >= NOTABLE_SHARE * self.cores
 
     def got_besides(self, uid: str) -> float:
         """Return the cores of all pods but one, without those that take leftovers."""
-        return math.fsum(other.cores for other in self.pods if other.pod.uid != uid and not other.takes_leftovers)
+        return math.fsum(own.cores for own in self.pods if own.pod.uid != uid and not takes_leftovers(own.pod))

@@ -13,6 +13,7 @@ A part of a score may be no shortage at all. That part is its *doubt*:
 
 * A working set may be page cache, as far as the source cannot tell.
 * Pressure that the use does not explain may come from a pod's own limit.
+* A Job may only take the cores that are free (`leftovers.py`).
 
 Such a node is no destination of a move, and new pods avoid it. But doubt costs no workload its spread.
 

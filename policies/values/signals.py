@@ -208,5 +208,5 @@ class NodeStanding:
     assumed: Mapping[str, float] = field(default_factory=dict)
     absent: Mapping[str, str] = field(default_factory=dict)
     pressure: Mapping[str, float] = field(default_factory=dict)  # the part of each score that is waiting, not use
-    doubt: Mapping[str, float] = field(default_factory=dict)  # the part that may be page cache or throttling
+    doubt: Mapping[str, float] = field(default_factory=dict)  # the part that may be no shortage, such as page cache
     cpu_waits: float | None = None  # the CPU pressure, also where it is no part of the score

@@ -236,6 +236,8 @@ def _containers(pod: Pod, first: Raw) -> Raw:
         for container in parts.containers
     ]
     starting = max((at for at, container in enumerate(parts.containers[:-1], 1) if container.ends), default=0)
+    if pod.container_cpu_limit:  # which container has it is not known
+        encoded[-1]["resources"]["limits"] = {"cpu": f"{pod.container_cpu_limit}m"}
     init = zip(encoded[:starting], parts.containers, strict=False)
     spec = {
         "containers": [first | encoded[starting], *encoded[starting + 1 :]],

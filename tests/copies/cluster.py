@@ -123,7 +123,7 @@ PODS = {
     "unprobed": {},
     "edited": {"as_created": False},
     "enrolled": {"scheduler_name": "default-scheduler"},
-    "composite": {"request_parts": PARTS, "requests": PARTS.total()},
+    "composite": {"request_parts": PARTS, "requests": PARTS.total(), "container_cpu_limit": 500},
     "vetoed": {"annotations": {marks.SAFE_TO_EVICT: "false"}},
     "critical": {"priority": 2_000_000_000, "priority_class": "system-cluster-critical", "preempts": False},
     "placeholder": {"priority": -10, "pauses": True, "grace_seconds": 0.0},
@@ -147,7 +147,7 @@ PODS = {
     "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
     "growing": {"deferred": Resources({"cpu": 50})},
     "storing": {"data_store": "redis", "state_sign": "redis"},
-    "limited": {"limits": Resources({"cpu": 2000, "memory": GIB}), "container_cpu_limit": 500},
+    "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
     "device": {
         "devices": ("gpu", "nic"),
         "device_claims": (marks.DeviceClaim("gpu", "one"), marks.DeviceClaim("nic", claim="fast")),

@@ -63,6 +63,7 @@ def test_only_the_clairvoyant_rule_acts_before_a_node_is_hot():
 @pytest.mark.parametrize(("name", "moves"), [(STOCK, 0), (BASELINE, 1), (RECOMMENDED, 1)])
 def test_the_services_make_the_moves_of_the_model(name, moves):
     history = hot_node(1)
+    history.node[5] = 3  # the model does not rank an empty node behind the others
 
     played = services.play(history, None if name == STOCK else arm_policy(name), seed=0)
     modelled = estimate(history, STRATEGIES[name]())

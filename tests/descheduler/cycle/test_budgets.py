@@ -16,7 +16,7 @@ def test_two_single_runs_share_budgets_and_cool_downs() -> None:
     first.elector.release()
 
     second = site.process("run-2")
-    site.others["n1"] = 8.0
+    site.others["n1"], site.demands["api"] = 3.0, 1.6
     rails = refusals(second, after=90)
 
     assert site.evictions() == ["web-0"]
