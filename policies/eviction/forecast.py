@@ -123,6 +123,15 @@ class ClusterForecast:
         return np.array([standing and standing.cpu_waits for standing in standings], np.float64)
 
     @cached_property
+    def possible_cache(self) -> Floats:
+        """The part of each node's score for memory that may be page cache."""
+        if isinstance(table := self.standings, Standings) and MEMORY in table.resources:
+            doubt: Floats = np.append(table.newest.doubt[table.resources.index(MEMORY)], 0.0)[self._places(table)]
+            return doubt
+        standings = map(table.get, self.occupancy.rows.row)
+        return np.array([standing.doubt.get(MEMORY, 0.0) if standing else 0.0 for standing in standings], np.float64)
+
+    @cached_property
     def slack(self) -> Floats:
         """The lowest slack among each node's pods; infinity if unknown."""
         slacks = (self.measured[name].slack if name in self.measured else None for name in self.occupancy.rows.row)

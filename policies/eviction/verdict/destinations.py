@@ -55,7 +55,7 @@ from policies.scope import sick_nodes
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, Refusal
 from policies.values.formatting import format_share
-from policies.values.resources import CPU
+from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, NodeStanding
 
 MAX_ALTERNATIVES: Final = 20  # how many destinations a move's record lists
@@ -200,6 +200,8 @@ def _search(
     suitable_and_measured = useful.open & forecast.whole
     headroom = _keep_with_headroom(candidate, intent, forecast, useful)
     _keep_tolerable(candidate, intent, forecast, useful)
+    if intent.for_load and not intent.may_slow_services and useful.open.any():
+        _keep_spread_beside_cache(candidate, forecast, useful, others=feasible.open & ~useful.open)
     if gains is None:
         gains = _keep_gainful(candidate, forecast, useful)
     has_choice = np.count_nonzero(useful.open) > 1
@@ -245,6 +247,20 @@ def _keep_tolerable(candidate: Candidate, intent: Intent, forecast: ClusterForec
     if forecast.context.tolerances.services and useful.open.any() and not _may_slow(candidate, intent, forecast):
         for rejected in intolerable_nodes(candidate, intent, forecast):
             useful.close(rejected.rows, rejected.reason)
+
+
+def _keep_spread_beside_cache(
+    candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes, *, others: Mask
+) -> None:
+    """Reject the nodes that cost spread, if one of the `others` would keep it and may be full of nothing but cache."""
+    if MEMORY not in forecast.scores:
+        return
+    policy = forecast.context.policy
+    load = forecast.load_of(candidate)
+    certain = {**forecast.scores, MEMORY: forecast.scores[MEMORY] - forecast.possible_cache}
+    doubtful = others & lacks_headroom(forecast.scores, load, policy) & ~lacks_headroom(certain, load, policy)
+    if doubtful.any() and (doubtful & ~(shrinks := spread_of(candidate, forecast).shrinks)).any():
+        useful.close(shrinks, "that would cost its workload a node or a zone for what may be page cache")
 
 
 def _may_slow(candidate: Candidate, intent: Intent, forecast: ClusterForecast) -> bool:

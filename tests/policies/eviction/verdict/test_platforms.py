@@ -118,7 +118,7 @@ FAILURES = {
     "halted": ({"records": [surge(cause=Cause.HALTED)]}, False),
     "long ago": ({"records": [surge(ago=6 * 3600)]}, False),
     "of another controller": ({"records": [surge(owner="other")]}, True),
-    "an older pod runs there": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=0)]}, True),
+    "an older pod runs there": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=0, bound_at=0)]}, True),
     "a newer one does": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=NOW - 900)]}, False),
 }
 
