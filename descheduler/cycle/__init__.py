@@ -3,7 +3,8 @@
 Read `cycle.py` first: it sets the order of the steps.
 
 * `signals.py` reads the signals, and `shared_signals.py` lets the planner use the same reader.
-* `past_moves.py` records what became of earlier moves.
+* `past_moves.py` records what became of earlier moves, and `judging.py` reads what their verdict needs.
+* `starving_nodes.py` finds the quiet nodes on which pods wait.
 * `choosing.py` chooses the moves, and `acting.py` starts them.
 * `newest_samples.py` reads a source node once more before its pod leaves, which can call the move off.
 * `rechecking.py` confirms an old decision from the move's two nodes.

@@ -10,6 +10,7 @@ The formulas are Bayplan's, and docs/design/load.md defines them. A missing read
 `node_scores.py` first: buoyancy is the lower of a node's headroom and its pods' slack.
 
 * `saturation.py` puts every resource on one scale, and `contention.py` derives the headroom from that.
+* `cpu_waits.py` tells which pods wait for a CPU, and `leftovers.py` which usage would give way to a new pod.
 * `aging.py` lets readings go stale when no poll replaces them.
 * `assumed_load.py` and `departed_load.py` correct for pods that came or left after the last sample.
 * `headroom.py` tells whether a node keeps its headroom with one more pod.

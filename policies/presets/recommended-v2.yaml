@@ -37,7 +37,7 @@ signals:  # where values come from
         max by (node, instance) (rate(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow])
         or label_replace(
         deriv(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
-      gate: 0.7  # pressure on an emptier node comes from the pods' own limits, not from neighbours
+      gate: 0.7  # pressure on an emptier node does not come from neighbours
       # Cores used: the pod's own row (container="") or the sum of its containers. Duplicate series count once.
       # rate() also reads low on the kubelet's unevenly spaced samples.
       pod: >-
