@@ -233,7 +233,7 @@ class DisruptionRunner:
                 return None
             cluster, progress = watch.look()
             there = [pod for pod in cluster.pods.values() if pod.node == step.target]
-            if runs_ordinary_pod(there) or progress.abort is not None:
+            if runs_ordinary_pod(there) or step.uid not in cluster.pods or progress.abort is not None:
                 return None
             if (stop_reason := watch.check(progress) or self._surges.advance(cluster)) is not None:
                 return stop_reason

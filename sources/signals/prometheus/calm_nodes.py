@@ -5,6 +5,8 @@ In the steps between two such surveys it asks the screens, and runs the policy's
 A node is watched from a load of 70%, and if it is new, lacks a series, takes part in a move or has a pod that misses
 its objective. CPU use that rises without pressure is therefore noticed up to 45 s later, but the wait before a move
 counts from when it began. If too many nodes are watched, or the kernel lacks PSI, all are read at every step.
+
+The page cache of calm nodes is read in only some of the surveys. No threshold is near for them, even with all of it.
 """
 
 import math
@@ -33,6 +35,7 @@ from sources.signals.slo.latency_readings import Reading
 
 _NEAR: Final = 0.2  # of a score, below the lowest threshold
 _MOST_WATCHED: Final = 1 / 3  # of the nodes; naming more costs as much as asking for all
+_SURVEYS_PER_CACHE: Final = 4
 _LATE: Final = 1 / 3  # of a rate window, which spans four scrapes
 
 
@@ -51,6 +54,7 @@ class _Survey:
     flagged: set[str] = field(default_factory=set)
     watched: set[str] = field(default_factory=set)
     lacks_part: bool = False
+    cache_age: int = 0  # in surveys
 
     def flag(self, nodes: Collection[str]) -> None:
         self.flagged.update(nodes)
@@ -158,7 +162,9 @@ class ScreeningReader(PrometheusReader):
             for resource, age in ages.items()
             for screen in screens_of(signals, resource, survey_age=age)
         }
-        found = self._ask_widely(texts, at, paced=paced, screens=screens)
+        skipped = {name for resource in ages for name in own[resource]}
+        skipped.update(name for resource in paced for name in _reusable(surveys[resource], own[resource]))
+        found = self._ask_widely(texts, at, paced=paced, screens=screens, skipped=skipped)
         for resource in due:
             if failed := _lacking(own[resource], found):
                 found.fail(paced.get(resource, ()), found.errors[min(failed)])  # lighter forms alone decide nothing
@@ -172,12 +178,13 @@ class ScreeningReader(PrometheusReader):
                     flagged=flagged,
                     watched=flagged.union(surveys[resource].flagged, (also or {}).get(resource, ())),
                     lacks_part=any(name in found.incomplete or name not in found.tables for name in own[resource]),
+                    cache_age=0 if skipped.isdisjoint(own[resource]) else surveys[resource].cache_age + 1,
                 )
         for resource in own.keys() - {*paced, *due}:  # read exactly, so no screen was needed
             if not _lacking(own[resource], found):
                 surveys[resource].flag(self._not_calm(found, resource))
         exact = {name for resource in due for name, text in own[resource].items() if lighter_form(text) == text}
-        inexact = (name for some in paced.values() for name in some if name not in exact)
+        inexact = (name for some in paced.values() for name in some if name not in exact or name in skipped)
         self._add_watched(found, [name for name in inexact if name in found.tables])
         return found
 
@@ -185,13 +192,18 @@ class ScreeningReader(PrometheusReader):
         return survey.lacks_part or texts != survey.texts or self._policy.signals.is_survey_due(at, last=survey.at)
 
     def _ask_widely(
-        self, texts: dict[str, str], at: float, *, paced: Mapping[str, Collection[str]], screens: Mapping[Screen, str]
+        self,
+        texts: dict[str, str],
+        at: float,
+        *,
+        paced: Mapping[str, Collection[str]],
+        screens: Mapping[Screen, str],
+        skipped: Collection[str],
     ) -> QueryRound:
-        """Ask what concerns all nodes. A `paced` resource gets its last survey if it is screened, or else a new one."""
+        """Ask what concerns all nodes. The `skipped` queries get their answers from the last survey."""
         nodes = self._inventory().nodes
         surveys = self._kept.surveys
         ask = self._at(at)
-        skipped = {name for resource in screens.values() for name in paced[resource]}
         lighter = {
             age_as_timestamp(name, texts[name]): age_as_timestamp(name, lighter_form(texts[name]))
             for names in paced.values()
@@ -326,6 +338,12 @@ class ScreeningReader(PrometheusReader):
 
     def _are_many(self, nodes: Collection[str]) -> bool:
         return len(nodes) > _MOST_WATCHED * len(self._inventory().nodes)
+
+
+def _reusable(survey: _Survey, texts: Mapping[str, str]) -> list[str]:
+    """Return the queries whose last answer may serve one more survey."""
+    is_recent = survey.cache_age + 1 < _SURVEYS_PER_CACHE and not survey.lacks_part and texts == survey.texts
+    return [*filter(queries.is_optional, texts)] if is_recent else []
 
 
 def _lacking(names: Iterable[str], found: QueryRound) -> list[str]:

@@ -35,11 +35,13 @@ class SiteWithPressure(Site):
     """Nodes of 4 cores. Pressure counts on a node from a use of 70%."""
 
     pressure: float = 0.0
+    eases_by: float = 1.0  # a factor, after the first eviction
 
     def measured(self):
         """Return the signals of this moment, with the pressure on n1."""
         signals = super().measured()
-        return SignalsWithPressure(nodes=signals.nodes, pods_use=signals.pods_use, pressure=self.pressure)
+        pressure = self.pressure * (self.eases_by if self.evictions() else 1.0)
+        return SignalsWithPressure(nodes=signals.nodes, pods_use=signals.pods_use, pressure=pressure)
 
 
 def new_site(**load):
@@ -141,7 +143,7 @@ def test_of_two_replicas_on_hot_nodes_one_goes_and_the_limit_keeps_the_other(cap
 def test_the_biggest_takers_go_one_a_cycle_until_the_node_floats():
     # Without the first pod, n1 is 81% used. Without the second too, it is 59% used.
     cores_by_app = {"first": 1.0, "second": 0.9, "third": 0.2, "fourth": 0.15}
-    site = new_site(demands=cores_by_app, others={"n1": 2.0, "rest": -3.0}, pressure=0.5)
+    site = new_site(demands=cores_by_app, others={"n1": 2.0, "rest": -3.0}, pressure=0.5, eases_by=0.6)
     for app in cores_by_app:
         site.add(app, "n1", "rest", "rest")
 

@@ -40,9 +40,9 @@ def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("readable", "words"), [(True, "is page cache"), (False, "could not be read: timed out")])
+@pytest.mark.parametrize("readable", [True, False])
 @pytest.mark.expects_blind("memory.cache: timed out")
-def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readable, words):
+def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readable):
     cached = trial({"workload": "cache", "memory": "1Mi"}, duration="3m", installed=True, cache_size="4Gi")
     memory = cached.cluster.memory
     memory.profiles = {**memory.profiles, "cache": replace(memory.profiles["cache"], cache=24 * 2**30)}
@@ -56,7 +56,8 @@ def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readab
     monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
 
     assert run(cached).evictions == []
-    assert any(words in raw["message"] for raw in cached.cluster.server.peek("events"))
+    events = cached.cluster.server.peek("events")
+    assert any("could not be read: timed out" in raw["message"] for raw in events) != readable
 
 
 @pytest.mark.slow

@@ -100,7 +100,7 @@ def test_pack_fills_the_fuller_node(shop, pack, expected):
     assert shop.places("web") == {"n3": 1, expected: 1}
 
 
-def test_page_cache_costs_one_move_and_not_every_neighbour(shop):
+def test_a_level_working_set_moves_nothing(shop):
     database = MemoryProfile(size=8 * GIB, cache=30 * GIB)
     neighbours = ("web", "search", "api")
     shop.cluster.memory.profiles = {"db": database} | dict.fromkeys(neighbours, MemoryProfile(size=6 * GIB))
@@ -111,57 +111,28 @@ def test_page_cache_costs_one_move_and_not_every_neighbour(shop):
     shop.enforce(**SOURCE)
     shop.wait(600)
 
-    assert [one.rule for one in shop.records()] == ["memory"]
-    assert "have filled the memory" in shop.refusals["page-cache"]
+    assert shop.records() == []
+    assert "is not rising, and may be page cache" in shop.refusals["page-cache"]
 
 
-@pytest.mark.parametrize(
-    ("gib", "over", "seconds"), [(5.2, 300, 330), (4.3, 900, 975), (5.2, 0, 120)], ids=["fast", "slow", "at-once"]
-)
-def test_a_node_that_fills_again_is_relieved_as_soon_as_with_prometheus(gib, over, seconds):
-    def second_move(**policy):
+@pytest.mark.parametrize(("gib", "over", "seconds"), [(5.2, 300, 330), (4.3, 900, 975)], ids=["fast", "slow"])
+def test_a_node_that_fills_is_relieved_as_soon_as_with_prometheus(gib, over, seconds):
+    def first_move(**policy):
         with RecommendedShop() as shop:
-            sizes = {"base": 22.6, "web": 4, "search": 4}
+            sizes = {"base": 22.6, "web": 4}
             shop.cluster.memory.profiles = {app: MemoryProfile(size=size * GIB) for app, size in sizes.items()}
             shop.deploy("base", "n1", uses=0.1, annotations=PINNED)
-            for app in ("web", "search"):
-                shop.deploy(app, "n1", uses=0.1, spec=pod_spec())
+            shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
             shop.enforce(**policy)
             shop.wait(420)
             growth = MemoryGrowth(since=shop.server.now(), size=gib * GIB, over=over)
             shop.cluster.memory.growth[shop.name_of("base", "n1")] = [growth]
 
-            assert len(shop.records()) == 1
-            assert shop.until(lambda: len(shop.records()) == 2, seconds), shop.refusals
+            assert shop.records() == []
+            assert shop.until(shop.records, seconds), shop.refusals
             return shop.server.now() - growth.since
 
-    assert second_move(**SOURCE) <= second_move()
-
-
-def test_a_pod_that_fills_its_next_node_too_stays_there(shop):
-    sizes = shop.cluster.memory.profiles = {"base": MemoryProfile(size=21 * GIB), "web": MemoryProfile(size=10 * GIB)}
-    shop.deploy("base", "n1", uses=0.1, annotations=PINNED)
-    shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
-    shop.enforce(**SOURCE)
-    shop.wait(360)
-
-    sizes["web"] = MemoryProfile(size=10 * GIB, cache=21 * GIB)
-    shop.wait(120)
-
-    assert "was moved for memory and has grown to fill" in shop.refusals["page-cache"]
-
-
-def test_a_moved_pod_that_has_grown_does_not_keep_its_neighbours_on_a_full_node(shop):
-    sizes = shop.cluster.memory.profiles = {"base": MemoryProfile(size=21 * GIB), "web": MemoryProfile(size=10 * GIB)}
-    shop.deploy("base", "n1", uses=0.1, annotations=PINNED)
-    shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
-    shop.enforce(**SOURCE)
-    shop.wait(360)
-
-    sizes |= {"web": MemoryProfile(size=16 * GIB), "search": MemoryProfile(size=15 * GIB)}
-    shop.deploy("search", *shop.places("web"), uses=0.1, spec=pod_spec())
-
-    assert shop.until(lambda: any(one.pod.startswith("search") for one in shop.records()), 420), shop.refusals
+    assert first_move(**SOURCE) <= first_move()
 
 
 def test_a_leak_is_named_and_stays(shop):

@@ -33,8 +33,8 @@ def export_waits(monkeypatch, own, others):
 @pytest.mark.parametrize(
     ("limit", "uses", "waits", "moved"),
     [
-        ("100m", 0.08, None, ["web"]),
-        ("500m", 0.4, None, ["web"]),
+        ("100m", 0.01, None, ["web"]),
+        ("500m", 0.25, None, []),
         ("2", 2, None, []),
         ("100m", 0.1, None, []),
         ("100m", 0.08, (0.4, 0.02), []),
@@ -44,8 +44,9 @@ def export_waits(monkeypatch, own, others):
 def test_sixteen_cores_are_relieved_unless_a_limit_explains_the_pressure(monkeypatch, limit, uses, waits, moved):
     if waits:
         export_waits(monkeypatch, *waits)
-    monkeypatch.setattr("simulator.prometheus.cpu_pressure", lambda use: np.where(use > 0.75, 0.4, 0.0))
+    monkeypatch.setattr("simulator.cpu.cpu_pressure", lambda use: np.where(use > 0.75, 0.4, 0.0))
     with RecommendedShop(cores=16) as shop:
+        shop.cluster.scraper.has_pod_pressure = False
         shop.deploy("base", "n1", uses=9 - uses, annotations=PINNED)
         shop.deploy("limited", "n1", uses=uses, spec=pod_spec(limits={"cpu": limit}))
         shop.deploy("web", "n1", uses=4, spec=pod_spec())
@@ -59,7 +60,7 @@ def test_sixteen_cores_are_relieved_unless_a_limit_explains_the_pressure(monkeyp
 @pytest.mark.slow
 def test_explain_reads_the_pods_pressure_too(monkeypatch):
     export_waits(monkeypatch, 0.4, 0.02)
-    monkeypatch.setattr("simulator.prometheus.cpu_pressure", lambda use: np.where(use > 0.75, 0.4, 0.0))
+    monkeypatch.setattr("simulator.cpu.cpu_pressure", lambda use: np.where(use > 0.75, 0.4, 0.0))
     with RecommendedShop(cores=16) as shop:
         shop.deploy("limited", "n1", uses=0.08, spec=pod_spec(limits={"cpu": "100m"}))
         shop.deploy("web", "n1", uses=13, spec=pod_spec())

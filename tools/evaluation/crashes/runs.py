@@ -251,7 +251,7 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 def _policy(  # the settings that vary
     *, enforces: bool = True, paused: bool = False, surges: bool = True, swaps: bool, drains: bool, full_capacity: bool
 ) -> PolicyFile:
-    cpu = {"node": "node_cpu", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
+    cpu = {"node": "schedstat", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
         "paused": paused,
         "surge": {"enabled": surges},

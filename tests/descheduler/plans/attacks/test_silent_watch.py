@@ -98,6 +98,7 @@ def test_watch_that_shows_everything_lets_the_plan_go_on() -> None:
 @pytest.mark.slow
 def test_eviction_that_goes_on_in_the_background_is_no_silence() -> None:
     site = two_victims()
+    site.workload("resident", "n1", cpu=0)
     site.policy = plan_policy(realiseWithin="5s")
     process, _ = watching(site)
     virtual = Failure(429, "TooManyRequests", "triggered evacuation of the virtual machine")

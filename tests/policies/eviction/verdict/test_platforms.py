@@ -109,6 +109,7 @@ def test_nodes_share_a_platform_unless_a_label_differs(labels, shared):
     assert other_platforms(["a", "b", "gone"], nodes, checked=["b", "gone"]) == ([] if shared else ["a"])
 
 
+OLD_POD = make_pod("web-1", node="n2", created_at=0, bound_at=0)
 EVICTED = {"surge": None, "state": RecordState.ACCEPTED}
 FAILURES = {
     "surge": ({"records": [surge()]}, True),
@@ -118,7 +119,7 @@ FAILURES = {
     "halted": ({"records": [surge(cause=Cause.HALTED)]}, False),
     "long ago": ({"records": [surge(ago=6 * 3600)]}, False),
     "of another controller": ({"records": [surge(owner="other")]}, True),
-    "an older pod runs there": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=0, bound_at=0)]}, True),
+    "an older pod runs there": ({"records": [surge()], "pods": [OLD_POD]}, True),
     "a newer one does": ({"records": [surge()], "pods": [make_pod("web-1", node="n2", created_at=NOW - 900)]}, False),
 }
 
