@@ -6,17 +6,18 @@ from itertools import islice
 from typing import Final
 
 from descheduler.cycle.gains import node_use
-from descheduler.cycle.state import CycleState, Landed, only_pods, settling_time, slack_after_moves
+from descheduler.cycle.state import CycleState, Landed, only_pods, settling_time, slack_after_moves, traced_pods
 from policies.buoyancy.departed_load import has_left
 from policies.eviction import benefit
 from policies.eviction.cpu_outcome import AfterMove, corrected_moves, judge_outcome
+from policies.eviction.verdict.working_nodes import stalled_nodes
 from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load.cpu_gains import cores_of, cpu_waits_on, node_cpu
 from policies.values.evictions import EvictionRecord, Landing
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.resources import CPU
-from sources.signals.reader import Inventory, SignalReader
+from sources.signals.reader import Inventory, PodPressureReader, SignalReader
 
 _MOST_SIBLINGS: Final = 5
 
@@ -78,6 +79,7 @@ def _with_cpu_outcomes(
     view = ClusterIndex(state.cluster, state.ledger.records)
     pods = [pod for move in due for pod in _concerned_pods(move, seen, view)]
     scores = pod_scores(seen, open_reader(only_pods(pods, state.cluster)).pods(CPU, state.cluster.now), resource=CPU)
+    seen = _with_pod_pressure(seen, due, state, open_reader)
     outcomes = {move.name: _outcome(move, seen, view, scores) for move in due}
     return tuple(
         replace(move, verification=replace(move.verification, after={**move.verification.after, **outcome}))
@@ -87,12 +89,24 @@ def _with_cpu_outcomes(
     )
 
 
+def _with_pod_pressure(
+    seen: SignalAnalysis, moves: Sequence[EvictionRecord], state: CycleState, open_reader: _OpenReader
+) -> SignalAnalysis:
+    """Return the analysis with the pressure of the replacements whose nodes stall."""
+    nodes = stalled_nodes(state.standings)
+    uids = (move.verification.replacement_uid or "" for move in moves if move.verification.node in nodes)
+    pods = [state.cluster.pods[uid] for uid in uids if uid in state.cluster.pods]
+    if not pods or not isinstance(reader := open_reader(traced_pods(pods, state)), PodPressureReader):
+        return seen
+    return replace(seen, pod_pressure=reader.pod_pressure(state.cluster.now, span=0.0))
+
+
 def _shows_outcome(move: EvictionRecord, seen: SignalAnalysis) -> bool:
-    """Return whether a move for CPU load needs a look. After its first sample, only pressure can show a harm."""
+    """Return whether a move needs a look. Later samples show a harm only by pressure or a full node."""
     node = move.verification.node or ""
     if move.had_cores is None or move.verification.landing is not Landing.MOVED or node not in seen.saturation.row:
         return False
-    return _is_first_sample(move) or bool(_measured_waits(seen, node))
+    return _is_first_sample(move) or bool(cpu_waits_on(seen, node))
 
 
 def _is_first_sample(move: EvictionRecord) -> bool:

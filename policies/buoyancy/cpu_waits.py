@@ -27,6 +27,11 @@ _SOME_PRESSURE: Final = 0.02
 _MUCH_PRESSURE: Final = 0.5
 
 
+def weight_of(pod: Pod) -> float:
+    """Return the cores by which the kernel weighs a pod."""
+    return max(pod.requests[CPU] / 1000, _LOWEST_WEIGHT)
+
+
 def takes_leftovers(pod: Pod) -> bool:
     """Return whether a pod's owner has asked only for what is free: the pod is a Job's, or requests no CPU."""
     return not pod.requests[CPU] or traits_of(pod.owner).finishes
@@ -42,7 +47,7 @@ class PodCpu(NamedTuple):
     @property
     def weight(self) -> float:
         """The cores by which the kernel weighs the pod."""
-        return max(self.pod.requests[CPU] / 1000, _LOWEST_WEIGHT)
+        return weight_of(self.pod)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,9 +71,7 @@ class NodeCpu:
             return False
         if own.pressure is not None and own.pressure >= _MUCH_PRESSURE and not lowest_cpu_limit(own.pod):
             return True
-        per_weight = _BURST * own.cores / own.weight
-        giving_way = math.fsum(max(0.0, other.cores - per_weight * other.weight) for other in self.pods)
-        return giving_way < SMALL_SHARE * self.cores
+        return math.fsum(_gives_way(other, to=own) for other in self.pods) < SMALL_SHARE * self.cores
 
     def gains_from_neighbours(self, waiting: Sequence[PodCpu]) -> bool:
         """Return whether enough of the `waiting` pods would wait less if any other pod left.
@@ -80,3 +83,9 @@ class NodeCpu:
     def got_besides(self, uid: str) -> float:
         """Return the cores of all pods but one, without those that take leftovers."""
         return math.fsum(own.cores for own in self.pods if own.pod.uid != uid and not takes_leftovers(own.pod))
+
+
+def _gives_way(other: PodCpu, *, to: PodCpu) -> float:
+    """Return the cores that a pod has beyond its share. From a service, a neighbour must get enough for a burst."""
+    per_weight = to.cores / to.weight * (1.0 if takes_leftovers(other.pod) else _BURST)
+    return max(0.0, other.cores - per_weight * other.weight)

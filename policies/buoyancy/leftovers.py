@@ -1,7 +1,7 @@
 """Finds the CPU usage that would give way to a new pod, and adds it to a node's doubt (see `saturation.py`).
 
-A Job, or a pod without a CPU request, may fill a node on which every service still gets what it wants. Placement does
-not read each pod's usage. So it takes what the other pods' workloads do not explain for the share of such a pod.
+A Job may fill a node on which every service still gets what it wants. Placement does not read each pod's usage. So it
+takes the usage that the services' workloads do not explain for the Job's.
 """
 
 import math
@@ -13,7 +13,6 @@ from typing import Final
 import numpy as np
 
 from policies.buoyancy.assumed_load import LoadEstimator, WorkloadPod, full_capacity
-from policies.buoyancy.cpu_waits import takes_leftovers
 from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.buoyancy.saturation import Anchors, Saturation, amount, estimated_pressure
 from policies.model.policy import Policy
@@ -50,18 +49,10 @@ def doubt_leftovers(
 
 
 def _taken(pods: Sequence[WorkloadPod], estimator: LoadEstimator, *, used: float) -> float:
-    """Return how many of a node's `used` cores may be leftovers. The node's own agents take none."""
-    takers = {own.pod.uid for own in pods if takes_leftovers(own.pod) and not traits_of(own.pod.owner).per_node}
-    if not takers:
+    """Return how many of a node's `used` cores its Jobs may have beyond their requests."""
+    jobs = [pod for pod, _ in pods if traits_of(pod.owner).finishes]
+    if not jobs:
         return 0.0
-    most = 0.0
-    for pod, workload in pods:
-        if pod.uid in takers:
-            request = amount(pod.requests, CPU)
-            is_steady = estimator.has_history(workload, CPU) and not traits_of(pod.owner).finishes
-            ceiling = estimator.present(pod, workload, CPU) if is_steady else amount(pod.limits, CPU) or math.inf
-            most += max(0.0, ceiling - request)
-            used -= request
-        else:
-            used -= estimator.present(pod, workload, CPU)
-    return min(most, used)
+    services = (estimator.present(pod, name, CPU) for pod, name in pods if not traits_of(pod.owner).finishes)
+    allowed = sum(amount(pod.limits, CPU) or math.inf for pod in jobs)
+    return min(allowed, used - sum(services)) - sum(amount(pod.requests, CPU) for pod in jobs)

@@ -119,7 +119,7 @@ def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
     if (failure := describe_outcome(record)) is not None:
         return failure
     if record.is_correction and benefit.verdict is Verdict.HELPED:
-        return "the pod gets its CPU again"
+        return "the pod gets more CPU"
     has_cured = "slack" in record.verification.before and benefit.verdict is Verdict.HELPED and _is_cured(record)
     if not _is_for_objective(record) and (_has_cut_overload(benefit) or not has_cured):
         fall = _describe_fall_in_load(record) if benefit.verdict is Verdict.HELPED else None

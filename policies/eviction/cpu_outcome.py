@@ -24,6 +24,7 @@ from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.buoyancy.saturation import stalls
 from policies.values.evictions import EvictionRecord
 from policies.values.formatting import format_number
+from policies.values.pods import lowest_cpu_limit
 
 _WORSE_OFF: Final = "cpu.worseOff"  # the cores that the moved pod got
 _DELIVERED: Final = "cpu.delivered"  # the share of its new node's cores that all pods there got then
@@ -34,7 +35,7 @@ _FAR_LESS: Final = 0.7  # the same, if no pressure shows that it waits
 _MORE: Final = 1.1
 _LEAST_CHANGE: Final = 0.02  # of a node
 _LIKE_SIBLINGS: Final = 0.25
-_CONTENDED: Final = 0.2  # the pressure of a full node on which a pod may well get less than it wants
+_CONTENDED: Final = 0.2  # a pressure at which a pod may well get less than it wants
 _EASED: Final = 0.8  # of the source's pressure
 _HANDED_ON: Final = 0.25  # of the cores that the moved pod had
 _DELIVERS: Final = 0.8  # of a node; the rest may go to the system
@@ -79,10 +80,18 @@ def _is_worse_off(moved: PodCpu, had: float, after: AfterMove, *, delivered: flo
     node = after.destination
     if had - moved.cores < _LEAST_CHANGE * node.cores or not node.waits(moved):
         return False
+    is_less = moved.cores < _LESS * had
+    if node.is_full and delivered < _DELIVERS:  # something else than pods has the CPU
+        return is_less
     if (waits := after.destination_waits) is not None:
-        is_short = (node.is_full and waits >= _CONTENDED) or bool(stalls(np.array(node.use), np.array(waits)))
-        # A node that fills up later is overloaded like any other. One that runs out of credits later is not.
-        return is_short and moved.cores < _LESS * had and (after.is_first or delivered < _DELIVERS)
+        if not stalls(np.array(node.use), np.array(waits)):
+            # A node that fills up later is overloaded like any other.
+            return is_less and after.is_first and node.is_full and waits >= _CONTENDED
+        if not any(lowest_cpu_limit(own.pod) for own in node.pods):
+            return is_less
+        # The node's pressure may be throttling, so only that of the pod itself can tell.
+        if moved.pressure is not None and not lowest_cpu_limit(moved.pod):
+            return is_less and moved.pressure >= _CONTENDED
     usual = statistics.median(after.siblings) if after.siblings else math.nan
     is_like_siblings = abs(moved.cores - usual) <= _LIKE_SIBLINGS * usual
     # No node is capped at less than a tenth, so a pod that uses less than that wants no more.

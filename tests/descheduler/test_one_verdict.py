@@ -262,7 +262,7 @@ def test_restart_reserves_nothing():
 @pytest.mark.slow
 @example(faults=set(), others={"n2": 3.5625, "n3": 0.5}, kind="load")  # n2 has headroom, but not with the pod
 @given(
-    faults=st.sets(st.sampled_from(["sick", "young", "left"])),
+    faults=st.sets(st.sampled_from(["sick", "flapping", "left"])),
     others=st.dictionaries(st.sampled_from(["n2", "n3"]), st.floats(0.1, 4.4), min_size=1),
     kind=st.sampled_from([*SINGLE_MOVES]),
 )

@@ -29,6 +29,7 @@ from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
 from policies.buoyancy.saturation import below
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.going_back import cores_back_home
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.spreading import must_keep_spread, spread_of
@@ -177,7 +178,8 @@ def search_destinations(
 def _search_on_or_back(candidate: Candidate, forecast: ClusterForecast, *, only: str | None) -> DestinationSearch:
     """Search for a pod that a move has left worse off. It tries one other node at most, and then its first one."""
     moves = [*moves_that_led_to(candidate, forecast.context)]
-    first_node = next((move.node for move in moves if not move.is_correction), "")
+    first = next((move for move in moves if not move.is_correction), None)
+    first_node = first.node if first else ""
     is_first_try = not moves or not moves[0].is_correction
     onwards = DestinationSearch(closed=Counter(), useless=Counter())
     if is_first_try and only != first_node:
@@ -186,6 +188,8 @@ def _search_on_or_back(candidate: Candidate, forecast: ClusterForecast, *, only:
         if onwards.ranked or only is not None:
             return onwards
     back = _search(candidate, GO_BACK, forecast, forecast.occupancy, only=first_node)
+    if first and back.ranked and cores_back_home(candidate, first, forecast) <= (candidate.got_cores or 0.0):
+        back = DestinationSearch(closed=Counter(), useless=Counter({"that has filled up since the pod left": 1}))
     return back if back.ranked or not is_first_try or only is not None else onwards
 
 

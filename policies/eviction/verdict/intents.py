@@ -75,6 +75,7 @@ class Nodes(Flag):
     OTHER_PLATFORM = auto()  # has an architecture or operating system that the pod's image may not support
     NOT_STARTING = auto()  # pods do not start on it
     FAILED_THERE = auto()  # a pod did not start on it, but may be to blame itself
+    FAILED_ITSELF = auto()  # an earlier replacement of this pod did not start on it
     SLOW = auto()  # delivers less CPU than it declares, or has left a moved pod worse off
     ON_TRIAL = auto()  # is new or empty, and its first moved pod is not Ready yet
     SUSPECT = auto()  # is suspected of slowing services
@@ -111,6 +112,7 @@ class Intent:
 
 # A single slow service proves nothing against its node. So only an optional move keeps off that node altogether.
 _USUAL_LAST_RESORTS: Final = Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE | Nodes.FAILED_THERE
+_URGENT_LAST_RESORTS: Final = _USUAL_LAST_RESORTS | Nodes.FAILED_ITSELF | Nodes.RELIEVED | Nodes.SUSPECT
 
 # --- Single moves ---
 
@@ -120,7 +122,7 @@ LOAD: Final = Intent(for_load=True, needs_signals=True, ignores=Nodes.EMPTY, las
 MEMORY: Final = replace(
     LOAD,
     may_slow_services=True,
-    last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED | Nodes.SUSPECT | Nodes.SLOW,
+    last_resort=_URGENT_LAST_RESORTS | Nodes.LEFT_LATELY | Nodes.SLOW,
 )
 # Helps a service that misses its objective.
 _CURE: Final = replace(LOAD, cures=True)
@@ -136,7 +138,7 @@ GO_BACK: Final = replace(
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
-    last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.EMPTY | Nodes.RELIEVED | Nodes.SUSPECT,
+    last_resort=_URGENT_LAST_RESORTS | Nodes.UNMEASURED | Nodes.EMPTY,
 )
 # Replaces a pod that is stuck. Which node it gets matters little, so none is reserved.
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
@@ -155,7 +157,7 @@ _PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS | Nodes.
 # Places a pending pod. It runs nowhere yet, so almost any node is better than none.
 PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.FLAPPING | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
-    last_resort=_USUAL_LAST_RESORTS | Nodes.UNMEASURED | Nodes.RELIEVED | Nodes.SLOW | Nodes.SUSPECT,
+    last_resort=_URGENT_LAST_RESORTS | Nodes.UNMEASURED | Nodes.SLOW,
 )
 # Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
 PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)

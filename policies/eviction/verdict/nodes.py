@@ -14,7 +14,13 @@ from policies.eviction.packed_nodes import empty_packed_nodes
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.platforms import known_platforms
-from policies.eviction.verdict.working_nodes import Evidence, failed_starts, nodes_on_trial, slow_nodes
+from policies.eviction.verdict.working_nodes import (
+    Evidence,
+    failed_starts,
+    nodes_on_trial,
+    nodes_that_failed,
+    slow_nodes,
+)
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
@@ -175,6 +181,11 @@ def _failed_starts(forecast: ClusterForecast) -> Evidence:
     return failed_starts(forecast.context) if _checks_destinations(forecast) else Evidence()
 
 
+def _failed_itself(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    if _checks_destinations(forecast) and (failed := nodes_that_failed(pod, forecast.context)):
+        yield RejectedNodes("where an earlier replacement did not start", forecast.occupancy.rows.named(failed))
+
+
 def _slow(forecast: ClusterForecast) -> Evidence:
     return forecast.memo(slow_nodes, partial(slow_nodes, forecast)) if _checks_destinations(forecast) else Evidence()
 
@@ -238,7 +249,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.FLAPPING: _flapping,
     Nodes.NOT_STARTING: _named("on which pods do not start", lambda forecast: _failed_starts(forecast).excluded),
     Nodes.FAILED_THERE: _named("on which a pod did not start", lambda forecast: _failed_starts(forecast).suspected),
-    Nodes.SLOW: _named("on which pods get less CPU than it declares", lambda forecast: _slow(forecast).excluded),
+    Nodes.SLOW: _named("that delivers less CPU than it declares", lambda forecast: _slow(forecast).excluded),
     Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
     Nodes.TROUBLED: _named("in trouble", lambda forecast: forecast.troubled),
     Nodes.SICK: _named(
@@ -254,6 +265,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
 }
 _BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
     Nodes.OTHER_PLATFORM: _other_platforms,
+    Nodes.FAILED_ITSELF: _failed_itself,
     Nodes.ON_TRIAL: _on_trial,
     Nodes.SUSPECT: _suspect,
     Nodes.SLOW_FOR_A_SERVICE: _slow_for_a_service,

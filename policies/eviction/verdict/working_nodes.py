@@ -11,7 +11,7 @@ A node that is new or empty gets one moved pod first, and more once that is Read
 kube-scheduler puts them, and can clear a node by starting there.
 """
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
@@ -23,7 +23,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.cpu_outcome import corrected_moves, found_node_lacking, helped_nobody, left_pod_worse_off
 from policies.eviction.forecast import ClusterForecast, moves_in_flight
 from policies.eviction.rails.failed_starts import BROKEN_FOR, LandingTimes, is_overdue, never_ready
-from policies.eviction.slow_starts import is_on_its_way, wait_for_new_pod
+from policies.eviction.slow_starts import is_on_its_way
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
@@ -39,8 +39,6 @@ _SUSPECTED_FOR: Final = 6 * _HOUR  # several cool-downs, in which the other node
 _LACKING_FOR: Final = 24 * _HOUR  # every retry would slow a pod down for ten minutes
 _SAME_BURST: Final = 60.0  # a pod of the same burst may have got the node's last address
 
-_PROOF: Final = 2  # signs against a node that exclude it; fewer make it a last resort
-
 
 class Evidence(NamedTuple):
     """The nodes that something speaks against: enough to exclude them, or only to avoid them."""
@@ -50,67 +48,77 @@ class Evidence(NamedTuple):
 
 
 class _FailedStart(NamedTuple):
-    """A pod that did not start. `signs` counts what points at its node rather than at the pod."""
+    """A pod that did not start. It `blames_node` if it has failed lately, and its like run elsewhere."""
 
     node: str
     at: float
     workload: WorkloadRef | None
     controller: str
-    signs: int
+    blames_node: bool
     was_moved: bool = False
 
 
 def failed_starts(context: EvictionContext) -> Evidence:
-    """Return the nodes on which pods do not start."""
+    """Return the nodes on which pods do not start. After an hour, such a node may be tried again as a last resort."""
     return context.view.memo((failed_starts, LandingTimes.of(context.policy)), lambda: _weigh_failed_starts(context))
 
 
-def _weigh_failed_starts(context: EvictionContext) -> Evidence:
-    by_controller = defaultdict[tuple[WorkloadRef | None, str], list[_FailedStart]](list)
-    for failure in (*_stuck_pods(context), *_failed_replacements(context)):
-        if not _has_started_a_pod(failure.node, context, after=failure.at + _SAME_BURST):
-            by_controller[failure.workload, failure.controller].append(failure)
+def nodes_that_failed(pod: Pod, context: EvictionContext) -> list[str]:
+    """Return the nodes on which a replacement from a pod's controller did not start. Others must try them first."""
+    failures = _failures(context).get((context.cluster.workload_of.get(pod.uid), pod.owner.name if pod.owner else ""))
+    return [failure.node for failure in failures or () if failure.was_moved]
 
-    signs = Counter[str]()
-    for failures in by_controller.values():
-        is_own_fault = _fails_everywhere(failures, context)
-        worst = Counter[str]()  # several pods of one controller say no more than one
-        for failure in failures:
-            worst[failure.node] = max(worst[failure.node], int(failure.was_moved) if is_own_fault else failure.signs)
-        signs += worst
-    excluded = frozenset(node for node, count in signs.items() if count >= _PROOF)
-    return Evidence(excluded, frozenset(signs.keys() - excluded))
+
+def _weigh_failed_starts(context: EvictionContext) -> Evidence:
+    excluded = set[str]()
+    suspected = set[str]()
+    for failures in _failures(context).values():
+        if _fails_everywhere(failures, context):
+            suspected.update(failure.node for failure in failures if failure.was_moved)
+        else:
+            suspected.update(failure.node for failure in failures)
+            excluded.update(failure.node for failure in failures if failure.blames_node)
+    return Evidence(frozenset(excluded), frozenset(suspected - excluded))
+
+
+def _failures(context: EvictionContext) -> Mapping[tuple[WorkloadRef | None, str], Sequence[_FailedStart]]:
+    """Return the failed starts by workload and controller, on the nodes where no pod has started since."""
+
+    def find() -> Mapping[tuple[WorkloadRef | None, str], Sequence[_FailedStart]]:
+        found = defaultdict[tuple[WorkloadRef | None, str], list[_FailedStart]](list)
+        for failure in (*_stuck_pods(context), *_failed_replacements(context)):
+            if not _has_started_a_pod(failure.node, context, after=failure.at + _SAME_BURST):
+                found[failure.workload, failure.controller].append(failure)
+        return found
+
+    return context.view.memo((_failures, LandingTimes.of(context.policy)), find)
 
 
 def _stuck_pods(context: EvictionContext) -> Iterator[_FailedStart]:
-    """Yield the pods that should be Ready by now. It counts against a node that one never ran, or runs elsewhere."""
-    view = context.view
+    """Yield the bound pods that should run by now. One that runs and then fails says little about its node."""
     timeout = context.policy.eviction.landing_timeout
-    for workload, pods in view.unready_of.items():
+    for workload, pods in context.view.unready_of.items():
         for pod in pods:
             waited = context.now - _came_at(pod)
-            if pod.node is None or waited < BROKEN_FOR:
+            if pod.node is None or pod.phase is not Phase.PENDING or not BROKEN_FOR <= waited < _SUSPECTED_FOR:
                 continue
-            is_starting = is_on_its_way(pod, now=context.now, timeout=timeout)
-            if is_starting and waited < wait_for_new_pod(pod, now=context.now, timeout=timeout):
+            if is_on_its_way(pod, now=context.now, timeout=timeout):
                 continue
             controller = pod.owner.name if pod.owner else pod.uid
             runs_elsewhere = any(sibling.node != pod.node for sibling in _ready_pods(workload, controller, context))
-            never_ran = pod.phase is Phase.PENDING and not is_starting
-            if signs := never_ran + runs_elsewhere:
-                yield _FailedStart(pod.node, _came_at(pod), workload, controller, signs)
+            yield _FailedStart(pod.node, _came_at(pod), workload, controller, runs_elsewhere and waited < _HOUR)
 
 
 def _failed_replacements(context: EvictionContext) -> Iterator[_FailedStart]:
-    """Yield the replacements that did not become Ready. Their predecessors ran, so for an hour one is proof."""
+    """Yield the replacements that did not become Ready, although their predecessors ran."""
     times = LandingTimes.of(context.policy)
     for record in context.view.records.after(context.now - _SUSPECTED_FOR, among=_may_have_failed):
         node = record.verification.node
         has_failed = record.surge is not None or is_overdue(record, context.now, times, context.cluster)
         if has_failed and node and record.controller and _is_same_node(node, record, context):
             began = record.surge.started_at if record.surge else record.at
-            signs = _PROOF if context.now - record.at < _HOUR else 1
-            yield _FailedStart(node, began, record.workload, record.controller.name, signs, was_moved=True)
+            is_recent = context.now - record.at < _HOUR
+            yield _FailedStart(node, began, record.workload, record.controller.name, is_recent, was_moved=True)
 
 
 def _may_have_failed(record: EvictionRecord) -> bool:

@@ -1,7 +1,8 @@
 """Proposes the pods that a move for CPU load has left worse off, under the rule that moved them.
 
 Such a pod moves on to a node with room for what it had. If there is none, or if it is worse off there too, it goes
-back. That only restores what the cluster would be without Bayplan, so its first node need not have headroom.
+back. That only restores what the cluster would be without Bayplan, so its first node need not have headroom. It must
+only get more there than it does now.
 
 The safety checks and rate limits apply as to any move, except for the cool-down of a pod that has just moved.
 """

@@ -68,9 +68,11 @@ def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
     newest, peak = _cores(analysis, pod)
     if _reaches(pod, peak, NEAR_LIMIT):
         use = _describe_use(pod, newest, peak)
+        remedy = "raise the limit"
     else:
         use = f"{pod} may be throttled in bursts at a CPU limit of {format_quantity(CPU, lowest_cpu_limit(pod))}"
-    return f"{use}, which the kernel reports as pressure; raise the limit"
+        remedy = "if it is, raise the limit"
+    return f"{use}, which the kernel reports as pressure; {remedy}"
 
 
 def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[Pod]) -> bool:

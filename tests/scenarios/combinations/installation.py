@@ -43,6 +43,7 @@ class Installation(RecommendedShop):
         self.use["web"] = replace(self.use["web"], latency=0.03)
         self.deploy("encoder", "n2", uses=1, annotations=PINNED)
         self.deploy("search", "n2", uses=2.5, spec=pod_spec())
+        self.deploy("resident", "n3", "n4", uses=0.01, annotations=PINNED)  # an empty node would rank behind n1
         self.cluster.run(3)
         self.cluster.clock.advance(_UPTIME)
 

@@ -136,7 +136,7 @@ def test_a_pod_that_is_worse_off_moves_once_more_and_the_node_is_avoided(source,
         wait(shop, 600)
 
         assert len(moves(shop)) == 2
-        assert "1 on which pods get less CPU than it declares" in shop.refusals["no-useful-move"]
+        assert "1 that delivers less CPU than it declares" in shop.refusals["no-useful-move"]
 
 
 @each_source

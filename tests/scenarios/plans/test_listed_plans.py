@@ -259,7 +259,7 @@ def test_room_that_only_unlisted_pods_can_free_is_observed(tmp_path):
 )
 def test_a_swap_needs_both_namespaces(teams, listed, observing):
     teams.add("shop/hog", "n1", cpu=4, uses=5.8, annotations=PINNED)
-    teams.add("shop/base", "n2", cpu=4, uses=4, annotations=PINNED)
+    teams.add("shop/base", "n2", cpu=4, uses=4.2, annotations=PINNED)
     teams.add("shop/big", "n1", cpu=1, uses=3)
     teams.add("search/small", "n2", cpu=1, uses=1)
     teams.start(*listed)

@@ -131,9 +131,12 @@ def test_optional_moves_keep_off_a_node_where_a_replacement_failed(case):
     assert ("n2" not in Scene(**changes).ranked("optional")) is avoided
 
 
-@pytest.mark.parametrize("kind", ["load", "repair"])
-def test_it_is_the_last_resort_of_other_moves(kind):
-    assert Scene(records=[surge()]).ranked(kind) == ["n3", "n2"]
+@pytest.mark.parametrize(
+    ("kind", "owner", "ranked"),
+    [("repair", OWNER.name, ["n3", "n2"]), ("load", "other", ["n3", "n2"]), ("load", OWNER.name, ["n3"])],
+)
+def test_it_is_the_last_resort_of_repairs_and_of_other_workloads(kind, owner, ranked):
+    assert Scene(records=[surge(owner=owner)]).ranked(kind) == ranked
 
 
 @pytest.mark.parametrize(
