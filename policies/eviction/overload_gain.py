@@ -16,6 +16,7 @@ from policies.buoyancy.saturation import Anchors, per_unit
 from policies.eviction.context import EvictionContext
 from policies.eviction.slo_effects import MissCosts
 from policies.eviction.spreading import rate_move, spread_of
+from policies.eviction.verdict.working_nodes import unproven_nodes
 from policies.feasibility.occupancy import Mask
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
@@ -318,7 +319,8 @@ def _by_gain(
         if isinstance(answer, Victim) and answer.destination is not None:
             row = rows[answer.destination]
             net_gain = float(gain.by_node(candidate, forecast)[row])
-            ratings[candidate.pod.uid] = rate_move(net_gain, spread_of(candidate, forecast), row)
+            is_proven = not unproven_nodes(forecast)[row]
+            ratings[candidate.pod.uid] = rate_move(net_gain, spread_of(candidate, forecast), row, is_proven=is_proven)
             passed.append(candidate)
             continue
         refused.append(candidate)

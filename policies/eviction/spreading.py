@@ -19,7 +19,7 @@ from policies.values.tolerances import MARGIN, Tolerances
 if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
 
-# Arbitrary: a move that keeps the spread is preferred as long as it gains this share of one that does not.
+# Arbitrary: a move that keeps the spread, on a node that is known to work, is preferred while it gains this share.
 _ABOUT_AS_GOOD: Final = 0.5
 
 
@@ -50,12 +50,12 @@ def must_keep_spread(candidate: Candidate, known: Tolerances) -> bool:
     return use <= observed_limit(known.services.get(service_of(candidate.pod, known))) + MARGIN
 
 
-def rate_move(net_gain: float, spread: ReplicaSpread, row: int) -> tuple[bool, float]:
+def rate_move(net_gain: float, spread: ReplicaSpread, row: int, *, is_proven: bool = True) -> tuple[bool, float]:
     """Return a key by which to compare the moves that pay, the best highest. `row` is the destination's.
 
     A move that leaves a workload on one node or in one zone comes after all others, whatever it gains.
     """
-    weight = _ABOUT_AS_GOOD if spread.worsens[row] else 1.0
+    weight = _ABOUT_AS_GOOD if spread.worsens[row] or not is_proven else 1.0
     return not spread.collapses[row], weight * net_gain
 
 

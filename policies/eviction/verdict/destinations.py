@@ -372,7 +372,7 @@ def _costs(
         yield from spread.collapse_costs()
         yield from spread.crowding_costs()
     # An optional move with less than the best gain would only be followed by another.
-    unproven = forecast.memo(unproven_nodes, lambda: unproven_nodes(forecast))
+    unproven = unproven_nodes(forecast)
     yield from (-gains, unproven) if intent is OPTIONAL else (unproven, -gains)
 
 

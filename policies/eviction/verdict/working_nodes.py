@@ -225,10 +225,14 @@ def untried_nodes(forecast: ClusterForecast) -> Mask:
 
 def unproven_nodes(forecast: ClusterForecast) -> Mask:
     """Return the nodes that are untried, or that lack a measurement."""
-    unproven = untried_nodes(forecast)
-    for scores in forecast.scores.values():
-        unproven = unproven | np.isnan(scores)
-    return unproven | np.isnan(forecast.cpu_waits)
+
+    def find() -> Mask:
+        unproven = untried_nodes(forecast)
+        for scores in forecast.scores.values():
+            unproven = unproven | np.isnan(scores)
+        return unproven | np.isnan(forecast.cpu_waits)
+
+    return forecast.memo(unproven_nodes, find)
 
 
 def nodes_on_trial(pod: Pod, forecast: ClusterForecast) -> Mask:
