@@ -272,8 +272,8 @@ class Eviction(Section):
     )
     min_pod_age: Seconds = Field(
         default=300.0,  # early samples are not representative
-        description="How long a pod must be Ready before it may move. A node that was not Ready must also be "
-        "Ready for this long before a pod may move to it.",
+        description="How long a pod must be Ready before it may move. A node must also be Ready for this long "
+        "before a pod may move to it, and a new one for at most two minutes.",
     )
     misplaced_for: Seconds | None = Field(
         default=None,  # three minutes outlast the restart of a node's agent

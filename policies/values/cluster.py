@@ -71,6 +71,7 @@ REMOVAL_TAINTS: Final = frozenset(
 )
 _NOT_READY: Final = frozenset({"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"})
 _CORDONED: Final = "node.kubernetes.io/unschedulable"
+_MEASURED_AFTER: Final = 120.0  # seconds; by then its agents run, and a rate has some samples
 _JOINS_WITHIN: Final = 600.0  # seconds from a node's creation until it is first Ready; arbitrary
 
 
@@ -284,9 +285,10 @@ def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:
     return frozenset(node.name for node in young)
 
 
-def has_been_unready(node: Node) -> bool:
-    """Return whether a node became Ready later than one that joins the cluster does."""
-    return node.ready_since is not None and node.ready_since - node.created_at > _JOINS_WITHIN
+def is_unsettled(node: Node, now: float) -> bool:
+    """Return whether a newly Ready node may be flapping, or has joined too lately for its rates to say anything."""
+    has_been_unready = node.ready_since is not None and node.ready_since - node.created_at > _JOINS_WITHIN
+    return has_been_unready or ready_for(node, now) < _MEASURED_AFTER
 
 
 def _last_ready_first(nodes: Mapping[str, Node]) -> list[Node]:

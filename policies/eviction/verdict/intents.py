@@ -60,7 +60,7 @@ class Nodes(Flag):
     NONE = 0
     LEFT_OUT = auto()  # unusable, or not in the policy's scope
     UNMEASURED = auto()  # lacks the score of some other resource than its disks
-    FLAPPING = auto()  # was not Ready within the last `minPodAge`, although it is not new
+    UNSETTLED = auto()  # has only just joined, or was unready within the last `minPodAge`
     CLOSED = auto()  # is being emptied by consolidation
     TROUBLED = auto()  # has a sustained overload, or has not yet recovered from one
     SICK = auto()  # has a node condition for which a rule evicts pods
@@ -156,7 +156,7 @@ _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR
 _PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS | Nodes.ON_TRIAL
 # Places a pending pod. It runs nowhere yet, so almost any node is better than none.
 PLACE_PENDING: Final = Intent(
-    ignores=_PLANNED | Nodes.FLAPPING | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
+    ignores=_PLANNED | Nodes.UNSETTLED | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
     last_resort=_URGENT_LAST_RESORTS | Nodes.UNMEASURED | Nodes.SLOW,
 )
 # Places a pending pod on a node that may be congested until the plan's moves have taken load off it.

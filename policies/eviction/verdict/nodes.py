@@ -27,7 +27,7 @@ from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
 from policies.scope import service_of, sick_nodes, steered_nodes
-from policies.values.cluster import has_been_unready
+from policies.values.cluster import is_unsettled
 from policies.values.evictions import Action, Candidate, Urgency
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
@@ -201,11 +201,11 @@ def _checks_destinations(forecast: ClusterForecast) -> bool:
     return context.policy.eviction.destination != "off" or context.policy.eviction.only_safe_moves
 
 
-def _flapping(forecast: ClusterForecast) -> RejectedNodes:
+def _unsettled(forecast: ClusterForecast) -> RejectedNodes:
     rows = forecast.occupancy.rows
     young = (rows.nodes[row] for row in np.flatnonzero(forecast.young))
-    flapping = rows.named(node.name for node in young if has_been_unready(node))
-    return RejectedNodes(f"Ready again for less than {forecast.context.section}.minPodAge", flapping)
+    unsettled = rows.named(node.name for node in young if is_unsettled(node, forecast.context.now))
+    return RejectedNodes(f"Ready for less than {forecast.context.section}.minPodAge", unsettled)
 
 
 def _suspect(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
@@ -246,7 +246,7 @@ def _room_left(forecast: ClusterForecast) -> KeptRoom:
 _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.LEFT_OUT: _named("left out", lambda forecast: forecast.context.view.left_out),
     Nodes.UNMEASURED: lambda forecast: RejectedNodes("not fully measured", ~forecast.whole),
-    Nodes.FLAPPING: _flapping,
+    Nodes.UNSETTLED: _unsettled,
     Nodes.NOT_STARTING: _named("on which pods do not start", lambda forecast: _failed_starts(forecast).excluded),
     Nodes.FAILED_THERE: _named("on which a pod did not start", lambda forecast: _failed_starts(forecast).suspected),
     Nodes.SLOW: _named("that delivers less CPU than it declares", lambda forecast: _slow(forecast).excluded),

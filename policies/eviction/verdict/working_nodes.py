@@ -5,7 +5,7 @@
 | Pods do not start on it. | is no destination |
 | It delivers less CPU than it declares. | is no destination |
 | One of those may be so, but a pod may be to blame too. | is a last resort |
-| There is none: it runs no ordinary pod yet, or lacks the metrics of its disks or pressure. | ranks behind the others |
+| There is none: it is new or empty, or lacks the metrics of its disks or pressure. | ranks behind the others |
 
 A node that is new or empty gets one moved pod first, and more once that is Ready. The pods that others create go where
 kube-scheduler puts them, and can clear a node by starting there.
@@ -224,10 +224,10 @@ def untried_nodes(forecast: ClusterForecast) -> Mask:
 
 
 def unproven_nodes(forecast: ClusterForecast) -> Mask:
-    """Return the nodes that are untried, or that lack a measurement."""
+    """Return the nodes that are untried or lack a measurement. A new node looks idle while its pods start."""
 
     def find() -> Mask:
-        unproven = untried_nodes(forecast)
+        unproven = untried_nodes(forecast) | forecast.young
         for scores in forecast.scores.values():
             unproven = unproven | np.isnan(scores)
         return unproven | np.isnan(forecast.cpu_waits)

@@ -106,8 +106,9 @@ def test_the_dearer_node_goes():
         ({"taints": (Taint("ToBeDeletedByClusterAutoscaler", "", "NoSchedule"),)}, "unusable", False),
         ({"taints": (Taint("aws-node-termination-handler/spot-itn", "", "PreferNoSchedule"),)}, "unusable", False),
         ({"taints": (CLOSED_TAINT,)}, "unusable", False),
-        ({"created_at": NOW - 60}, "new", True),
-        ({"ready_since": NOW - 60}, "new", False),
+        ({"created_at": NOW - 60}, "new", False),
+        ({"created_at": NOW - 150}, "new", True),
+        ({"ready_since": NOW - 150}, "new", False),
     ],
 )
 def test_an_empty_node_stays_for_its_own_state(change, reason, filled):

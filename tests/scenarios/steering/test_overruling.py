@@ -115,9 +115,9 @@ def test_repair_waits_if_it_would_overload_the_schedulers_choice(site, eviction)
 @pytest.mark.parametrize("eviction", [{}, PLAIN], ids=["surge", "eviction"])
 def test_terms_that_would_lose_do_not_dilute_the_owners(site, eviction):
     misplace_a_pod_that_follows_the_miner(site, uses=3, wish="young")
-    site.start(eviction=eviction).run(60)
+    site.start(eviction=eviction).run(120)
     site.server.put(make_node("young"))
-    site.run(170)
+    site.run(110)
 
     assert (site.nodes_of("web"), site.steered()) == (["young"], [])
 

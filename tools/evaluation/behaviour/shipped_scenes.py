@@ -112,7 +112,7 @@ def stuck(stage: Stage, dice: random.Random) -> None:
     hot, *others = add_nodes(stage, dice, 3)
     _overload(stage, dice, hot, {"api": _LISTED})
     stage.deploy("base", others, cores=4, uses=5.5, pinned=True)
-    stage.deploy("small", others, cores=1, uses=0.2)
+    stage.deploy("small", others, cores=1, uses=0.01)
     _install(stage, _any_layout(dice))
     stage.run(10)
     stage.deploy("large", [None], cores=7.5)

@@ -221,11 +221,11 @@ def ready_for(seconds):
     return decode_node(raw_node("n2", patch={"status": {"conditions": [ready]}}))
 
 
-@pytest.mark.parametrize("young", [ready_for(20), ready_for(-5)])
-def test_node_that_is_ready_again_takes_pending_pods_but_no_moved_ones(young):
+@pytest.mark.parametrize("young", [ready_for(20), ready_for(-5), make_node("n2", created_at=NOW - 20)])
+def test_newly_ready_node_takes_pending_pods_but_no_moved_ones(young):
     cluster = make_cluster([NODES[0], young], [make_pod(), make_pod("api-0", node=None, workload="api")])
 
-    assert "1 Ready again for less than eviction.minPodAge" in search(masked(cluster)).refusal().message
+    assert "1 Ready for less than eviction.minPodAge" in search(masked(cluster)).refusal().message
     assert paper.eligible(problem(cluster), "web-0") == ["n1"]
     assert allowed(problem(cluster), api_0="n2")
     assert found(replace(cluster, now=NOW + 305)) == ["n2"]
@@ -238,7 +238,7 @@ def test_plan_stops_when_the_target_of_a_move_has_flapped():
     flapped = problem(make_cluster([NODES[0], ready_for(20)], pods)).context
 
     assert validate_plan(plan, built.context) is None
-    assert "Ready again for less than plan.eviction.minPodAge" in validate_plan(plan, flapped).message
+    assert "Ready for less than plan.eviction.minPodAge" in validate_plan(plan, flapped).message
     assert validate_step(plan, plan.entries[0], flapped) == validate_plan(plan, flapped)
     assert [each.enough for each in barriers(flapped, plan.entries)[BarrierKind.AGE]] == ["20s"]
 
