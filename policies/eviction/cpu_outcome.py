@@ -137,6 +137,13 @@ def found_node_lacking(record: EvictionRecord) -> bool:
     return record.verification.after.get(_DELIVERED, 1.0) < _DELIVERS
 
 
+def is_still_lacking(record: EvictionRecord, node: NodeCpu) -> bool:
+    """Return whether such a node is full, or uses about what it delivered then. With its CPU back, it uses more."""
+    if not found_node_lacking(record):
+        return False
+    return node.is_full or _LESS <= node.use / max(record.verification.after[_DELIVERED], _LEAST_CHANGE) <= _MORE
+
+
 def describe_outcome(record: EvictionRecord) -> str | None:
     """Say how a move has failed, or return None if it has not."""
     if left_pod_worse_off(record):

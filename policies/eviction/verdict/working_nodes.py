@@ -48,7 +48,7 @@ class Evidence(NamedTuple):
 
 
 class _FailedStart(NamedTuple):
-    """A pod that did not start. It `blames_node` if it has failed lately, and its like run elsewhere."""
+    """A pod that did not start. It `blames_node` if it has failed lately, while other replicas run elsewhere."""
 
     node: str
     at: float
@@ -164,7 +164,7 @@ def slow_nodes(forecast: ClusterForecast) -> Evidence:
     """Return the nodes that deliver less CPU than they declare, or on which a moved pod was worse off."""
     context = forecast.context
     stalled = stalled_nodes(forecast.standings)
-    may_be_throttling = frozenset(node for node in stalled if runs_limited_pod(node, context))
+    may_be_throttling = frozenset(node for node in stalled if _runs_limited_pod(node, context))
     starving = (stalled - may_be_throttling) | stalled.intersection(context.samples.starving)
     excluded = starving.union(_nodes_that_harmed_a_pod(context))
     return Evidence(excluded, may_be_throttling - excluded)
@@ -185,7 +185,7 @@ def stalled_nodes(standings: Mapping[str, NodeStanding]) -> frozenset[str]:
     return frozenset(measured[row].node for row in np.flatnonzero(stalls(use, waits)))
 
 
-def runs_limited_pod(node: str, context: EvictionContext) -> bool:
+def _runs_limited_pod(node: str, context: EvictionContext) -> bool:
     """Return whether a pod's own CPU limit could cause a node's pressure."""
     return any(map(lowest_cpu_limit, context.view.pods_on.get(node, ())))
 

@@ -14,27 +14,37 @@ from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.headroom import load_moved_to
 from policies.buoyancy.saturation import Anchors
 from policies.eviction.benefit import OBSERVE_FOR
-from policies.eviction.cpu_outcome import cores_after, describe_outcome, left_pod_worse_off
+from policies.eviction.cpu_outcome import cores_after, describe_outcome, is_still_lacking, left_pod_worse_off
 from policies.rules.analysis import SignalAnalysis, build_candidate
 from policies.rules.base import RuleInput
+from policies.rules.load.cpu_gains import node_cpu
 from policies.values.evictions import Candidate, EvictionRecord, Proposal
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 
 
 def propose(given: RuleInput, rule: str) -> Iterator[Proposal]:
-    """Yield a proposal for each pod that a move by this rule was found to harm within the last hour."""
+    """Yield a proposal for each pod that a move by this rule was found to harm, while that finding holds."""
     analysis = given.signals
     for record in given.context.view.records.where(left_pod_worse_off):
-        benefit = record.verification.benefit
         pod = given.cluster.pods.get(record.verification.replacement_uid or "")
-        if record.rule != rule or benefit is None or given.cluster.now - benefit.at >= OBSERVE_FOR:
+        if record.rule != rule or pod is None or pod.ended or pod.terminating or pod.detached is not None:
             continue
-        if pod is None or pod.ended or pod.terminating or pod.detached is not None:
-            continue
-        if pod.node in analysis.saturation.row and CPU in analysis.policy.signals.resources:
+        is_scored = pod.node in analysis.saturation.row and CPU in analysis.policy.signals.resources
+        if is_scored and _still_holds(analysis, record):
             candidate = _candidate(analysis, pod, record)
             yield Proposal(rule=rule, trouble=f"CPU of {pod}", workload=candidate.workload, candidates=(candidate,))
+
+
+def _still_holds(analysis: SignalAnalysis, record: EvictionRecord) -> bool:
+    """Return whether a finding is recent, or its node still seems to deliver no more than it did then."""
+    benefit = record.verification.benefit
+    if benefit is None:
+        return False
+    if analysis.cluster.now - benefit.at < OBSERVE_FOR:
+        return True
+    node = node_cpu(analysis, record.verification.node or "", {})
+    return node is not None and is_still_lacking(record, node)
 
 
 def _candidate(analysis: SignalAnalysis, pod: Pod, record: EvictionRecord) -> Candidate:

@@ -139,6 +139,24 @@ def test_a_pod_that_is_worse_off_moves_once_more_and_the_node_is_avoided(source,
         assert "1 that delivers less CPU than it declares" in shop.refusals["no-useful-move"]
 
 
+@pytest.mark.parametrize(("stolen", "ends_on"), [(0.8, "n1"), (0.0, "n3")], ids=["still slow", "credits are back"])
+def test_a_pod_that_could_not_go_back_for_an_hour_does_so_only_if_it_still_suffers(stolen, ends_on):
+    with Shop() as shop:
+        overload_beside_burstable(shop, others=5.5, resident=0.2)
+        install(shop, "metrics-server")
+        wait(shop, 300)
+        shop.server.put(shop.server.find("nodes", "n1") | {"spec": {"unschedulable": True}})
+        wait(shop, 3900)
+        assert shop.places("api") == {"n3": 1}
+
+        shop.cluster.scraper.cpu.stolen["n3"] = stolen
+        wait(shop, 120)
+        shop.server.put(shop.server.find("nodes", "n1") | {"spec": {}})
+        wait(shop, 120)
+
+        assert shop.places("api") == {ends_on: 1}
+
+
 @each_source
 def test_a_node_that_starts_nothing_costs_one_try_for_all_workloads(source):
     with Shop(nodes=4) as shop:
