@@ -19,7 +19,7 @@ from policies.values.tolerances import MARGIN, Tolerances
 if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
 
-# Arbitrary: a move that keeps the spread, on a node that is known to work, is preferred while it gains this share.
+# Arbitrary: a move that keeps the spread, or goes to a node that is known to work, wins while it gains this share.
 _ABOUT_AS_GOOD: Final = 0.5
 
 
@@ -55,7 +55,7 @@ def rate_move(net_gain: float, spread: ReplicaSpread, row: int, *, is_proven: bo
 
     A move that leaves a workload on one node or in one zone comes after all others, whatever it gains.
     """
-    weight = _ABOUT_AS_GOOD if spread.worsens[row] or not is_proven else 1.0
+    weight = (_ABOUT_AS_GOOD if spread.worsens[row] else 1.0) * (1.0 if is_proven else _ABOUT_AS_GOOD)
     return not spread.collapses[row], weight * net_gain
 
 
