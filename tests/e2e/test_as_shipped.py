@@ -69,6 +69,8 @@ def way(request, cluster, tmp_path):
 def test_works_as_shipped(way, subtests):
     cluster, installation = way.cluster, Installation(way.cluster, way.checkout)
     leaving = {node: pod_on(cluster, node) for node in (MOVES if way.source else [TAINTED])}
+    if way.source == "metrics-server":  # a level working set may be page cache
+        del leaving[MEMORY_HOT]
     before = steered.Shop(cluster)
 
     notes = way.install()

@@ -142,7 +142,7 @@ class Usage:
             figures = {
                 "startTime": timestamp(start),
                 "cpu": {"time": timestamp(at), **cpu},
-                "memory": {"workingSetBytes": int(memory)},
+                "memory": {"workingSetBytes": int(memory), "rssBytes": int(memory)},
             }
             if self._has_psi:
                 figures["cpu"]["psi"] = {"some": stalls}
