@@ -68,9 +68,7 @@ def way(request, cluster, tmp_path):
 
 def test_works_as_shipped(way, subtests):
     cluster, installation = way.cluster, Installation(way.cluster, way.checkout)
-    leaving = {node: pod_on(cluster, node) for node in (MOVES if way.source else [TAINTED])}
-    if way.source == "metrics-server":  # a level working set may be page cache
-        del leaving[MEMORY_HOT]
+    leaving = {node: pod_on(cluster, node) for node in ([*surely_hot(way), TAINTED] if way.source else [TAINTED])}
     before = steered.Shop(cluster)
 
     notes = way.install()
@@ -123,6 +121,11 @@ def test_works_as_shipped(way, subtests):
     if not isinstance(way, WebhookByTemplate):
         way.checkout.run(UNINSTALL)
         assert "not installed" in installation.run("status").output
+
+
+def surely_hot(way):
+    """With metrics-server, a level working set may be page cache."""
+    return {node: name for node, name in HOT.items() if name != "memory" or way.source != "metrics-server"}
 
 
 def has_extender(way):
@@ -236,7 +239,7 @@ def check_placement(installation, way):
     _, explained = installation.ask("explain", "pod", f"{SHOP}/{pod['metadata']['name']}")
 
     rows = {row["node"]: row for row in explained["placement"]["nodes"]}
-    assert {node for node, row in rows.items() if row["verdict"] == "refused"} == set(HOT)
+    assert {node for node, row in rows.items() if row["verdict"] == "refused"} == set(surely_hot(way))
     assert {rows[node]["score"] for node in (WARM, *COOL)} == {4}
     assert pod["spec"]["nodeName"] == WARM  # it has the fewest requests
 
@@ -266,10 +269,10 @@ def check_agreement(installation, way, leaving):
     if way.source:
         page = installation.page()
         assert moves <= {(one["pod"], one["node"], one["rule"]) for one in page["decisions"] if "outcome" in one}
-        check_agreement_on_nodes(installation, status, assessment, page)
+        check_agreement_on_nodes(installation, way, status, assessment, page)
 
 
-def check_agreement_on_nodes(installation, status, assessment, page):
+def check_agreement_on_nodes(installation, way, status, assessment, page):
     explained = {node: installation.ask("explain", "node", node)[1] for node in NODES}
     standings = {node: one["standing"] for node, one in explained.items()}
     rows = [_NodeRow(*row) for row in page["nodes"]]
@@ -280,7 +283,7 @@ def check_agreement_on_nodes(installation, status, assessment, page):
         "page": {row.name: row.contested for row in rows if row.congested},
     }
 
-    assert hot_nodes == dict.fromkeys(hot_nodes, HOT)
+    assert hot_nodes == {"status": HOT, "explain": surely_hot(way), "assess": HOT, "page": surely_hot(way)}
     if assessment["source"]["kind"] == "prometheus":
         assert {one["node"]: one["resource"] for one in assessment["overloaded"]} == HOT
     assert re.search(rf"{MEMORY_HOT} +memory 9\d% \(limit 95%\)", installation.run("status").stdout)
@@ -297,8 +300,9 @@ def check_agreement_on_nodes(installation, status, assessment, page):
 def check_moves(installation, leaving):
     cluster = installation.cluster
     moved = [(pod_of(one), one["spec"]["rule"]) for one in enforced(installation)]
+    reasons = [one["spec"]["reason"] for one in enforced(installation)]
 
-    assert sorted(moved) == sorted((pod, MOVES[node][1]) for node, pod in leaving.items())
+    assert sorted(moved) == sorted((pod, MOVES[node][1]) for node, pod in leaving.items()), reasons
     installation.wait(lambda: installation.totals().get("moves") == len(moved), "each move to be counted once")
     assert {TAINTED, ALSO_TAINTED}.isdisjoint(cluster.nodes_of(SHOP, "cart"))
     assert ALSO_TAINTED in cluster.nodes_of(INTERNAL, "chat")
