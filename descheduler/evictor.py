@@ -201,7 +201,7 @@ class ApiEvictor:
         """Read the pod, then evict it if it is still the pod that was chosen."""
         return recheck_pod(self._api, pod) or self._check_controls(pod) or self._too_late() or self._call(pod)
 
-    def evict_detached(self, pod: Pod, *, replacement: Pod | None) -> EvictionAnswer:
+    def evict_detached(self, pod: Pod, *, replacement: Pod | None, grace_seconds: int | None = None) -> EvictionAnswer:
         """Evict a detached pod if its replacement is still Ready. A workload that was scaled down needs none.
 
         The call is conditional on the pod's resourceVersion, so it fails once the pod has been given back.
@@ -215,7 +215,7 @@ class ApiEvictor:
         if isinstance(seen, EvictionAnswer):
             return seen
         version = seen["metadata"]["resourceVersion"]
-        return check_unchanged(seen, pod) or self._too_late() or self._call(pod, resourceVersion=version)
+        return check_unchanged(seen, pod) or self._too_late() or self._call(pod, grace_seconds, resourceVersion=version)
 
     def evict_replacement(self, pod: Pod) -> EvictionAnswer:
         """Evict the replacement of a surge that is rolled back. The caller has weighed its vetoes.
@@ -248,12 +248,13 @@ class ApiEvictor:
             None if why is None else EvictionAnswer(AnswerKind.NOT_CALLED, f"{why} (detected after the pod was read)")
         )
 
-    def _call(self, pod: Pod, **preconditions: str) -> EvictionAnswer:
+    def _call(self, pod: Pod, grace_seconds: int | None = None, **preconditions: str) -> EvictionAnswer:
+        grace = {} if grace_seconds is None else {"gracePeriodSeconds": grace_seconds}
         body = {
             "apiVersion": "policy/v1",
             "kind": "Eviction",
             "metadata": {"name": pod.name, "namespace": pod.namespace, "annotations": {HOLD: "false"}},
-            "deleteOptions": {"preconditions": {"uid": pod.uid, **preconditions}},
+            "deleteOptions": {"preconditions": {"uid": pod.uid, **preconditions}, **grace},
         }
         try:
             self._api.request("POST", f"{pod_path(pod)}/eviction", body=body, timeout=CALL_SECONDS)

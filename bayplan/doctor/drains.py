@@ -8,8 +8,7 @@ from bayplan.doctor import services
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, RUN_AS_LOOP, WEBHOOK, InstallationReader
-from bayplan.helm import VALUES_FILE, write_value
-from policies.drains.callers import is_listed, is_sign_of_impatience
+from bayplan.helm import write_value
 from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
 from sources.kube.api import Forbidden, NotFound
@@ -74,7 +73,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_holds(installation: InstallationReader) -> Iterator[Finding]:
-    """Report holds that wait beyond their deadline, undos that do not end, and callers that do not wait."""
+    """Report holds that wait beyond their deadline, and undos that do not end."""
     if not installation.serves_drains:
         return
     try:
@@ -93,14 +92,4 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         yield warning(
             f"pods have waited for over a minute to return to their ReplicaSet: {first_and_count(stuck)}",
             "run `bayplan give-back`, which returns them or says what they wait for",
-        )
-    listed = (*settings.exempt_callers, *settings.patient_callers)
-    if callers := sorted(
-        {hold.caller for hold in holds if is_sign_of_impatience(hold) and not is_listed(hold.caller, listed)}
-    ):
-        yield warning(
-            "callers did not wait for a replacement, "
-            f"so for eight days Bayplan does not delay their evictions: {first_and_count(callers)}",
-            f"in {VALUES_FILE}, add each to `policy.drains.exemptCallers` if a refusal fails it, "
-            "or to `policy.drains.patientCallers` if it can wait",
         )

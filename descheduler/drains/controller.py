@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from descheduler.drains.events import HoldEvents
+from descheduler.drains.finishing import MoveFinisher
 from descheduler.drains.starting import SurgeStarter
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
@@ -18,7 +19,6 @@ from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
-from policies.drains.autoscalers import shorter_veto
 from policies.drains.deadlines import end_of_surge
 from policies.drains.eligibility import is_observed
 from policies.drains.holds import HoldState
@@ -81,6 +81,7 @@ class DrainController:
         self._namespace = namespace
         self._store = HoldStore(api, namespace)
         self._events = HoldEvents(deps.events, clock)
+        self._finisher = MoveFinisher(api, clock=clock, leads=deps.leads)
         self._obstacles = ObstacleFinder(api, clock=clock, namespace=namespace)
         self._rollouts = RolloutReader(api, clock)
         self._ledger = LedgerStore(api, namespace=namespace, writer="", clock=clock)
@@ -273,13 +274,13 @@ class DrainController:
         hold = self._write(hold, holds.next_step(step, state), context.cluster)
         if hold.phase is HoldPhase.SURGING and pod is not None and pod.detached is None:
             until = end_of_surge(hold, pod, context.policy)
-            if (why := starter.detach(hold, pod, has_pdb=bool(context.view.pdbs_of(pod)), until=until)) is not None:
+            if (why := starter.detach(hold, pod, until=until)) is not None:
                 step = holds.in_phase(hold, HoldPhase.PASSING, context.now, why, PassCause.CANNOT_SURGE)
                 self._write(hold, replace(step, started_at=0.0), context.cluster)
         elif hold.phase is HoldPhase.GIVING_BACK and context.now - hold.changed_at >= _UNDO_AFTER:
             self._give_back(hold, context.cluster)
-        elif pod is not None and not pod.terminating and (veto := shorter_veto(pod, until=hold.veto_until)):
-            patches.shorten_veto(self._deps.api, pod, veto)
+        elif hold.phase is HoldPhase.LANDED and pod is not None:
+            self._finisher.finish(hold, pod, context)
 
     def _give_back(self, hold: EvictionHold, cluster: Cluster) -> None:
         """Give back a hold's pod, unless that has just been tried, or the request for its rollback is still new."""

@@ -69,7 +69,7 @@ class SurgeStarter:
             hold.caller, decode_checked(decode_node, raw), settings, cordoned_by=decode_cordoner(raw)
         )
 
-    def detach(self, hold: EvictionHold, pod: Pod, *, has_pdb: bool, until: float = 0.0) -> str | None:
+    def detach(self, hold: EvictionHold, pod: Pod, *, until: float = 0.0) -> str | None:
         """Detach a hold's pod, or return why it cannot surge. A pod that has just changed is left to the next pass.
 
         The pod may stay detached up to `until`, if that is after the hold's deadline.
@@ -92,7 +92,7 @@ class SurgeStarter:
                     move=mark_of(pod.uid, namespace=self._namespace),
                     deadline=max(hold.deadline, until) + hold.retries_within,
                     stand_in=stand_in,
-                    uncounting=uncounting_annotations(hold, pod, has_pdb=has_pdb),
+                    uncounting=uncounting_annotations(hold, pod),
                 )
         except StatusError as error:
             if error.status not in _DENIALS:

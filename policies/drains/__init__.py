@@ -4,7 +4,7 @@ Unlike Bayplan's own evictions, these fail open: whatever is unknown lets the ev
 
 Read `answers.py` first: it is the webhook's answer to an eviction.
 
-* `callers.py` tells which callers a refusal would harm, and `notices.py` whether a node is being drained.
+* `callers.py` tells which callers are known to wait, and `notices.py` whether a node is being drained.
 * `holds.py` decides each step once an eviction is held.
 * `eligibility.py` decides whether a pod gets its replacement first, and `deadlines.py` how long the drainer can wait.
 """

@@ -32,9 +32,9 @@ NO_ROOM: Final = "no-room"
 What to do: Add capacity before the drain.
 """
 NO_RETRIES: Final = "no-retries"
-"""The caller gives up when an eviction is delayed.
+"""The caller is not known to retry, so a delay might make it fail.
 
-What to do: If it can wait, add it to `drains.patientCallers`.
+What to do: If it can wait, add it to `drains.patientCallers`. The webhook's log has its user name.
 """
 NOTICE: Final = "notice"
 """The node may be a spot node under a termination notice, and the pod needs the time to shut down.

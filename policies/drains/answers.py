@@ -6,7 +6,7 @@ from typing import Final
 
 from policies.drains import add_ons, answer_reasons, callers, eligibility, stranded
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
-from policies.drains.holds import hidden_siblings, why_waiting
+from policies.drains.holds import hidden_siblings, steady_after, why_waiting
 from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
 from policies.drains.notices import is_draining, notice_of, shutdown_time, spare_time
 from policies.drains.room import SHORT_OF_ROOM
@@ -19,7 +19,6 @@ from policies.values.pods import Pod
 from policies.values.status import State
 
 _UNDONE_WITHIN: Final = 20.0  # seconds past the deadline; then a drain goes on, even without a leader
-_MOST_ATTEMPTS: Final = 3  # or a script that starts a short drain again and again would never get the pod
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +35,8 @@ class Answer:
 _UNDO_FIRST: Final = Answer(
     answer_reasons.WAITING, "the workload's other surges are being undone first; retry", held=True
 )
+_UNKNOWN_CALLER: Final = Answer(answer_reasons.NO_RETRIES, "the caller is not known to retry, so it is not delayed")
+_TIMED_OUT: Final = Answer(PassCause.DEADLINE.value, "the deadline has passed")
 _NO_TIME: Final = Answer(
     answer_reasons.NOTICE, "the node may be switched off soon, and the pod needs that time to shut down"
 )
@@ -66,7 +67,7 @@ def _answer(
         return _find_needless(request, pod, context, surroundings) or _answer_first(
             request, pod, hold, context, surroundings
         )
-    note = _note_retry(request, pod, hold, context, surroundings)
+    note = _note_retry(pod, hold, context, surroundings)
     return replace(_answer_retry(request, pod, note or hold, context, surroundings), note=note)
 
 
@@ -86,17 +87,9 @@ def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionCo
 
 
 def _note_retry(
-    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
+    pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> EvictionHold | None:
-    """Return what a retry adds to a hold, whatever the answer: a playbook's rerun may find the replacement Ready."""
-    if request.caller == hold.caller and not hold.observed and eligibility.is_evictable(pod, context):
-        alone = len(surroundings.holds_on(hold.node)) == 1  # spares most retries a read
-        if alone and callers.has_stopped_at(
-            hold, _identify(request, context, surroundings), surroundings, now=context.now
-        ):
-            if callers.gets_another_round(hold, surroundings, now=context.now):
-                return replace(hold, retried_at=hold.retried_at or context.now)
-            return replace(hold, impatient=True)
+    """Return what a retry adds to a hold, whatever the answer."""
     if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, surroundings)):
         return replace(hold, stranded=workload, retried_at=context.now)
     return replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
@@ -137,14 +130,17 @@ def _find_needless(
         return Answer(answer_reasons.NO_DRAIN, f"node {pod.node} is neither cordoned nor marked for removal")
     if add_on and add_ons.is_drainer(pod, request.caller):
         return Answer(answer_reasons.NOT_HELD, "the pod seems to be the drainer's own")
-    return _spare(pod, context, surroundings)
+    return _spare(pod, None, context, surroundings)
 
 
 def _answer_first(
     request: EvictionRequest, pod: Pod, last: EvictionHold | None, context: EvictionContext, surroundings: Surroundings
 ) -> Answer:
-    if last is not None and (last.observed or last.cause is PassCause.HALTED or last.caller != request.caller):
-        last = None
+    """Begin a hold. If a PDB refuses the eviction anyway, that costs no caller anything."""
+    is_evictable = eligibility.is_evictable(pod, context)
+    waits = callers.is_known_to_wait(request, None, surroundings, context.policy.drains)
+    if is_evictable and not waits:
+        return _UNKNOWN_CALLER
     drainer = _identify(request, context, surroundings)
     hold = EvictionHold(
         pod_uid=pod.uid,
@@ -154,17 +150,12 @@ def _answer_first(
         workload=context.cluster.workload_of.get(pod.uid),
         caller=request.caller,
         requested_at=context.now,
-        attempt=1 if last is None else last.attempt + 1,
+        grace_seconds=request.grace_seconds,
         release_by=_release_by(request, pod, drainer, surroundings, now=context.now),
         observed=context.observing,
     )
-    # If a PDB refuses the pod anyway, a hold costs a drain nothing. Another caller would get a vain surge in each run.
-    node = surroundings.node()
-    if eligibility.is_evictable(pod, context) or (node is not None and not is_draining(node)):
-        if last is not None and _never_waits(last):
-            return Answer(answer_reasons.NO_RETRIES, f"{request.caller} did not wait for the last replacement")
-        if harmful := _find_harm(hold, pod, drainer, context, surroundings):
-            return harmful
+    if is_evictable and (harmful := _find_harm(hold, last, drainer, context, surroundings)):
+        return harmful
     if add_ons.preempts_others(pod) and surroundings.is_short_of_room():  # the scheduler would wait for no new node
         return Answer(answer_reasons.NO_ROOM, add_ons.NO_FREE_ROOM)
     why = why_room_stays_short(
@@ -172,7 +163,8 @@ def _answer_first(
     )
     if why and surroundings.is_short_of_room():
         return Answer(answer_reasons.NO_ROOM, f"{SHORT_OF_ROOM}, and {why}")
-    return _begin(hold, pod, drainer, context, surroundings)
+    answer = _begin(hold, pod, drainer, context, surroundings)
+    return replace(_UNKNOWN_CALLER, note=hold) if answer.held and not waits else answer  # the PDB answers it
 
 
 def _begin(
@@ -184,20 +176,16 @@ def _begin(
         return Answer(PassCause.STRANDED.value, stranded.describe(workload), note=note)
     if context.observing:
         return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace), note=hold)
-    advice = callers.advice_for(hold.caller, drainer)
-    return Answer(
-        answer_reasons.WAITING, f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold
-    )
+    return Answer(answer_reasons.WAITING, "a replacement starts first; retry until it is Ready", held=True, note=hold)
 
 
-def _spare(
-    pod: Pod, context: EvictionContext, surroundings: Surroundings, *, held_for: float = math.inf
-) -> Answer | None:
+def _spare(pod: Pod, hold: EvictionHold | None, context: EvictionContext, surroundings: Surroundings) -> Answer | None:
     """Let a pod go if there is no gap to prevent. A detached pod's sibling may be its own new replacement."""
     if context.policy.drains.full_capacity or not eligibility.is_evictable(pod, context):
         return None
-    ready_for = min(context.policy.eviction.ready_for, held_for + 1)  # conditions have whole seconds
-    sibling = surroundings.rely_on_sibling(ready_for=ready_for if pod.detached else 0.0)
+    held_for = math.inf if hold is None else context.now - hold.requested_at + 1  # conditions have whole seconds
+    ready_for = min(steady_after(hold, pod, context), held_for) if pod.detached else 0.0
+    sibling = surroundings.rely_on_sibling(ready_for=ready_for)
     return (
         None
         if sibling is None
@@ -215,24 +203,30 @@ def _release_by(
         return 0.0
     # A node that has outlived the notice was closed for another reason.
     began = surroundings.closed_at() if now - surroundings.closed_at() < notice else now
-    shutdown = shutdown_time(max(pod.grace_seconds, request.grace_seconds), surroundings.neighbours(), node, drainer)
+    grace = max(pod.grace_seconds, request.grace_seconds or 0)
+    shutdown = shutdown_time(grace, surroundings.neighbours(), node, drainer)
     return min(began, now) + spare_time(node, drainer, request.caller, shutdown=shutdown)
 
 
-def _never_waits(last: EvictionHold) -> bool:
-    """Return whether a caller would be refused in each of its runs."""
-    return (last.drainer is Drainer.UNKNOWN and not callers.has_kept_asking(last)) or last.attempt >= _MOST_ATTEMPTS
-
-
 def _find_harm(
-    new: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, surroundings: Surroundings
+    new: EvictionHold, last: EvictionHold | None, drainer: Drainer, context: EvictionContext, surroundings: Surroundings
 ) -> Answer | None:
-    """Let a pod go if its node or its caller will not wait, or if waiting cannot help."""
+    """Let a pod go if its node will not wait, if its drain has waited long enough, or if waiting cannot help."""
     if 0 < new.release_by <= context.now:
         return _NO_TIME
-    if why := callers.why_impatient(new, drainer, surroundings, context.policy.drains):
-        return Answer(answer_reasons.NO_RETRIES, why)
-    return _find_no_room(pod, drainer, context, surroundings)
+    if last is not None and _has_timed_out(last, context, surroundings):
+        return _TIMED_OUT
+    # Such a tool may evict one pod after another, and the delays would add up.
+    if drainer is Drainer.PATIENT and context.now - surroundings.first_refused_at() >= context.policy.drains.longest:
+        return _TIMED_OUT
+    return _find_no_room(context.cluster.pods[new.pod_uid], drainer, context, surroundings)
+
+
+def _has_timed_out(last: EvictionHold, context: EvictionContext, surroundings: Surroundings) -> bool:
+    """Return whether a pod has had its time since its node was closed. Starting the drain anew gives it no more."""
+    was_in_vain = last.cause is PassCause.DEADLINE or not last.ended
+    closed_since = last.last_request_at + NOTE_EVERY >= surroundings.closed_at()
+    return was_in_vain and closed_since and not (last.observed or context.observing)
 
 
 def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, surroundings: Surroundings) -> Answer | None:
@@ -245,13 +239,25 @@ def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, surround
     return None
 
 
-def _answer_retry(
+def _answer_despite_hold(
     request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
-) -> Answer:
+) -> Answer | None:
+    """Let a request pass if the pod's hold does not apply to it."""
     if context.observing:
         return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer(answer_reasons.NOT_HELD, why)
+    # In a rollback, a PDB still counts the replacement that is about to go. So Bayplan refuses in its place.
+    if hold.phase is HoldPhase.GIVING_BACK and context.view.pdbs_of(pod):
+        return None
+    return None if callers.is_known_to_wait(request, hold, surroundings, context.policy.drains) else _UNKNOWN_CALLER
+
+
+def _answer_retry(
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
+) -> Answer:
+    if answer := _answer_despite_hold(request, pod, hold, context, surroundings):
+        return answer
     own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)
     if context.now >= (by_notice := min(end_by_notice(known_hold, pod, context) for known_hold in (hold, own))):
         return _NO_TIME
@@ -271,13 +277,13 @@ def _answer_retry(
 
 
 def _as_joined_by(caller: str, hold: EvictionHold) -> EvictionHold:
-    """Return a hold as it applies to a second caller, of whose patience nothing is known."""
+    """Return a hold as it applies to a second caller, which gets the shortest deadline."""
     return replace(hold, caller=caller, drainer=Drainer.UNKNOWN, deadline=0.0, release_by=0.0)
 
 
 def _release(hold: EvictionHold, left: float) -> Answer | None:
     if left <= 0:
-        return Answer(PassCause.DEADLINE.value, "the deadline has passed")
+        return _TIMED_OUT
     passing = hold.phase is HoldPhase.PASSING and hold.cause is not PassCause.HALTED
     return Answer(answer_reasons.NOT_HELD, hold.message) if passing else None
 
@@ -285,7 +291,10 @@ def _release(hold: EvictionHold, left: float) -> Answer | None:
 def _why_held(pod: Pod, hold: EvictionHold, context: EvictionContext) -> str | None:
     if hold.phase is HoldPhase.GIVING_BACK:
         return "its surge is being undone"  # the replacement is about to go, and its PDB still counts it
-    return why_waiting(hold, pod, context) if pod.detached else hold.message or "a replacement starts first"
+    if pod.detached:
+        return why_waiting(hold, pod, context)
+    # The message of a cause may quote an administrator, or name another namespace.
+    return hold.message if hold.message and hold.cause is None else "a replacement starts first"
 
 
 def _give_way(
@@ -296,17 +305,8 @@ def _give_way(
         return None
     if hold.stranded:
         return Answer(PassCause.STRANDED.value, stranded.describe(hold.stranded))
-    if request.caller == hold.caller:
-        scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(
-            hold.caller, surroundings, context.policy.drains
-        )
-        impatient = hold.impatient or (scripted and _identify(request, context, surroundings) is Drainer.UNKNOWN)
-    else:
-        impatient = surroundings.is_known_impatient() and _identify(request, context, surroundings) is Drainer.UNKNOWN
-    if impatient:
-        return Answer(answer_reasons.NO_RETRIES, f"{request.caller} stops at a refusal")
     new = context.cluster.pods.get(hold.replacement_uid or "")
-    spared = _spare(pod, context, surroundings, held_for=context.now - hold.requested_at)
+    spared = _spare(pod, hold, context, surroundings)
     if spared or (new and new.node) or surroundings.has_open_node():
         return spared
     return _find_no_room(pod, _identify(request, context, surroundings), context, surroundings)

@@ -10,7 +10,7 @@ from typing import Final
 
 from policies.drains.callers import is_listed
 from policies.drains.eligibility import is_evictable
-from policies.drains.notices import is_draining, notice_of, spare_time
+from policies.drains.notices import find_autoscaler, is_draining, notice_of, spare_time
 from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import extra_wait, time_to_start
 from policies.model.drains import Drains
@@ -19,8 +19,6 @@ from policies.values.cluster import Node
 from policies.values.drains import Drainer, EvictionHold
 from policies.values.pods import Pod
 
-_AUTOSCALER_TAINT: Final = "ToBeDeletedByClusterAutoscaler"
-_KARPENTER_TAINTS: Final = frozenset({"karpenter.sh/disrupted", "karpenter.sh/disruption"})
 _PATIENT: Final = frozenset({Drainer.KUBECTL, Drainer.KARPENTER, Drainer.PATIENT})
 _PODS_PER_ROUND: Final = 100  # kubectl sends five requests a second
 _MOST_SLOWDOWN: Final = 5
@@ -28,11 +26,8 @@ _MOST_SLOWDOWN: Final = 5
 
 def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: str) -> Drainer:
     """Return who drains a node. `cordoned_by` is the field manager of its `spec.unschedulable`."""
-    taints = {taint.key for taint in node.taints}
-    if _AUTOSCALER_TAINT in taints:
-        return Drainer.CLUSTER_AUTOSCALER
-    if taints & _KARPENTER_TAINTS:
-        return Drainer.KARPENTER
+    if (autoscaler := find_autoscaler(node)) is not None:
+        return autoscaler
     if is_listed(caller, settings.patient_callers):
         return Drainer.PATIENT
     by_hand = cordoned_by.startswith("kubectl") and not caller.startswith("system:serviceaccount:")

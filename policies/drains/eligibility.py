@@ -123,16 +123,6 @@ def why_not_held(pod: Pod, context: EvictionContext) -> str | None:
     return next(filter(None, (check(pod, context) for check in checks)), None)
 
 
-def would_have_gone(pod: Pod, context: EvictionContext, *, at: float, ready_since_then: int) -> bool:
-    """Return whether a request at a past time would surely have evicted a pod, or left a hold."""
-    workload = context.workload(_candidate(pod))
-    whole = workload is not None and ready_since_then >= (workload.wanted or 0)  # or a PDB may have refused then
-    free = not context.view.pdbs_of(pod) or (whole and is_evictable(pod, context))
-    existed = (pod.created_at or 0.0) + 1 <= at  # creation times are whole seconds
-    skipped = why_out_of_scope(pod, context) or add_ons.is_add_on(pod, context.policy)  # some drainers take those last
-    return free and existed and not (skipped or why_not_serving(pod, context))
-
-
 def keeps_serving(pod: Pod, node: Node | None, *, ready_for: float, now: float) -> bool:
     """Return whether a pod has been Ready for so many seconds, and neither it nor its node is on its way out."""
     steady = pod.ready and not pod.terminating and max(0.0, now - (pod.ready_since or now)) >= ready_for

@@ -1,7 +1,8 @@
 """The state machine of a hold: given the hold and its workload, it computes the updated hold.
 
 `descheduler/drains/` stores the result and acts on its phase: in Surging it detaches the pod, and in GivingBack it
-returns the pod to its ReplicaSet. Only the caller evicts.
+returns the pod to its ReplicaSet. In Landed it evicts the pod, because the caller may have gone silent. Only the caller
+evicts a pod that has no available replacement.
 
 If a rule or plan has already detached the pod, the hold waits for that replacement, and the move is not undone
 meanwhile. A pod that has left makes its hold Evicted while the workload's gap is measured, and then Done. If the pod
@@ -14,9 +15,11 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.drains import eligibility, replacements, stranded
-from policies.drains.autoscalers import end_of_veto, why_looping
+from policies.drains.autoscalers import is_silenced_by_veto, why_looping
+from policies.drains.callers import is_listed
 from policies.drains.deadlines import deadline_of, end_by_notice, end_of_surge, longest_hold, slowdown_of
 from policies.drains.new_nodes import why_no_node_comes
+from policies.drains.notices import is_draining
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.two_copies import why_budget_is_short
@@ -36,10 +39,10 @@ NOT_SCHEDULED: Final = "is not scheduled"
 _SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
 _REVOCABLE: Final = frozenset({PassCause.HALTED, PassCause.STRANDED})
+_STOPS: Final = frozenset({PassCause.OBSERVING, PassCause.CANNOT_SURGE, PassCause.HALTED})
 _TRY_AGAIN_AFTER: Final = 10.0
 _CLOCKS_DIFFER: Final = 2.0  # seconds; the webhook and the leader each estimate the API server's time
-_KEEP_ENDED: Final = 8 * 86_400.0  # seconds; until after a weekly run of the same caller
-_KEEP_CANCELLED: Final = 900.0  # seconds; arbitrary: long enough to count the attempts of a script
+_KEEP_ENDED: Final = 8 * 86_400.0  # seconds; so that a weekly look at `bayplan status` misses none
 _MOST_ENDED: Final = 1000
 
 
@@ -74,21 +77,30 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
     deadline = min(hold.requested_at + longest, end_by_notice(hold, pod, context))
     hold = replace(hold, deadline=deadline, slowdown=max(hold.slowdown, slowdown_of(state.requested)))
-    hold = replace(hold, veto_until=end_of_veto(hold, context.now))
     if pod.detached is not None and hold.started_at:
         hold = replacements.with_replacement(hold, state.others, context)
-    reason = next(_reasons_to_pass(hold, pod, state), None)
-    if hold.is_silent(context.now):
-        cause, message = reason if reason and hold.cause else (None, _SILENT)
+    is_replaced = _is_replaced(hold, pod, state)
+    reason = None if is_replaced else next(_reasons_to_pass(hold, pod, state), None)
+    keeps_starting = reason is not None and reason[0] is PassCause.DEADLINE and _is_still_starting(hold, pod, context)
+    goes_on = is_still_wanted(hold, context) and (reason is None or keeps_starting)
+    if hold.is_silent(context.now) and not goes_on:
+        cause, message = reason or (None, _SILENT)
         return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
     if reason is None:
         return _while_held(hold, pod, state)
     # One of them keeps its replacement's head start.
     makes_way = any(sibling.uid < pod.uid for sibling in hidden_siblings(hold, pod, context))
-    keeps_starting = reason[0] is PassCause.DEADLINE and _is_still_starting(hold, pod, context)
     undone = ours and (makes_way or (_is_undone(hold, reason[0], context.now) and not keeps_starting))
     phase = HoldPhase.GIVING_BACK if undone else HoldPhase.PASSING
     return in_phase(hold, phase, context.now, reason[1], reason[0])
+
+
+def is_still_wanted(hold: EvictionHold, context: EvictionContext) -> bool:
+    """Return whether an eviction stands, even if its caller is silent. Opening the node withdraws it."""
+    node = context.cluster.nodes.get(hold.node)
+    if node is not None and is_draining(node):
+        return True
+    return hold.drainer is Drainer.UNKNOWN and is_listed(hold.caller, context.policy.drains.held_callers)
 
 
 def in_phase(
@@ -123,43 +135,62 @@ def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> l
     return [sibling for sibling in others if is_detached_for_drain(sibling, namespace)]
 
 
-def steady_after(hold: EvictionHold, workload: Workload, context: EvictionContext) -> float:
-    """Return for how many seconds a pod must have been Ready before a hold counts on it."""
+def steady_after(hold: EvictionHold | None, pod: Pod, context: EvictionContext) -> float:
+    """Return for how many seconds another replica must have been Ready before a drained pod may go.
+
+    That is `minReadySeconds`, as in a rollout. Without a probe, Ready does not mean that a pod serves, so it is longer.
+    """
+    ref = context.cluster.workload_of.get(pod.uid)
+    workload = context.cluster.workloads.get(ref) if ref else None
+    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
+    available_after = workload.strategy.min_ready_seconds if workload and workload.strategy else 0.0
     # An autoscaler that counts the old pod adds replicas until it is gone.
-    hurried = hold.release_by or 0 < hold.replicas < (workload.wanted or 0)
-    ready_for = 0.0 if hurried else context.policy.eviction.ready_for
-    return max(ready_for, workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+    hurried = hold is not None and (hold.release_by or 0 < hold.replicas < ((workload and workload.wanted) or 0))
+    if hurried or (template is not None and template.probed):
+        return available_after
+    return max(available_after, context.policy.eviction.ready_for)
+
+
+def find_successors(hold: EvictionHold, pod: Pod, context: EvictionContext) -> list[Pod] | None:
+    """Return the available pods on whose account a detached pod may go, or None if it must wait."""
+    workload = _workload(hold, context)
+    if workload is None:
+        return []
+    ready_for = steady_after(hold, pod, context)
+
+    def is_steady(sibling: Pod) -> bool:
+        ready_since = sibling.ready_since or 0.0
+        return sibling.ready and not sibling.terminating and max(0.0, context.now - ready_since) >= ready_for
+
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    if new is not None and is_steady(new):
+        return [new]
+    # A rollout or a scale-down can make the replacement needless, and no leader may have named it.
+    siblings = context.view.pods_in(hold.workload)
+    steady = [other for other in siblings if other.detached is None and other is not pod and is_steady(other)]
+    return steady if len(steady) >= (workload.wanted or 0) else None
+
+
+def find_grounds_to_finish(hold: EvictionHold, pod: Pod, context: EvictionContext) -> list[Pod] | None:
+    """Return a pod's successors if Bayplan itself may evict it now, or None. Unlike a delay, this fails closed."""
+    is_blind = context.controls.unreadable is not None or context.cluster.unreadable or not _workload(hold, context)
+    if hold.phase is not HoldPhase.LANDED or is_blind or not is_still_wanted(hold, context):
+        return None
+    return find_successors(hold, pod, context) if eligibility.is_evictable(pod, context) else None
 
 
 def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str | None:
     """Return what the eviction of a detached pod waits for, or None if it may go."""
-    workload = _workload(hold, context)
-    if workload is None:
+    if find_successors(hold, pod, context) is not None:
         return None
-    ready_for = steady_after(hold, workload, context)
-
-    def is_steady(sibling: Pod) -> bool:
-        return (
-            sibling.ready
-            and not sibling.terminating
-            and max(0.0, context.now - (sibling.ready_since or 0.0)) >= ready_for
-        )
-
     new = context.cluster.pods.get(hold.replacement_uid or "")
-    if new is not None and is_steady(new):
-        return None
-    # A rollout or a scale-down can make the replacement needless, and no leader may have named it.
-    attached = (
-        sibling for sibling in context.view.pods_in(hold.workload) if sibling.detached is None and sibling is not pod
-    )
-    if sum(map(is_steady, attached)) >= (workload.wanted or 0):
-        return None
     if new is None or new.terminating:
         return with_cause("its replacement is not Ready", WaitCause.NOT_READY)
     if not new.ready:
         words, cause = (NOT_READY, WaitCause.NOT_READY) if new.node else (NOT_SCHEDULED, WaitCause.NOT_SCHEDULED)
         return with_cause(f"its replacement {new.name} {words}{_describe_slow_start(hold, pod, context)}", cause)
-    return f"its replacement {new.name} has been Ready for less than {format_duration(ready_for)}"
+    ready_for = format_duration(steady_after(hold, pod, context))
+    return f"its replacement {new.name} has been Ready for less than {ready_for}"
 
 
 def as_record(hold: EvictionHold) -> EvictionRecord:
@@ -187,21 +218,23 @@ def as_record(hold: EvictionHold) -> EvictionRecord:
 
 
 def expired_holds(holds: Collection[EvictionHold], *, now: float) -> list[EvictionHold]:
-    """Return the ended holds that are no longer kept. Those that remember an impatient caller go last."""
-
-    def remembers(hold: EvictionHold) -> bool:
-        gave_up = hold.impatient or hold.phase is HoldPhase.CANCELLED
-        return gave_up and hold.drainer is Drainer.UNKNOWN and not hold.observed
-
-    def kept_for(hold: EvictionHold) -> float:
-        return _KEEP_ENDED if hold.phase is HoldPhase.DONE or hold.observed or remembers(hold) else _KEEP_CANCELLED
-
-    ended = sorted((hold for hold in holds if hold.ended), key=lambda hold: (not remembers(hold), -hold.changed_at))
-    return [hold for rank, hold in enumerate(ended) if rank >= _MOST_ENDED or now - hold.changed_at >= kept_for(hold)]
+    """Return the ended holds that are no longer kept."""
+    ended = sorted((hold for hold in holds if hold.ended), key=lambda hold: -hold.changed_at)
+    return [hold for rank, hold in enumerate(ended) if rank >= _MOST_ENDED or now - hold.changed_at >= _KEEP_ENDED]
 
 
 def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
     return None if hold.workload is None else context.cluster.workloads.get(hold.workload)
+
+
+def _is_replaced(hold: EvictionHold, pod: Pod, state: HoldState) -> bool:
+    """Return whether a move can be finished. A replacement that is late, or had failed for a while, will do."""
+    context = state.context
+    if pod.detached is None or hold.phase is HoldPhase.GIVING_BACK or find_successors(hold, pod, context) is None:
+        return False
+    if context.now >= end_of_surge(hold, pod, context.policy) + hold.retries_within:  # its eviction keeps failing
+        return False
+    return not any(cause in _STOPS for cause, _ in _reasons_to_pass(hold, pod, state))
 
 
 def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[_Reason]:
@@ -296,7 +329,8 @@ def _is_undone(hold: EvictionHold, cause: PassCause, now: float) -> bool:
     The caller first gets time for a retry, so that the replacement keeps its head start.
     """
     waited = hold.phase is HoldPhase.PASSING and now - hold.changed_at >= hold.retries_within
-    return waited or cause is PassCause.CANNOT_SURGE or hold.phase is HoldPhase.GIVING_BACK
+    no_retry_comes = waited or is_silenced_by_veto(hold, now)
+    return no_retry_comes or cause is PassCause.CANNOT_SURGE or hold.phase is HoldPhase.GIVING_BACK
 
 
 def _is_still_starting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
@@ -331,7 +365,7 @@ def _while_held(hold: EvictionHold, pod: Pod, state: HoldState) -> EvictionHold:
 def _reasons_not_to_start(pod: Pod, workload: Workload | None, state: HoldState) -> Iterator[str]:
     context = state.context
     if context.controls.unreadable is not None:
-        yield f"leases could not be read: {context.controls.unreadable}"
+        yield "leases could not be read"
     yield from (f"{kind} could not be read" for kind in context.cluster.unreadable)
     if workload is None or workload.strategy is None:
         yield "its workload could not be read"
@@ -347,7 +381,7 @@ def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
     context = state.context
     if hold.phase is not HoldPhase.EVICTED:
         # A new leader may see this long after the fact.
-        left_at = min(context.now, max(hold.last_request_at, hold.veto_until) + NOTE_EVERY)
+        left_at = min(context.now, max(hold.last_request_at, hold.veto_until, hold.changed_at) + NOTE_EVERY)
         cause, message = _cause_of_leaving(hold, context)
         hold = in_phase(hold, HoldPhase.EVICTED, left_at, message, cause)
     ready = [pod for pod in context.view.pods_in(hold.workload) if pod.ready and not pod.terminating]
@@ -389,11 +423,6 @@ def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[Pas
 def _cause_of_going_early(hold: EvictionHold, context: EvictionContext) -> _Reason:
     if hold.stranded:
         return PassCause.STRANDED, stranded.describe(hold.stranded)
-    if hold.impatient:
-        return (
-            PassCause.FAILED,
-            "the caller stopped at the first refusal; if it can wait, add it to drains.patientCallers",
-        )
     nodes = context.cluster.nodes
     pods = context.view.pods_in(hold.workload)
     serving = (

@@ -36,6 +36,8 @@ _SPOT_LABELS: Final = {
 _SHORT_CLOUDS: Final = ("azure.com/", "cloud.google.com/", "gke.io/", "k8s.gcp/")  # in the keys of a node's labels
 VANISHING_SIGNS: Final = frozenset({*_NOTICE_TAINTS, *_SPOT_LABELS, *_SPOT_LABELS.values()} - {""})  # kept by masking
 CLOSING_TAINTS: Final = frozenset({*REMOVAL_TAINTS, *_NOTICE_TAINTS, "node.kubernetes.io/unschedulable"})
+_AUTOSCALER_TAINT: Final = "ToBeDeletedByClusterAutoscaler"
+_KARPENTER_TAINTS: Final = frozenset({"karpenter.sh/disrupted", "karpenter.sh/disruption"})
 _HEARD_AFTER: Final = 5.0  # seconds from a notice to the cordon
 _RETRY: Final = 10.0
 _SLOW_RETRY: Final = 60.0
@@ -52,10 +54,18 @@ def is_draining(node: Node) -> bool:
     return node.cordoned or node.terminating
 
 
+def find_autoscaler(node: Node) -> Drainer | None:
+    """Return the autoscaler that is removing a node, if any."""
+    taints = {taint.key for taint in node.taints}
+    if _AUTOSCALER_TAINT in taints:
+        return Drainer.CLUSTER_AUTOSCALER
+    return Drainer.KARPENTER if taints & _KARPENTER_TAINTS else None
+
+
 def is_doomed(node: Node, caller: str = "") -> bool:
     """Return whether a node is being taken away, so that the end of its drain brings no room."""
     marked = (taint.key in REMOVAL_TAINTS or taint.key in _NOTICE_TAINTS for taint in node.taints)
-    return node.terminating or _is_handler(caller) or any(marked)
+    return node.terminating or is_handler(caller) or any(marked)
 
 
 def notice_of(node: Node | None, drainer: Drainer, caller: str = "") -> float:
@@ -64,7 +74,7 @@ def notice_of(node: Node | None, drainer: Drainer, caller: str = "") -> float:
         return math.inf
     notices = [_NOTICE_TAINTS[taint.key] for taint in node.taints if taint.key in _NOTICE_TAINTS]
     spot = any(node.labels.get(key) == value for key, value in _SPOT_LABELS.items())
-    if _is_handler(caller) or (spot and drainer is not Drainer.CLUSTER_AUTOSCALER):  # which answers no notice
+    if is_handler(caller) or (spot and drainer is not Drainer.CLUSTER_AUTOSCALER):  # which answers no notice
         notices.append(_SHORT if any(cloud in key for key in node.labels for cloud in _SHORT_CLOUDS) else _LONG)
     return min(notices, default=math.inf)
 
@@ -74,7 +84,7 @@ def spare_time(node: Node | None, drainer: Drainer, caller: str = "", *, shutdow
     notice = notice_of(node, drainer, caller)
     if node is None or math.isinf(notice):
         return math.inf
-    handled = _is_handler(caller) or any(taint.key.startswith(_HANDLER_TAINTS) for taint in node.taints)
+    handled = is_handler(caller) or any(taint.key.startswith(_HANDLER_TAINTS) for taint in node.taints)
     if drainer is Drainer.UNKNOWN and not handled:
         return 0.0  # it may never ask again
     spare = notice - _HEARD_AFTER - shutdown - (_SLOW_RETRY if drainer is Drainer.PATIENT else _RETRY)
@@ -100,5 +110,6 @@ def shutdown_time(grace: float, neighbours: Iterable[Pod], node: Node, drainer: 
     return sum(turns.values())
 
 
-def _is_handler(caller: str) -> bool:
+def is_handler(caller: str) -> bool:
+    """Return whether a caller drains nodes that have got a termination notice."""
     return "termination-handler" in caller

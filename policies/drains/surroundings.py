@@ -1,11 +1,11 @@
 """What an answer to an eviction may ask beyond the pod's own workload."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from policies.drains.eligibility import keeps_serving
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Node
-from policies.values.drains import Drainer, EvictionHold
+from policies.values.drains import Drainer
 from policies.values.pods import Pod
 
 
@@ -24,17 +24,9 @@ class Surroundings:
         """Return the field manager of the node's cordon, or ""."""
         return ""
 
-    def asks_like_ansible(self) -> bool:
-        """Return whether the request has a form that Ansible sends."""
-        return False
-
     def closed_at(self) -> float:
         """Return when the node was cordoned or marked for removal."""
         return self._context.now
-
-    def seen_closing_at(self) -> float:
-        """Return when the node was seen to go from open to closed, or 0."""
-        return 0.0
 
     def has_open_node(self) -> bool:
         """Return whether any node may take pods."""
@@ -66,22 +58,6 @@ class Surroundings:
                 return sibling
         return None
 
-    def holds_on(self, _node: str, /) -> Sequence[EvictionHold]:
-        """Return the caller's holds on a node since that was closed."""
-        return ()
-
-    def only_open_hold(self) -> EvictionHold | None:
-        """Return the caller's open hold, if it has just one in the cluster."""
-        return None
-
-    def is_known_impatient(self) -> bool:
-        """Return whether the caller's stored holds show that it does not wait."""
-        return False
-
-    def has_left(self, _hold: EvictionHold, /, *, fresh: bool) -> bool:  # noqa: ARG002  # no hold is known here
-        """Return whether a hold's pod is gone or terminating; with `fresh`, even if that has only just happened."""
-        return False
-
-    def has_unasked_pod(self, _hold: EvictionHold, /) -> bool:
-        """Return whether a hold's node has a pod that would be gone or held, had anybody asked for it."""
-        return False
+    def first_refused_at(self) -> float:
+        """Return when the caller was first refused in the node's current drain, or now."""
+        return self._context.now

@@ -36,8 +36,8 @@ class Drains(Section):
     )
     patient_callers: tuple[str, ...] = Field(
         default=("eks:node-manager", "aksService", "*@container-engine-robot.iam.gserviceaccount.com"),
-        description="The user names of other tools that can wait for `longDeadline`; `*` matches any text. The listed "
-        "ones upgrade the nodes of EKS, AKS and GKE.",
+        description="The user names of other tools that retry, and can wait for `longDeadline`; `*` matches any text. "
+        "The listed ones upgrade the nodes of EKS, AKS and GKE.",
     )
     held_callers: tuple[str, ...] = Field(
         default=(),  # such callers often take the next pod instead of retrying
@@ -46,8 +46,8 @@ class Drains(Section):
     )
     exempt_callers: tuple[str, ...] = Field(
         default=(),
-        description="User names whose evictions are never delayed. Bayplan recognises VPA, "
-        "kubernetes-sigs/descheduler and Ansible by itself.",
+        description="User names whose evictions are never delayed, and start no replacement. Bayplan recognises VPA "
+        "and kubernetes-sigs/descheduler by itself.",
     )
     full_capacity: Flag = Field(
         default=False,  # there is no downtime to prevent

@@ -5,7 +5,7 @@
 * A drain was unblocked if a workload's PDB never allows an eviction, and its pod was replaced. While observing, such a
   workload counts if it can surge.
 * The time added to drains is that for which any pod of a node was held, even if a PDB would have refused it too. While
-  observing, it is the gap plus `eviction.readyFor`.
+  observing, it is the gap.
 """
 
 from collections import defaultdict
@@ -58,7 +58,7 @@ def _waited_until(hold: EvictionHold, policy: Policy) -> float:
     if not hold.observed:
         return min(hold.changed_at - (hold.gap or 0.0), max(hold.last_request_at, hold.veto_until) + NOTE_EVERY)
     deadline = deadline_of(hold, policy.drains)
-    return deadline if hold.gap is None else min(deadline, hold.requested_at + hold.gap + policy.eviction.ready_for)
+    return deadline if hold.gap is None else min(deadline, hold.requested_at + hold.gap)
 
 
 def _covered(spans: Iterable[tuple[float, float]]) -> float:

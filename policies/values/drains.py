@@ -39,7 +39,7 @@ class HoldPhase(StrEnum):
     SURGING = "Surging"
     """The replacement is starting."""
     LANDED = "Landed"
-    """The replacement is Ready."""
+    """The replacement is available, so the caller or Bayplan evicts the pod."""
     PASSING = "Passing"
     """The eviction is let through without a Ready replacement."""
     GIVING_BACK = "GivingBack"
@@ -49,7 +49,7 @@ class HoldPhase(StrEnum):
     DONE = "Done"
     """The pod is gone, and the hold has ended."""
     CANCELLED = "Cancelled"
-    """The caller stopped asking, and the pod stays."""
+    """The caller stopped asking, and the pod stays: its node is open again, or no replacement became available."""
 
 
 class PassCause(StrEnum):
@@ -68,8 +68,8 @@ class PassCause(StrEnum):
     DEADLINE = "deadline"
     """The replacement was not Ready by the deadline.
 
-    What to do: For a slow start, raise `drains.longDeadline`, or `drains.deadline` for Cluster Autoscaler and unknown
-    callers.
+    What to do: For a slow start, raise `drains.longDeadline`, or `drains.deadline` for Cluster Autoscaler and most
+    other tools.
     """
     CANNOT_SURGE = "cannot-surge"
     """The replacement could not start first, or fits on no node. Examples are a full ResourceQuota, a program that is
@@ -115,7 +115,7 @@ class EvictionRequest:
     uid: str = ""
     dry_run: bool = False
     opts_out: bool = False
-    grace_seconds: float = 0.0  # if the caller sets a grace period
+    grace_seconds: int | None = None  # if the caller sets a grace period
     has_options: bool = True  # whether it has `deleteOptions`, even empty ones
 
 
@@ -124,11 +124,10 @@ class EvictionHold:
     """The eviction of one pod by one drain. Times are Unix seconds by the API server's clock.
 
     The webhook writes the fields up to `observed`, and the leader the others. `requested_at` is the first refusal.
-    `attempt` counts the drains in a row that have asked for the pod. `deadline` is 0 until the leader has told who
-    drains. `started_at` is when the surge began, and `replicas` the workload's size then. `gap` is for how many
-    seconds the workload had no Ready pod after this one left, or None if that is not known. Until `veto_until`,
-    Karpenter buys no room for the pod, and may not ask for it either. `slowdown` is a factor for a caller whose
-    rate limit is shared by many pods.
+    `deadline` is 0 until the leader has told who drains. `started_at` is when the surge began, and `replicas` the
+    workload's size then. `gap` is for how many seconds the workload had no Ready pod after this one left, or None if
+    that is not known. Until `veto_until`, Karpenter buys no room for the pod, and may not ask for it either.
+    `slowdown` is a factor for a caller whose rate limit is shared by many pods.
     """
 
     pod_uid: str
@@ -139,9 +138,8 @@ class EvictionHold:
     caller: str = ""
     requested_at: float = 0.0
     retried_at: float = 0.0
-    attempt: int = 1
+    grace_seconds: int | None = None  # if the caller has set a grace period
     release_by: float = 0.0  # for a spot node's notice to leave the pod its grace period; 0 without a notice
-    impatient: bool = False  # the caller has stopped at this refusal
     stranded: str = ""  # another workload that is down until the drain ends
     observed: bool = False
 
@@ -185,9 +183,9 @@ class EvictionHold:
     def retries_within(self) -> float:
         """The seconds of silence after which the caller is taken to have stopped.
 
-        Known drainers retry every 10 s, and others as rarely as once a minute. One that comes back may be such another.
+        kubectl and the autoscalers retry within 10 s, and others as rarely as once a minute.
         """
-        return self.slowdown * (45.0 if self.drainer in _RETRY_OFTEN and self.attempt == 1 else 90.0)
+        return self.slowdown * (45.0 if self.drainer in _RETRY_OFTEN else 90.0)
 
     def is_silent(self, now: float) -> bool:
         """Return whether the caller has stopped retrying, although no veto keeps it from that."""

@@ -53,9 +53,8 @@ def _encode_spec(hold: EvictionHold) -> dict[str, Any]:
         "caller": hold.caller,
         "requestedAt": hold.requested_at,
         "retriedAt": hold.retried_at,
-        "attempt": hold.attempt,
+        "gracePeriodSeconds": hold.grace_seconds,
         "releaseBy": hold.release_by or None,
-        "impatient": hold.impatient or None,
         "stranded": hold.stranded or None,
         "mode": "observe" if hold.observed else "enforce",
     }
@@ -100,9 +99,8 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         caller=spec.get("caller") or "",
         requested_at=float(spec["requestedAt"]),
         retried_at=float(spec.get("retriedAt") or 0),
-        attempt=int(spec.get("attempt") or 1),
+        grace_seconds=spec.get("gracePeriodSeconds"),
         release_by=float(spec.get("releaseBy") or 0),
-        impatient=bool(spec.get("impatient")),
         stranded=spec.get("stranded") or "",
         observed=spec.get("mode") == "observe",
         phase=decode_enum(HoldPhase, status.get("phase"), HoldPhase.PASSING),
@@ -147,8 +145,7 @@ class HoldStore:
 
     def note_retry(self, hold: EvictionHold) -> EvictionHold:
         """Store that the caller has asked again, whatever else has changed."""
-        found = {"impatient": hold.impatient, "stranded": hold.stranded}
-        spec = {"retriedAt": hold.retried_at} | {key: value for key, value in found.items() if value}
+        spec = {"retriedAt": hold.retried_at} | ({"stranded": hold.stranded} if hold.stranded else {})
         return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=_MERGE)
 
     def update(self, hold: EvictionHold) -> EvictionHold:

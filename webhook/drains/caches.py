@@ -14,6 +14,7 @@ from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
 from policies.values.messages import IdleCause, with_cause
 from policies.values.pods import Pod
+from policies.values.status import State
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
@@ -24,6 +25,7 @@ from sources.runtime import Clock, Health
 from webhook.drains.index import DrainIndex
 from webhook.reviewer import CurrentPolicy
 
+_DISCREET: Final = {State.PAUSED: "Bayplan is paused", State.POLICY_REJECTED: "the newest policy was rejected"}
 _ROUNDING: Final = 0.001
 _PAGE: Final = 200  # pods; no answer is given while a page is parsed
 
@@ -56,7 +58,7 @@ class Caches:
         workload = context.cluster.workloads.get(hold.workload) if hold and hold.workload else None
         if hold is None or workload is None or pod.detached is None or why_waiting(hold, pod, context) is None:
             return context
-        seconds = steady_after(hold, workload, context)
+        seconds = steady_after(hold, pod, context)
         before = context.now - seconds + _ROUNDING if seconds else math.inf
         whole = self.index.count_ready(pod.namespace, workload_name(pod), before=before) >= (workload.wanted or 0)
         return self.context_with(pod, None) if whole else context
@@ -77,11 +79,12 @@ class Caches:
         )
 
     def why_idle(self) -> str | None:
-        """Return why this replica lets every eviction pass, or None."""
-        halt = find_drain_halt(self.policy.current.policy, self._controls())
-        if trouble := next((f"{kind} could not be read: {why}" for kind, why in self.watch.troubles().items()), None):
-            return with_cause(trouble, IdleCause.BLIND)
-        return None if halt is None else with_cause(halt.message, IdleCause.HALTED)
+        """Return why this replica lets every eviction pass, or None. Any team can ask, so it quotes nobody."""
+        if kind := next(iter(self.watch.troubles()), None):
+            return with_cause(f"{kind} could not be read", IdleCause.BLIND)
+        if (halt := find_drain_halt(self.policy.current.policy, self._controls())) is None:
+            return None
+        return with_cause(_DISCREET.get(halt.state, halt.message), IdleCause.HALTED)
 
     def _controls(self) -> Controls:
         return Controls(pause=self.watch.get(LEASES, PAUSE), rejection=self.policy.trouble)

@@ -77,7 +77,8 @@ class EvictionReviewer:
 
     def _respond(self, request: EvictionRequest, answer: Answer) -> Response:
         self._answers.labels("held" if answer.held else "passed", answer.reason).inc()
-        _LOG.debug("eviction of %s/%s by %s: %s", request.namespace, request.pod, request.caller, answer.message)
+        level = logging.INFO if answer.reason == answer_reasons.NO_RETRIES else logging.DEBUG  # shows the user's name
+        _LOG.log(level, "eviction of %s/%s by %s: %s", request.namespace, request.pod, request.caller, answer.message)
         if answer.note is not None:
             self._notes.note(answer.note)
         if not answer.held:
@@ -140,6 +141,6 @@ def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:
         uid=(options.get("preconditions") or {}).get("uid") or "",
         dry_run=bool(raw.get("dryRun") or options.get("dryRun")),
         opts_out=((eviction.get("metadata") or {}).get("annotations") or {}).get(HOLD) == "false",
-        grace_seconds=float(options.get("gracePeriodSeconds") or 0),
+        grace_seconds=options.get("gracePeriodSeconds"),
         has_options=eviction.get("deleteOptions") is not None,
     )

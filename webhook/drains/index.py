@@ -1,6 +1,5 @@
-"""Indexes what the webhook watches by node and by caller."""
+"""Indexes what the webhook watches by node."""
 
-import math
 import operator
 import threading
 from collections import Counter, deque
@@ -9,7 +8,6 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from typing import Final
 
-from policies.drains.callers import is_sign_of_impatience
 from policies.drains.notices import is_draining
 from policies.drains.room import demand_of
 from policies.drains.stranded import is_replica
@@ -31,7 +29,6 @@ class _Closure:
     at: float
     seen_open: bool  # otherwise it may have been closed long before this replica started
     cordoned_by: str | None = None
-    pod_left_at: float = -math.inf
     left: deque[tuple[float, Pod]] = field(default_factory=lambda: deque(maxlen=_MOST_JUST_LEFT))
 
 
@@ -88,14 +85,6 @@ class DrainIndex:
         """Return the holds on a node."""
         return self._members(HOLDS, node)
 
-    def open_holds_of(self, caller: str) -> list[str]:
-        """Return the holds of a caller that have not ended."""
-        return self._members("open", caller)
-
-    def is_impatient(self, caller: str) -> bool:
-        """Return whether one of a caller's holds shows that it does not wait."""
-        return ("impatient", caller) in self._groups
-
     def has_open_node(self) -> bool:
         """Return whether any node is Ready and not being drained."""
         return (NODES,) in self._groups
@@ -128,12 +117,10 @@ class DrainIndex:
     def _note_leaving(self, before: Pod | None, after: Pod | None) -> None:
         if before is None or not before.node or before.terminating or not (after is None or after.terminating):
             return
-        now = self._now()
-        with self._lock:  # the nodes' watch has a thread of its own
-            if (closure := self.closures.get(before.node)) is not None:
-                closure.pod_left_at = now
-            if before.ready and is_replica(before):
-                (self._just_left if closure is None else closure.left).append((now, before))
+        if before.ready and is_replica(before):
+            with self._lock:  # the nodes' watch has a thread of its own
+                closure = self.closures.get(before.node)
+                (self._just_left if closure is None else closure.left).append((self._now(), before))
 
     def _close(self, node: str, *, seen_open: bool) -> None:
         closure = _Closure(self._now(), seen_open=seen_open)
@@ -163,9 +150,5 @@ def _groups_of(hold: EvictionHold | None) -> Iterator[tuple[str, ...]]:
     if hold is None or hold.observed:
         return
     yield HOLDS, hold.node
-    if not hold.ended:
-        yield "open", hold.caller
     if hold.holding:
         yield ("holding",)
-    if is_sign_of_impatience(hold):
-        yield "impatient", hold.caller

@@ -2,7 +2,7 @@
 
 import itertools
 import threading
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -12,15 +12,14 @@ from policies.drains import eligibility
 from policies.drains.notices import is_doomed, is_draining
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
-from policies.values.cluster import NODES, PODS, Node
-from policies.values.drains import Drainer, EvictionHold, EvictionRequest
+from policies.values.cluster import NODES, Node
+from policies.values.drains import Drainer, EvictionRequest
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, TimedOut
 from sources.kube.decode.fields import decode_checked
 from sources.kube.decode.objects import decode_cordoner, decode_node
 from sources.kube.related import ObjectQuery, named
-from sources.kube.workload_index import workload_name
 from sources.runtime import Clock
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
@@ -29,7 +28,6 @@ from webhook.drains.stranded import StrandedFinder
 
 _READ_WITHIN: Final = 2.0  # seconds for all reads of a request; the API server waits for 3
 _MOST_SIBLINGS_READ: Final = 5
-_AT_WORK_FOR: Final = 1.5  # seconds after an eviction, under a rate limit
 _WATCH_LAG: Final = 10.0  # seconds
 
 
@@ -107,18 +105,10 @@ class WatchedSurroundings(Surroundings):
             return manager
         return ""
 
-    def asks_like_ansible(self) -> bool:
-        """Look at `deleteOptions`, which kubectl always sends, and Ansible only for a grace period."""
-        return not self._request.has_options or self._request.grace_seconds > 0
-
     def closed_at(self) -> float:
         """Return when this replica first saw the node closed."""
-        return self._closed_at(self._pod.node or "")
-
-    def seen_closing_at(self) -> float:
-        """Return 0 if this replica started in mid-drain."""
         closure = self._drains.closures.get(self._pod.node or "")
-        return closure.at if closure is not None and closure.seen_open else 0.0
+        return self._context.now if closure is None else closure.at
 
     def has_open_node(self) -> bool:
         """Return whether a node is open. A watch that misses the cordon may also miss a node just opened."""
@@ -168,50 +158,12 @@ class WatchedSurroundings(Surroundings):
                 return sibling
         return None
 
-    def holds_on(self, node: str, /) -> Sequence[EvictionHold]:
-        """Return the caller's watched holds of a node's current drain."""
-        if node not in self._drains.closures:
-            return ()
-        since = self._closed_at(node) - _WATCH_LAG
-        holds = map(self._replica.notes.find, self._drains.holds_on(node))
-        own = (hold for hold in holds if hold is not None and hold.caller == self._request.caller)
-        return [hold for hold in own if not hold.ended or hold.last_request_at >= since]
-
-    def only_open_hold(self) -> EvictionHold | None:
-        """Return the caller's open hold, if the watch shows just one."""
-        uids = self._drains.open_holds_of(self._request.caller)
-        return self._replica.notes.find(uids[0]) if len(uids) == 1 else None
-
-    def is_known_impatient(self) -> bool:
-        """Return whether a watched hold shows that the caller does not wait."""
-        return self._drains.is_impatient(self._request.caller)
-
-    def has_left(self, hold: EvictionHold, /, *, fresh: bool) -> bool:
-        """Return whether a hold's pod is gone or terminating."""
-        pod = self._watch.get(PODS, hold.pod_uid)
-        return pod is None or pod.terminating or (fresh and not self._still_runs(pod))
-
-    def has_unasked_pod(self, hold: EvictionHold, /) -> bool:
-        """Look for a pod without a hold that no PDB may have kept."""
-        caches = self._replica.caches
-        at = hold.requested_at
-        for pod in caches.pods_on(hold.node):
-            if workload_name(pod) and self._replica.notes.find(pod.uid) is None:
-                context = caches.context_with(pod, ())
-                ready = caches.index.count_ready(pod.namespace, workload_name(pod), before=at)
-                if eligibility.would_have_gone(context.cluster.pods[pod.uid], context, at=at, ready_since_then=ready):
-                    return self._is_left_alone(pod, hold) or self.has_left(hold, fresh=True)
-        return False
-
-    def _is_left_alone(self, pod: Pod, hold: EvictionHold) -> bool:
-        """Rule out that the caller is still on its way to a pod, or that the watch is behind."""
-        closure = self._drains.closures.get(hold.node)
-        lately = max(hold.requested_at, self._context.now - _AT_WORK_FOR)
-        return not (closure and closure.pod_left_at > lately) and self._still_runs(pod)
-
-    def _closed_at(self, node: str) -> float:
-        closure = self._drains.closures.get(node)
-        return self._context.now if closure is None else closure.at
+    def first_refused_at(self) -> float:
+        """Look at the caller's watched holds on the node."""
+        since = self.closed_at() - _WATCH_LAG
+        holds = filter(None, map(self._replica.notes.find, self._drains.holds_on(self._pod.node or "")))
+        times = (hold.requested_at for hold in holds if hold.caller == self._request.caller)
+        return min((at for at in times if at >= since), default=self._context.now)
 
     def _serving_siblings(self, ready_for: float) -> Iterator[Pod]:
         pod = self._pod

@@ -30,7 +30,7 @@ A hook gives its own .account and .annotations, and the extender its .account.
 {{/*
 Drops from .object, a ClusterRole, the rules that the policy does not need. Where the policy names namespaces, the
 rules that write are printed as Roles there. Reading stays cluster-wide: every pod takes room on its node.
-The list `enforce` narrows only the right to evict. Undoing needs the others after a namespace has left it, so the fence narrows those.
+The lists `enforce` and `drains.enforce` narrow only the right to evict. Undoing needs the others after a namespace has left it, so the fence narrows those.
 */}}
 {{- define "bayplan.clusterRole" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
@@ -42,7 +42,7 @@ The list `enforce` narrows only the right to evict. Undoing needs the others aft
       {{- if and (ne . "*") (not (has . $namespaces)) (lookup "v1" "Namespace" "" .) }}{{ $namespaces = append $namespaces . }}{{ end -}}
     {{- end -}}
   {{- end -}}
-  {{- $evicted := include "bayplan.movedNamespaces" . | fromJsonArray -}}
+  {{- $evicted := concat (include "bayplan.movedNamespaces" . | fromJsonArray) $reach.drained | uniq -}}
   {{- $kept := list -}}
   {{- range .object.rules -}}
     {{- $evicts := has "pods/eviction" .resources -}}

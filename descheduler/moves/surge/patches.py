@@ -139,26 +139,13 @@ def detach(  # noqa: PLR0913  # the marks
     return _patch(api, raw, changes, dry_run=dry_run)
 
 
-def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
-    """Let a detached pod's veto end sooner. The fence admits this only for one that `detach` has set.
-
-    Raises:
-        ApiError: the patch failed or got no response.
-    """
-    _annotate(api, pod, {DO_NOT_DISRUPT: veto})
-
-
 def cheapen(api: KubeApi, pod: Pod) -> None:
     """Give a pod the lowest deletion cost.
 
     Raises:
         ApiError: the patch failed or got no response.
     """
-    _annotate(api, pod, {DELETION_COST: str(LOWEST_COST)})
-
-
-def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
-    body = {"metadata": {"uid": pod.uid, "annotations": annotations}}
+    body = {"metadata": {"uid": pod.uid, "annotations": {DELETION_COST: str(LOWEST_COST)}}}
     api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 

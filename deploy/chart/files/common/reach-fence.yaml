@@ -3,8 +3,8 @@
 # The policy's ConfigMap cannot be its parameter: an API server stops following those once a binding is deleted (kubernetes#130887).
 #
 # Allows only rollbacks outside the namespaces of `enforce`, and in protected namespaces. In a namespace that is only in
-# `drains.enforce`, Bayplan may also start a replacement, but not evict. Tainting a node needs at least one entry in
-# `enforce`.
+# `drains.enforce`, Bayplan may also start a replacement and evict, to finish a drain's move. Tainting a node needs at
+# least one entry in `enforce`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -38,7 +38,7 @@ spec:
   - {name: oldLabels, expression: "variables.old.metadata.?labels.orValue({})"}
   - name: marks
     expression: "['bayplan.dev/detached', 'pod-template-hash.bayplan.dev/detached', 'rollouts-pod-template-hash.bayplan.dev/detached']"
-  - name: givesBack  # or shortens the veto of a detached pod
+  - name: givesBack
     expression: >-
       variables.marks.exists(mark, mark in variables.oldLabels)
       && variables.oldLabels.all(key, key in variables.marks || key in variables.labels)
@@ -58,8 +58,8 @@ spec:
       && variables.new.metadata.?annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
   - name: places  # the entries of a list that stand for a pod's namespace
     expression: "request.namespace in variables.protected ? [request.namespace] : [request.namespace, '*']"
-  - name: servesDrain  # by a surge; the drainer evicts
-    expression: variables.target == 'pods' && variables.places.exists(place, place in variables.drained)
+  - name: servesDrain  # an Eviction does not show whether its pod is being drained
+    expression: variables.target in ['pods', 'eviction'] && variables.places.exists(place, place in variables.drained)
   - name: endsMove
     expression: variables.mayUndo && variables.places.exists(place, place in variables.left)
   validations:

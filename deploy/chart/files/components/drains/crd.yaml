@@ -62,9 +62,8 @@ spec:
               caller: {type: string, description: The user who asked first.}
               requestedAt: {type: number, description: "The first refusal, from which the deadline runs."}
               retriedAt: {type: number, description: "The latest retry, noted at most every 10 s."}
-              attempt: {type: integer, description: How many drains in a row have asked for the pod.}
+              gracePeriodSeconds: {type: integer, description: "The grace period of the request, if it has one."}
               releaseBy: {type: number, description: "When the pod must be let go, if a spot node's notice is running."}
-              impatient: {type: boolean, description: Whether the caller has stopped at this refusal.}
               stranded: {type: string, description: Another workload that is down until the drain ends.}
               mode:
                 type: string

@@ -72,13 +72,6 @@ spec:
       && !('karpenter.sh/do-not-disrupt' in (variables.detaches ? variables.oldAnnotations : variables.annotations))
       && (variables.detaches ? variables.annotations : variables.oldAnnotations)[?'karpenter.sh/do-not-disrupt']
         .orValue('').matches('^[0-9]+s0ns$')
-  - name: vetoes  # the new one and the old one
-    expression: "[variables.annotations, variables.oldAnnotations].map(side, side[?'karpenter.sh/do-not-disrupt'].orValue(''))"
-  - name: shortensVeto
-    expression: >-
-      variables.labels == variables.oldLabels && variables.marks[0] in variables.labels
-      && variables.vetoes.all(veto, veto.matches('^[0-9]+s0ns$'))
-      && duration(variables.vetoes[0]) <= duration(variables.vetoes[1])
   - {name: uncounted, expression: "['cluster-autoscaler.kubernetes.io/daemonset-pod', 'bayplan.dev/uncounted']"}
   - name: ownUncounted  # the second annotation tells the first from an owner's
     expression: >-
@@ -109,12 +102,12 @@ spec:
   - expression: >-
       [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
         key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
-        || key == 'karpenter.sh/do-not-disrupt' && (variables.ownVeto || variables.shortensVeto)
+        || key == 'karpenter.sh/do-not-disrupt' && variables.ownVeto
         || key in variables.uncounted && variables.ownUncounted
         || variables.annotations[?key] == variables.oldAnnotations[?key]))
     message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
     reason: Forbidden
-  - expression: variables.detaches || variables.givesBack || variables.cheapens || variables.shortensVeto
+  - expression: variables.detaches || variables.givesBack || variables.cheapens
     message: Bayplan may only move the hash of a ReplicaSet's pod to its own mark, and back
     reason: Forbidden
   - expression: >-
